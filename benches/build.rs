@@ -1,4 +1,4 @@
-//! Compiles, without protoc, the protocol in which etcd and the store in its place are asked.
+//! Compiles, without protoc, the gRPC protocol used to query etcd and the store that stands in for it.
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed=store/proto/rpc.proto");

@@ -1,4 +1,5 @@
-//! Today's programs and those of an earlier release in turn, beside the same peers: what has become slower.
+//! Detects performance regressions by running the current binaries and those of an earlier release alternately, against
+//! the same peers.
 
 mod people;
 
@@ -19,24 +20,24 @@ use crate::tokens::{Issuer, Peers, TURNS};
 use crate::world::{Cluster, Under, plain_site};
 use crate::{bench, machine, store};
 
-/// What can be compared.
+/// The suites that can be compared.
 pub(crate) const PARTS: &str = "tokens,store,durable,scim";
-/// Reads of the store alone.
+/// The duration of a run of reads against the bare store.
 const READ: Duration = Duration::from_millis(1_100);
 
-/// The programs of an earlier release.
+/// The binaries of an earlier release.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Earlier<'a> {
-    /// What it is called.
+    /// The release's name.
     pub(crate) name: &'a str,
-    /// Has its `woad` and `woad-bench-store`, built as today's are.
+    /// The directory that contains its `woad` and `woad-bench-store`, built like the current ones.
     pub(crate) programs: &'a Path,
 }
 
-/// Measures, and prints the table.
+/// Runs the comparison and prints the table.
 ///
 /// # Errors
-/// Also when a row has become slower: it names them.
+/// When a benchmark fails, or when rows have become slower; the error lists those rows.
 pub(crate) fn run(earlier: Earlier<'_>, parts: &Parts) -> anyhow::Result<()> {
     let mut slower = Vec::new();
     bench::run(async |folder, _, report| {
@@ -58,7 +59,7 @@ pub(crate) fn run(earlier: Earlier<'_>, parts: &Parts) -> anyhow::Result<()> {
     if !slower.is_empty() {
         bail!("slower than {}: {}", earlier.name, slower.join("; "));
     }
-    progress(&format!("no row is slower than {} by more than its runs lie apart", earlier.name));
+    progress(&format!("no row is slower than {} by more than the variation between runs", earlier.name));
     Ok(())
 }
 

@@ -1,5 +1,5 @@
-//! Tokens for services that show who they are by a signature (`private_key_jwt`): each assertion works once at all nodes, so
-//! each is one durable transaction. They are signed beforehand.
+//! Tokens for clients that authenticate with a signed assertion (`private_key_jwt`). An assertion is valid only once
+//! across all nodes, so each costs one durable transaction. The assertions are signed in advance.
 
 use http::StatusCode;
 use http::header::AUTHORIZATION;
@@ -11,12 +11,11 @@ use crate::measure::{self, RUNS, Runs};
 use crate::report::{Report, Row};
 use crate::world::{Cluster, form};
 
-/// Requests under way: as many as of the refreshes that it stands beside.
+/// The number of concurrent requests, the same as for the refreshes that this is compared with.
 const IN_FLIGHT: usize = 64;
-/// Assertions of a run.
 const ASSERTIONS: usize = 3_000;
 
-/// The row; beside it, refreshes a second of the same run of the bench.
+/// Adds the row, compared with the refresh rate measured in the same benchmark run.
 pub(crate) async fn run(cluster: &Cluster, refreshes: f64, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
     let service = Service::create(cluster.admin()?, &cluster.realm, "signs").await?;
     let call = cluster.call_by(&cluster.client, cluster.followers()?)?.without(&AUTHORIZATION);
@@ -28,7 +27,7 @@ pub(crate) async fn run(cluster: &Cluster, refreshes: f64, flush: Flush, report:
         };
         let asks = (0..ASSERTIONS).map(ask).collect::<anyhow::Result<Vec<_>>>()?;
         let done = measure::once(cluster, &call, IN_FLIGHT, &Once::new(asks, StatusCode::OK)).await?;
-        // The first one warms up.
+        // The first run is a warm-up.
         if run > 0 {
             runs.add(done);
         }

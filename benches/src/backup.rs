@@ -1,4 +1,5 @@
-//! Backup and restore of many people, beside `tar | zstd | age` of the same checkpoint, and what users notice meanwhile.
+//! Backup and restore of many users, compared with `tar | zstd | age` on the same checkpoint, and the effect of a
+//! backup on requests.
 
 mod archive;
 mod place;
@@ -23,12 +24,12 @@ use crate::{bench, peers};
 use archive::Archive;
 use place::Place;
 
-/// Runs of each, in turn with the peer's: with many people each takes some seconds.
+/// The number of runs, alternating with the peer's. With many users, each takes several seconds.
 const RUNS: usize = 3;
-/// One node replaces its cluster key within this.
+/// The time within which a single node rotates its cluster key.
 const ROTATES_WITHIN: Duration = Duration::from_secs(30);
 
-/// Runs of ours and of the archive's, in turn.
+/// Alternating runs of Woad and of the archive tools.
 struct Turns {
     people: u32,
     ours: Rates,
@@ -40,7 +41,7 @@ impl Turns {
         Ok(Self { people: u32::try_from(people)?, ours: Rates::default(), theirs: Rates::default() })
     }
 
-    /// A run over all people.
+    /// Returns the statistics of a run that processed all users in the given time.
     fn rate(&self, took: Duration) -> Rate {
         let per_second = f64::from(self.people) / took.as_secs_f64();
         Rate { per_second, requests: self.people, took, p50: Duration::ZERO, p99: Duration::ZERO }
@@ -58,13 +59,13 @@ impl Turns {
         let row = Row::new(name, ours.per_second, "people/s").note(format!("{:.2} s", ours.took.as_secs_f64()));
         Ok(match self.theirs.middle() {
             Ok(theirs) => row.beside_figure(archive::NAME, theirs.per_second, self.ours.over(&self.theirs)?),
-            // The archive's programs are missing, which was said.
+            // The archive tools are missing, which has already been reported.
             Err(_) => row,
         })
     }
 }
 
-/// The recovery bundle is given out once; a rotation gives another.
+/// Obtains a recovery bundle by rotating the cluster key, since each bundle is handed out only once.
 async fn new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
     let answer = node.admin.send("POST", "/v1/cluster/rotate-key", "", Bytes::new()).await?.expect(202)?.json()?;
     let bundle = answer.get("recovery_bundle").context("no recovery bundle")?;
@@ -76,7 +77,7 @@ async fn new_bundle(node: &Node, to: &Path) -> anyhow::Result<()> {
     eventually("the cluster key is replaced", ROTATES_WITHIN, ended).await.map(drop)
 }
 
-/// All rows, with so many people at one node.
+/// Runs all backup benchmarks with this many users on one node.
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     bench::run(async |folder, _, report: &mut Report| {
         let mut cluster = Cluster::alone(folder).await?;
@@ -85,7 +86,8 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
         let place = Place::new(folder)?;
         new_bundle(cluster.leader()?, &place.bundle).await?;
         place.create(cluster.leader()?)?;
-        // A restored node's database holds the state alone, as a backup does, and not the log of the load.
+        // Restore first, so that the node's database holds only the state, as a backup does, and not the log of the
+        // initial load.
         restore(&mut cluster, &place).await?;
         idle(&cluster).await?;
 
@@ -97,7 +99,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     })
 }
 
-/// Restores the newest backup, and says how long the command took.
+/// Restores the newest backup and returns how long the command took.
 async fn restore(cluster: &mut Cluster, place: &Place) -> anyhow::Result<Duration> {
     let node = cluster.leader_mut()?;
     node.terminate().await?;

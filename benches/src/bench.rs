@@ -1,4 +1,4 @@
-//! What every bench does around its rows.
+//! The setup and reporting that all benchmarks share.
 
 use std::path::Path;
 use std::time::Instant;
@@ -8,7 +8,7 @@ use crate::machine::{self, Watch};
 use crate::measure::RUNS;
 use crate::report::{Report, micros, progress};
 
-/// Measures, and prints the table.
+/// Runs a benchmark and prints its table.
 pub(crate) fn run(rows: impl AsyncFnOnce(&Path, Flush, &mut Report) -> anyhow::Result<()>) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {

@@ -1,5 +1,5 @@
-//! What readers notice of slow flushes: introspection at a steady, light pace at a follower, alone and while tokens are revoked
-//! there, each of which waits for a quorum's flush.
+//! The effect of slow flushes on readers: light, steady introspection at a follower, both alone and while tokens are
+//! revoked there. Each revocation waits for a quorum's flush.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};
@@ -12,13 +12,13 @@ use crate::load;
 use crate::report::{Report, Row, micros};
 use crate::world::{Cluster, send_token};
 
-/// Revocations under way, fewer than fill the processors, and of them in all.
+/// The number of concurrent revocations, too few to saturate the CPUs, and their total.
 const WRITERS: usize = 16;
 const WRITES: usize = 2000;
-/// Without them.
+/// The duration of the run without revocations.
 const ALONE: Duration = Duration::from_secs(3);
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(cluster: &Cluster, delay: Duration, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let ask = send_token("/introspect", &token_of_client(cluster).await?);
@@ -45,7 +45,7 @@ pub(crate) async fn run(cluster: &Cluster, delay: Duration, report: &mut Report)
     let row = Row::new(name, beside.p99.as_secs_f64() * 1e3, "ms").percentiles(&beside).limit(used.limit(Waits::Peers));
     report.add(
         row.beside_text(&format!("without them p50 {} p99 {}", micros(alone.p50), micros(alone.p99))).note(format!(
-            "{:.0} revocations a second meanwhile, p50 {}",
+            "{:.0} concurrent revocations per second, p50 {}",
             written.per_second,
             micros(written.p50)
         )),

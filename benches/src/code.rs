@@ -1,5 +1,5 @@
-//! The redemption of authorization codes at a follower: one durable transaction that begins a grant and its tokens. The codes
-//! are got beforehand, through the browsers of people who are signed in.
+//! Authorization code redemption at a follower: one durable transaction that creates a grant and its tokens. The codes
+//! are obtained in advance through the browsers of signed-in users.
 
 use std::cell::RefCell;
 
@@ -13,11 +13,10 @@ use crate::measure::{self, RUNS, Runs};
 use crate::report::{Report, Row};
 use crate::world::{Browser, Cluster, Refresh, code, form, register};
 
-/// Redemptions under way.
+/// The number of concurrent redemptions.
 const IN_FLIGHT: usize = 32;
-/// Codes of a run, of everybody: they live for a minute only, and the run has to begin while they do.
+/// The codes per user in one run. They are valid for only a minute, and the run must start within that time.
 const CODES_OF_A_PERSON: usize = 5;
-/// Code flows under way.
 const FLOWS: usize = 64;
 
 async fn codes(of: &Application, browsers: &mut [Browser]) -> anyhow::Result<Vec<Ask>> {
@@ -35,7 +34,7 @@ async fn codes(of: &Application, browsers: &mut [Browser]) -> anyhow::Result<Vec
     Ok(made.into_inner())
 }
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(
     cluster: &Cluster,
     browsers: &mut [Browser],
@@ -43,7 +42,7 @@ pub(crate) async fn run(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let application = register(cluster.admin()?, &cluster.realm, Refresh::Rotates).await?;
-    // Everybody's consent is asked for once.
+    // Obtain each user's consent once.
     codes(&application, browsers).await?;
     let [follower, _] = cluster.followers()?;
     let call = cluster.call_by(&application.client, [follower])?;

@@ -1,5 +1,5 @@
-//! What everybody else notices while a crowd signs in: introspection at a steady, light pace at a follower, alone and while
-//! two hundred people send their passwords there at once.
+//! The effect of a burst of sign-ins on other requests: light, steady introspection at a follower, both alone and while
+//! 200 users submit their passwords there at once.
 
 use std::cell::Cell;
 use std::thread;
@@ -19,15 +19,15 @@ use crate::report::{Report, Row, micros};
 use crate::sign_in::login_forms;
 use crate::world::{Cluster, send_token};
 
-/// People who sign in at once.
+/// The number of users who sign in at once.
 const CROWD: usize = 200;
-/// Clients that ask about tokens, and how long each thinks between two requests: far below what the node can do.
+/// The number of introspection clients, and the pause between two requests of each: far below the node's capacity.
 pub(crate) const CLIENTS: usize = 8;
 pub(crate) const THINKS: Duration = Duration::from_millis(10);
-/// Without the crowd.
+/// The duration of the run without sign-ins.
 const ALONE: Duration = Duration::from_secs(3);
 
-/// Asks the same until something is over.
+/// Repeats one request until a condition is met.
 pub(crate) struct Until<'a> {
     ask: &'a Ask,
     over: &'a dyn Fn() -> bool,
@@ -49,7 +49,7 @@ impl Work for Until<'_> {
     }
 }
 
-/// One person's: again whenever the node says that it has no room, after as long as it says.
+/// Signs one user in. While the node reports that it is overloaded, retries after the delay that it specifies.
 async fn sign_in(call: &Call, number: usize, ask: &Ask, refused: &Cell<usize>) -> anyhow::Result<()> {
     loop {
         let answer = call.answer(number, ask).await?;
@@ -64,8 +64,8 @@ async fn sign_in(call: &Call, number: usize, ask: &Ask, refused: &Cell<usize>) -
     }
 }
 
-/// Signs all in, and says how long it took and how often one was refused. It has a thread of its own: the crowd's browsers are not on
-/// the machine of whoever waits for an introspection.
+/// Signs all users in, and returns the elapsed time and the number of rejected attempts. Runs on its own thread,
+/// because these browsers would not share a machine with the introspection clients.
 fn sign_all_in(crowd: Call, logins: Vec<Ask>) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
     thread::spawn(move || {
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
@@ -76,7 +76,7 @@ fn sign_all_in(crowd: Call, logins: Vec<Ask>) -> thread::JoinHandle<anyhow::Resu
     })
 }
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let ask = send_token("/introspect", &token_of_client(cluster).await?);
@@ -93,14 +93,14 @@ pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Repor
     let signing_in = sign_all_in(crowd, logins);
     let beside = load::run(&calm, CLIENTS, &Until { ask: &ask, over: &|| signing_in.is_finished() }).await?;
     let used = meter.stop();
-    let (took, refused) = signing_in.join().map_err(|_| anyhow!("the crowd's thread broke off"))??;
+    let (took, refused) = signing_in.join().map_err(|_| anyhow!("the sign-in thread panicked"))??;
 
     let name =
         format!("introspection, {CLIENTS} clients with pauses, while {CROWD} people sign in, the same follower: p99");
     let row = Row::new(name, beside.p99.as_secs_f64() * 1e3, "ms").percentiles(&beside).limit(used.limit(Waits::Pool));
     report.add(
         row.beside_text(&format!("without them p50 {} p99 {}", micros(alone.p50), micros(alone.p99))).note(format!(
-            "{:.0} /s beside them, {:.0} /s without ({}); all signed in within {:.1} s; {} times one was told to come again",
+            "{:.0} /s during the sign-ins, {:.0} /s without ({}); all users signed in within {:.1} s, with {} retries",
             beside.per_second,
             alone.per_second,
             quiet.limit(Waits::Turn),

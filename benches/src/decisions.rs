@@ -1,5 +1,6 @@
-//! Policy decisions beside introspections, among few and many policies, and tokens beside a dry run over everybody.
-#![expect(clippy::indexing_slicing, reason = "a benchmark may stop at the first surprise")]
+//! Policy decisions compared with introspection, with few and with many policies, and token issuance during a dry run
+//! over all users.
+#![expect(clippy::indexing_slicing, reason = "a benchmark may panic on unexpected data")]
 
 use std::cell::Cell;
 use std::fmt::Write as _;
@@ -19,7 +20,8 @@ use crate::{bench, import, introspection, load};
 const READERS: usize = 32;
 const RUNS: usize = 5;
 const EACH: Duration = Duration::from_secs(2);
-/// People who are asked about, and the members of the group that the dry run is about.
+/// The number of users that decisions are requested for. They are also the members of the group that the dry run
+/// targets.
 const MEMBERS: usize = 200;
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
 
@@ -30,7 +32,7 @@ async fn order(admin: &Admin, method: &str, path: &str, body: &Value) -> anyhow:
     Ok(())
 }
 
-/// One policy for each page, in files of at most 2,500.
+/// Saves one policy per page, in files of at most 2,500 policies.
 async fn save(cluster: &Cluster, count: usize) -> anyhow::Result<()> {
     let path = format!("/v1/realms/{}/clients/{}/policies", cluster.realm.id, cluster.client.id);
     for first in (0..count).step_by(2500) {
@@ -60,7 +62,7 @@ async fn decisions(cluster: &Cluster, people: &[String], report: &mut Report) ->
             Ask::post("/access/v1/evaluation", question.to_string().into())
         };
         let asks: Vec<Ask> = people.iter().enumerate().map(ask).collect();
-        // The first question compiles.
+        // The first request compiles the policies.
         asker.once(&asks[0]).await?;
         let (mut ours, mut theirs) = (Rates::default(), Rates::default());
         for _ in 0..RUNS {
@@ -75,7 +77,7 @@ async fn decisions(cluster: &Cluster, people: &[String], report: &mut Report) ->
     Ok(())
 }
 
-/// The ids of those who would lose a scope if it were denied to the group.
+/// Returns the IDs of the users who would lose a scope if it were denied to the group.
 async fn named_by(admin: &Admin, cluster: &Cluster) -> anyhow::Result<Vec<String>> {
     let trial = json!({ "with": { "rule": "DENY", "group": "editors", "scopes": ["compute.create"] } });
     let (mut named, mut after) = (Vec::new(), String::new());
@@ -111,7 +113,7 @@ async fn dry_run(cluster: &Cluster, members: &[String], report: &mut Report) -> 
         let named = named?;
         ensure!(
             named.len() == members.len() && members.iter().all(|id| named.contains(id)),
-            "the dry run names {} people",
+            "the dry run lists {} users",
             named.len()
         );
         beside.add(rate?);
@@ -123,14 +125,14 @@ async fn dry_run(cluster: &Cluster, members: &[String], report: &mut Report) -> 
         p99(&beside)?,
         "ms",
     );
-    let note = format!("it names exactly the {} members in {:.1} s", members.len(), took.as_secs_f64());
+    let note = format!("it lists exactly the {} members in {:.1} s", members.len(), took.as_secs_f64());
     let without = format!("without it {:.1} ms, ratio {:.2}", p99(&alone)?, p99(&beside)? / p99(&alone)?);
     report.add(row.beside_text(&without).note(note));
     Ok(())
 }
 
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
-    ensure!(count >= 1_000, "a dry run over fewer than 1000 people is too short to be measured");
+    ensure!(count >= 1_000, "a dry run over fewer than 1000 users is too short to measure");
     bench::run(async |folder, _, report: &mut Report| {
         let mut cluster = Cluster::form(folder).await?;
         import::import(&cluster, count).await?;

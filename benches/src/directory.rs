@@ -1,4 +1,4 @@
-//! The synchronisation of a directory beside as many people made by SCIM, each in a fresh cluster of three.
+//! A directory sync compared with creating as many users over SCIM, each in a fresh three-node cluster.
 
 use std::time::{Duration, Instant};
 
@@ -12,18 +12,18 @@ use crate::scim::{Provisioner, user_name};
 use crate::world::Cluster;
 use crate::{bench, load};
 
-/// SCIM creates under way: more make it no faster.
+/// The number of concurrent SCIM creates; more do not increase the rate.
 const IN_FLIGHT: usize = 64;
-/// Groups, of which everybody is in one.
+/// The number of groups. Each user is in one of them.
 const GROUPS: usize = 50;
 const PATIENCE: Duration = Duration::from_secs(1800);
 
-/// One run of the directory.
+/// The measurements of one sync.
 struct Run {
     per_second: f64,
-    /// Entries of the Raft log.
+    /// The number of Raft log entries written.
     entries: u64,
-    /// The leader's memory before, and its peak meanwhile.
+    /// The leader's memory before the sync, and its peak during it.
     mib: (f64, f64),
     report: Value,
 }
@@ -50,7 +50,7 @@ async fn synchronise(cluster: &Cluster, count: usize) -> anyhow::Result<Run> {
 }
 
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
-    ensure!(Slapd::is_installed(), "slapd and ldap-utils are needed: scripts/setup.sh bench");
+    ensure!(Slapd::is_installed(), "slapd and ldap-utils are required: run scripts/setup.sh bench");
     bench::run(async |folder, _, report: &mut Report| {
         let cluster = Cluster::form(folder).await?;
         let provisioner = Provisioner::register(&cluster).await?;
@@ -76,7 +76,7 @@ pub(crate) fn run(count: usize) -> anyhow::Result<()> {
 
         let row = |name: &str, run: &Run| {
             let note = format!(
-                "{} entries of the log; the leader's memory {:.0} MiB before, {:.0} at most",
+                "{} log entries; leader memory {:.0} MiB before, {:.0} at peak",
                 run.entries, run.mib.0, run.mib.1
             );
             Row::new(format!("directory: {count} people from slapd, {name}, leader of three"), run.per_second, "/s")

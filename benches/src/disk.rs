@@ -1,4 +1,4 @@
-//! What a flush costs where the nodes keep their data.
+//! Measures the cost of a flush on the disk where the nodes keep their data.
 
 use std::fs::File;
 use std::io::Write as _;
@@ -7,19 +7,19 @@ use std::time::{Duration, Instant};
 
 use crate::load::percentile;
 
-/// One append, about what a small transaction takes in a log.
+/// One append, about the size of a small transaction in the log.
 const APPEND: [u8; 512] = [0x5a; 512];
-/// Enough for a 99th percentile.
+/// Enough flushes for a 99th percentile.
 const FLUSHES: usize = 1000;
 
-/// Half, and all but one in a hundred, were not slower.
+/// The median and 99th percentile of flush latency.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Flush {
     pub(crate) p50: Duration,
     pub(crate) p99: Duration,
 }
 
-/// Appends of 512 bytes, each with its `fdatasync`.
+/// Times 512-byte appends, each followed by `fdatasync`.
 pub(crate) fn measure(folder: &Path) -> anyhow::Result<Flush> {
     let path = folder.join("flush");
     let mut file = File::create(&path)?;

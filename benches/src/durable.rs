@@ -1,5 +1,5 @@
-//! Durable transactions through a follower: `/revoke` of tokens that are live, one transaction each; beside it etcd's puts
-//! of as many bytes to its leader.
+//! Durable transactions through a follower: `/revoke` of live tokens, one transaction each, compared with etcd puts of
+//! the same size sent to its leader.
 
 use std::time::Duration;
 
@@ -12,23 +12,23 @@ use crate::measure::{self, RUNS, Run, Runs};
 use crate::report::{Report, Row, micros};
 use crate::world::{Cluster, ask_token, send_token};
 
-/// Connections over which tokens are made beforehand.
+/// The number of connections over which tokens are issued in advance.
 const MINT_CONNECTIONS: usize = 24;
 
-/// The value of a put: about what a revocation takes in the log.
+/// The size of a put's value: about that of a revocation in the log.
 pub(crate) const PUT_BYTES: usize = 750;
 
-/// How a row is measured.
+/// The parameters of one row.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Plan {
     pub(crate) in_flight: usize,
-    /// Transactions of a run.
+    /// The number of transactions per run.
     pub(crate) transactions: usize,
-    /// Added to every flush.
+    /// A delay added to every flush.
     pub(crate) delay: Option<Duration>,
 }
 
-/// Transactions of a run: a second or two each on a disk that answers from its cache.
+/// The default plans. Each run takes a second or two on a disk with a write cache.
 pub(crate) const PLANS: [Plan; 3] = [
     Plan { in_flight: 1, transactions: 450, delay: None },
     Plan { in_flight: 64, transactions: 3500, delay: None },
@@ -41,19 +41,19 @@ async fn mint(cluster: &Cluster, count: usize) -> anyhow::Result<Vec<Ask>> {
     Ok(work.into_tokens().iter().map(|token| send_token("/revoke", token)).collect())
 }
 
-/// So many revocations, of tokens made for them.
+/// Issues `count` tokens and returns a workload that revokes them.
 pub(crate) async fn revocations(cluster: &Cluster, count: usize) -> anyhow::Result<Once> {
     Ok(Once::new(mint(cluster, count).await?, StatusCode::OK))
 }
 
-/// One run, on tokens made for it.
+/// Performs one run, on tokens issued for it.
 pub(crate) async fn measure(cluster: &Cluster, plan: Plan) -> anyhow::Result<Run> {
     let work = revocations(cluster, plan.transactions).await?;
     let [follower, _] = cluster.followers()?;
     measure::once(cluster, &cluster.call(follower)?, plan.in_flight, &work).await
 }
 
-/// One row.
+/// Runs the benchmark for one plan and adds its row.
 pub(crate) async fn run(
     cluster: &Cluster,
     etcd: Option<&Etcd>,

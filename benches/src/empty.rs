@@ -1,4 +1,4 @@
-//! What a node costs before anyone uses it.
+//! The cost of a node that is not used yet.
 
 use std::time::{Duration, Instant};
 
@@ -9,12 +9,12 @@ use crate::machine::{cpu_time, memory_mib};
 use crate::report::{Report, Row};
 use crate::world::{START_WITHIN, ready_within};
 
-/// Starts that are timed.
+/// The number of starts to time.
 const STARTS: usize = 5;
-/// For what it does once after a start.
+/// The time allowed for one-off work after a start.
 const SETTLE: Duration = Duration::from_millis(500);
 
-/// Memory of a node without realm, and how long a start on its data takes.
+/// Measures the memory of a node without realms, and how long it takes to start on its existing data.
 pub(crate) async fn run(node: &mut Node, report: &mut Report) -> anyhow::Result<()> {
     let (mut starts, mut worked) = (Vec::new(), Vec::new());
     for _ in 0..STARTS {
@@ -30,6 +30,6 @@ pub(crate) async fn run(node: &mut Node, report: &mut Report) -> anyhow::Result<
     let slowest = starts.iter().copied().fold(0.0, f64::max);
     let row = Row::new("start of a node, process to /readyz 200", median(starts, |each| *each)?, "ms")
         .limit(format!("own work {:.0} ms of cpu", median(worked, |each| *each)?));
-    report.add(row.note(format!("slowest of {STARTS}: {slowest:.0} ms; a cluster of one, empty")));
+    report.add(row.note(format!("slowest of {STARTS}: {slowest:.0} ms; an empty single-node cluster")));
     Ok(())
 }

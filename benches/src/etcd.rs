@@ -1,4 +1,4 @@
-//! Debian's etcd: three members, TLS between them as between nodes, asked over gRPC by the same loop.
+//! Debian's etcd: three members with TLS between them, as between nodes, driven over gRPC by the same closed loop.
 
 use std::cell::Cell;
 use std::net::SocketAddr;
@@ -20,33 +20,33 @@ use crate::rpc::maintenance_client::MaintenanceClient;
 use crate::rpc::{PutRequest, RangeRequest, StatusRequest, StatusResponse};
 use crate::world::{Tls, Under};
 
-/// A cluster that takes longer to form has failed.
+/// A cluster that takes longer than this to form has failed.
 const FORM_WITHIN: Duration = Duration::from_secs(30);
-/// Keys that are written and read in turn.
+/// The number of keys that are written and read in rotation.
 pub(crate) const KEYS: usize = 10_000;
 
-/// What is asked of it.
+/// A workload for a key-value cluster.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Ask {
-    /// So many puts of values of so many bytes.
+    /// `count` puts, each with a value of `bytes` bytes.
     Puts { count: usize, bytes: usize },
-    /// Linearizable gets for so long, of the first [`KEYS`] that were put.
+    /// Linearizable gets for the given duration, over the first [`KEYS`] keys that were put.
     Gets(Duration),
-    /// The same, of what the follower has.
+    /// Gets for the given duration, served from the follower's local state.
     LocalGets(Duration),
 }
 
-/// The members, by the order of their start, and who leads.
+/// A three-member cluster of etcd or of the bare store: its members in start order, and its leader.
 pub(crate) struct Etcd {
     members: Vec<(Child, SocketAddr)>,
     leader: usize,
     tls: Option<Tls>,
-    /// Who gets puts, counted from the leader.
+    /// The member that receives puts, as an offset from the leader.
     puts_to: usize,
 }
 
 async fn connect(to: SocketAddr, tls: Option<&Tls>) -> anyhow::Result<Channel> {
-    // With a connector of our own tonic does not ask for TLS: it is that connector's matter.
+    // With a custom connector, tonic does not set up TLS; the connector does.
     let endpoint = Endpoint::from_shared(format!("http://{to}"))?.tcp_nodelay(true);
     let Some(tls) = tls.cloned() else { return Ok(endpoint.connect().await?) };
     let connector = tower::service_fn(move |_: Uri| {
@@ -65,8 +65,8 @@ fn key(number: usize) -> Vec<u8> {
 }
 
 impl Etcd {
-    /// Starts three members, if the program is there, all of them under this. Clients speak TLS if it is given, by the
-    /// certificate in the folder.
+    /// Starts three etcd members with the given wrapper, if etcd is installed. If `tls` is given, clients use TLS with
+    /// the server certificate in the directory.
     pub(crate) async fn form(folder: &Path, under: Under, tls: Option<&Tls>) -> anyhow::Result<Option<Self>> {
         let Some(program) = peers::find("etcd") else { return Ok(None) };
         let addresses: Vec<(SocketAddr, SocketAddr)> =
@@ -98,8 +98,9 @@ impl Etcd {
         Ok(Some(Self { members, leader, tls: tls.cloned(), puts_to: 0 }))
     }
 
-    /// The store alone in its place, by this `woad-bench-store`: a process each that answers the same calls, peers with mutual
-    /// TLS. It takes puts at a follower. After each flush it sleeps for `delay`, if that is given.
+    /// Starts three members of the bare store instead, using this `woad-bench-store` binary. They serve the same calls,
+    /// use mutual TLS between them, and receive puts at a follower. If `delay` is given, they sleep that long after
+    /// each flush.
     pub(crate) async fn store(
         program: &Path,
         folder: &Path,
@@ -119,7 +120,7 @@ impl Etcd {
             if at > 1 {
                 let file = folder.join("store-1").join(format!("token-{at}"));
                 let read = async || std::fs::read_to_string(&file).ok();
-                command.arg(eventually("the first member leaves a token", FORM_WITHIN, read).await?.0);
+                command.arg(eventually("the first member writes a join token", FORM_WITHIN, read).await?.0);
             }
             members.push((peers::start(&mut command, &own.join("log"))?, client));
         }
@@ -127,7 +128,7 @@ impl Etcd {
         Ok(Self { members, leader, tls: None, puts_to: 1 })
     }
 
-    /// Which member leads, once one does.
+    /// Waits until a member is the leader, and returns its index.
     async fn agree(members: &[(Child, SocketAddr)], tls: Option<&Tls>) -> anyhow::Result<usize> {
         let leads = async |address: SocketAddr| {
             let channel = connect(address, tls).await.ok()?;
@@ -143,7 +144,7 @@ impl Etcd {
             }
             None
         };
-        Ok(eventually("one of three members leads", FORM_WITHIN, look).await?.0)
+        Ok(eventually("one of the three members is the leader", FORM_WITHIN, look).await?.0)
     }
 
     fn address(&self, place: usize) -> anyhow::Result<SocketAddr> {
@@ -151,7 +152,8 @@ impl Etcd {
         Ok(self.members.get(at).context("no member")?.1)
     }
 
-    /// Puts to the leader, gets at a follower, over so many connections with one request under way on each.
+    /// Runs a workload over this many connections, with one request in flight on each. Gets go to a follower; puts go
+    /// to etcd's leader or to a follower of the store.
     pub(crate) async fn run(&self, ask: Ask, connections: usize) -> anyhow::Result<Rate> {
         let to = self.address(match ask {
             Ask::Puts { .. } => self.puts_to,

@@ -1,5 +1,5 @@
-//! What users notice of a lost leader, of a planned change of leaders, and of the restart of both followers: two clients at
-//! each node that stays, one of which asks for tokens, the other revokes some, one after the other.
+//! The effect on clients of losing the leader, of a planned leadership transfer, and of restarting both followers. Each
+//! remaining node has two clients that send requests sequentially: one requests tokens and the other revokes tokens.
 
 use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
@@ -12,34 +12,34 @@ use crate::load::{self, Ask, Call, Mint};
 use crate::report::{Report, Row};
 use crate::world::{Cluster, START_WITHIN, ask_token, ready_within, send_token};
 
-/// Times that each is done.
+/// The number of times that each scenario is run.
 const TIMES: usize = 3;
-/// Both clients run for so long before and after.
+/// How long the clients run before and after the disruption.
 const AROUND: Duration = Duration::from_millis(1_500);
-/// Between two requests of a client.
+/// The pause between two requests of a client.
 const THINKS: Duration = Duration::from_millis(2);
-/// Between two tries of one that failed.
+/// The pause before a failed request is retried.
 const AGAIN: Duration = Duration::from_millis(50);
-/// Tokens to be revoked, more than any run uses.
+/// The number of tokens issued for revocation, more than any run uses.
 const REVOKED: usize = 12_000;
 const CONNECTIONS: usize = 24;
 
-/// What the clients have seen.
+/// The failures and acknowledgements that the clients observed.
 #[derive(Default)]
 struct Seen {
-    /// Token requests that were not answered 200 at the first try, and at the second.
+    /// The numbers of token requests that did not get a 200 at the first attempt, and at the second.
     tokens: Cell<[usize; 2]>,
-    /// The same of revocations.
+    /// The numbers of revocations that did not get a 200 at the first attempt, and at the second.
     writes: Cell<[usize; 2]>,
     asked: Cell<usize>,
     acknowledged: RefCell<Vec<Instant>>,
-    /// When the clients ended: writes that never came back are a gap, too.
+    /// When the clients stopped. Writes that never resumed count as a gap too.
     ended: Cell<Option<Instant>>,
     limit: RefCell<String>,
 }
 
 impl Seen {
-    /// The longest time without an acknowledged write.
+    /// Returns the longest time without an acknowledged write.
     fn gap(&self) -> Duration {
         let mut moments = self.acknowledged.borrow().clone();
         moments.extend(self.ended.get());
@@ -48,7 +48,8 @@ impl Seen {
     }
 }
 
-/// Whether one of two tries was answered 200, each on a connection that is there; counts those that were not.
+/// Sends a request up to twice, each time on a new connection, and returns whether it got a 200. Counts the failed
+/// attempts.
 async fn careful(call: &Call, ask: &Ask, failed: &Cell<[usize; 2]>) -> bool {
     for at in 0..2 {
         if call.once(ask).await.is_ok_and(|status| status == StatusCode::OK) {
@@ -64,7 +65,7 @@ async fn careful(call: &Call, ask: &Ask, failed: &Cell<[usize; 2]>) -> bool {
     false
 }
 
-/// Runs the clients at these nodes while something is done.
+/// Runs the clients against these nodes while an action disrupts the cluster.
 async fn watched<T>(
     calls: Vec<Call>,
     revoked: &RefCell<Vec<Ask>>,
@@ -107,7 +108,7 @@ async fn tokens(cluster: &Cluster) -> anyhow::Result<RefCell<Vec<Ask>>> {
     Ok(RefCell::new(work.into_tokens().iter().map(|token| send_token("/revoke", token)).collect()))
 }
 
-/// A row of gaps, from the run in the middle.
+/// Builds a row that reports the longest write gap of the median run.
 fn row(name: &str, mut runs: Vec<Seen>, extra: &str) -> Row {
     runs.sort_by_key(Seen::gap);
     let worst = runs.last().map(Seen::gap).unwrap_or_default();
@@ -129,7 +130,7 @@ fn row(name: &str, mut runs: Vec<Seen>, extra: &str) -> Row {
         ))
 }
 
-/// All rows. The cluster is whole again afterwards.
+/// Runs all scenarios and adds their rows. All nodes are running again afterwards.
 pub(crate) async fn run(cluster: &mut Cluster, report: &mut Report) -> anyhow::Result<()> {
     let mut runs = Vec::new();
     for _ in 0..TIMES {

@@ -1,4 +1,5 @@
-//! Refresh families, begun as an application begins them: a person who is signed in, a code, its redemption.
+//! Refresh token families, created as a client creates them: a signed-in user, an authorization code, and its
+//! redemption.
 
 use std::cell::{Cell, RefCell};
 use std::net::Ipv4Addr;
@@ -9,18 +10,17 @@ use woad_tests::{Application, Person};
 
 use crate::world::{self, Browser, Cluster, browser};
 
-/// Sign-ins under way: their hashes take the machine.
+/// The number of concurrent sign-ins. Password hashing saturates the machine.
 const SIGN_INS: usize = 6;
-/// Code flows under way.
 const FLOWS: usize = 64;
-/// Families of one person with one application that a node keeps; for another the oldest goes.
+/// The number of families that a node keeps per user and client; a further one evicts the oldest.
 pub(crate) const MOST_OF_A_PERSON: usize = 100;
 
-/// Signs everybody in, at all nodes alike.
+/// Signs all users in, spread evenly over the nodes.
 pub(crate) async fn sign_in(cluster: &Cluster, people: &[Person]) -> anyhow::Result<Vec<Browser>> {
     let places = people.iter().zip(cluster.nodes().iter().cycle()).zip(1_u32..);
     let browsers = stream::iter(places).map(async |((person, node), number)| {
-        // From everywhere, as people come.
+        // Give each user a separate source address, as real users have.
         let from = Ipv4Addr::from_bits(Ipv4Addr::new(127, 2, 0, 0).to_bits() + number);
         let mut browser = browser(node, from, &cluster.realm);
         world::sign_in(&mut browser, person).await?;
@@ -30,16 +30,16 @@ pub(crate) async fn sign_in(cluster: &Cluster, people: &[Person]) -> anyhow::Res
     browsers.buffered(SIGN_INS).try_collect().await
 }
 
-/// Live families with one application, by their current tokens.
+/// The live families of one client, represented by their current refresh tokens.
 pub(crate) struct Families {
     pub(crate) application: Application,
     pub(crate) tokens: RefCell<Vec<String>>,
-    /// Runs over them so far: each begins elsewhere.
+    /// The number of runs so far, so that each run starts at a different family.
     pub(crate) runs: Cell<usize>,
 }
 
 impl Families {
-    /// None yet.
+    /// Creates an empty set.
     pub(crate) const fn new(application: Application) -> Self {
         Self { application, tokens: RefCell::new(Vec::new()), runs: Cell::new(0) }
     }
@@ -48,14 +48,14 @@ impl Families {
         self.tokens.borrow().len()
     }
 
-    /// Begins more until there are at least so many, everybody having as many as everybody else.
+    /// Creates families until there are at least `count`, with the same number for each user.
     pub(crate) async fn grow(&self, browsers: &mut [Browser], count: usize) -> anyhow::Result<()> {
         let (have, each) = (self.count() / browsers.len(), count.div_ceil(browsers.len()));
-        ensure!(each <= MOST_OF_A_PERSON, "{each} families of a person: more people are needed");
+        ensure!(each <= MOST_OF_A_PERSON, "{each} families per user is too many: more users are needed");
         self.begin(browsers, each - have.min(each)).await
     }
 
-    /// Begins so many for everybody.
+    /// Creates this many families for each user.
     pub(crate) async fn begin(&self, browsers: &mut [Browser], each: usize) -> anyhow::Result<()> {
         stream::iter(browsers.iter_mut().map(anyhow::Ok))
             .try_for_each_concurrent(FLOWS, async |browser| {

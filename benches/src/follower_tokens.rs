@@ -1,4 +1,4 @@
-//! Tokens at a follower of three: what each costs once a quorum has to confirm what it rests on.
+//! Token issuance at a follower of three nodes, where a quorum must confirm the state that each token is based on.
 
 use crate::limit::Waits;
 use crate::load::Repeat;
@@ -6,7 +6,7 @@ use crate::measure::{self, READERS, TIMES};
 use crate::report::{Report, Row};
 use crate::world::{Cluster, ask_token};
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(cluster: &Cluster, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let asks = [ask_token()];

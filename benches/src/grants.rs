@@ -1,5 +1,5 @@
-//! Grants of which nothing is stored: the polls of devices whose users have not decided yet, and the exchange of tokens;
-//! beside npm's `oidc-provider` in one process, as the node is.
+//! Grants that store nothing: polls by devices whose users have not decided yet, and token exchange. Both are compared
+//! with npm's `oidc-provider`, which like the node runs as one process.
 
 use std::path::Path;
 use std::time::Instant;
@@ -22,11 +22,11 @@ use crate::world::{SCOPE, ask_token, form, make_realm};
 const DEVICE: &str = "urn:ietf:params:oauth:grant-type:device_code";
 const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
 const ACCESS_TOKEN: &str = "urn:ietf:params:oauth:token-type:access_token";
-/// Devices that wait; a program of each polls.
+/// The number of pending devices, each of which polls.
 const DEVICES: usize = 200;
 
-/// Polls of devices in turn, more often than a device may ask. Woad then answers `slow_down`, `oidc-provider` the same as
-/// before: both count.
+/// Polls for each device in rotation, more often than a device is allowed to. Woad then responds with `slow_down` and
+/// `oidc-provider` with `authorization_pending`; both are accepted.
 struct Polls<'a>(Repeat<'a>);
 
 impl Work for Polls<'_> {
@@ -41,7 +41,7 @@ impl Work for Polls<'_> {
     }
 }
 
-/// A server's member of an answer.
+/// Sends a request and returns one field of the JSON response.
 async fn ask(call: &Call, ask: &Ask, member: &str) -> anyhow::Result<String> {
     let answer = call.answer(0, ask).await?;
     let body: Value = serde_json::from_slice(answer.body())?;
@@ -66,7 +66,7 @@ async fn exchange(call: &Call) -> anyhow::Result<Vec<Ask>> {
     Ok(vec![Ask::post("/token", form(&asked).into())])
 }
 
-/// A server and what it is asked.
+/// A server under test and the requests to send to it.
 struct Side<'a> {
     call: &'a Call,
     process: u32,
@@ -108,7 +108,7 @@ impl What {
     }
 }
 
-/// Both rows.
+/// Runs both scenarios and adds their rows.
 pub(crate) async fn run(node: &Node, folder: &Path, cpu: Option<usize>, report: &mut Report) -> anyhow::Result<()> {
     let realm = make_realm(&node.admin, "grants", "ES256").await?;
     let client = json!({

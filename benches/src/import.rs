@@ -1,4 +1,5 @@
-//! `woadctl import file` beside the same people made by SCIM, each through a follower of a fresh cluster of three.
+//! `woadctl import file` compared with creating the same users over SCIM, each through a follower of a fresh three-node
+//! cluster.
 
 use std::fmt::Write as _;
 use std::process::Stdio;
@@ -14,9 +15,9 @@ use crate::report::{Report, Row};
 use crate::scim::Provisioner;
 use crate::world::Cluster;
 
-/// SCIM creates under way: more make it no faster.
+/// The number of concurrent SCIM creates; more do not increase the rate.
 const IN_FLIGHT: usize = 64;
-/// How often it is looked up how far an import is.
+/// How often the progress of an import is checked.
 const LOOK: Duration = Duration::from_millis(50);
 
 pub(crate) fn name(number: usize) -> String {
@@ -35,7 +36,8 @@ fn lines(count: usize) -> String {
     })
 }
 
-/// Imports so many people. Says how many a second, and how many times as long the last tenth of them took as the first.
+/// Imports `count` users. Returns the users per second, and the ratio of the time for the last tenth to that for the
+/// first.
 pub(crate) async fn import(cluster: &Cluster, count: usize) -> anyhow::Result<(f64, f64)> {
     let [node, _] = cluster.followers()?;
     let file = node.data().join("import.jsonl");
@@ -65,7 +67,7 @@ pub(crate) async fn import(cluster: &Cluster, count: usize) -> anyhow::Result<(f
 }
 
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
-    ensure!(count >= 1_000, "fewer than 1000 people are imported too quickly to be measured");
+    ensure!(count >= 1_000, "an import of fewer than 1000 users is too short to measure");
     bench::run(async |folder, _, report: &mut Report| {
         let cluster = Cluster::form(folder).await?;
         let provisioner = Provisioner::register(&cluster).await?;

@@ -1,4 +1,4 @@
-//! Searches in the page where people choose their institute: among 10,000, beside the same among 100.
+//! Searches on the page where users choose their SAML IdP: among 10,000 IdPs, compared with 100.
 
 use std::time::Duration;
 
@@ -14,13 +14,13 @@ use crate::world::Cluster;
 use crate::{bench, load};
 
 const SIZES: [usize; 2] = [100, 10_000];
-/// What is typed, and how many it finds.
+/// Each search string, and how many IdPs it matches.
 const QUESTIONS: [(&str, &str); 4] =
     [("u", "all"), ("aalberg", "one in a hundred"), ("university+aalberg+0", "one"), ("nowhere", "none")];
 const RUNS: usize = 9;
 const EACH: Duration = Duration::from_millis(300);
 
-/// Connects a federation of so many institutes as the manager `of-COUNT`, and waits until they are loaded.
+/// Adds a federation of `count` IdPs as the identity source `of-COUNT`, and waits until they are loaded.
 async fn connect(cluster: &Cluster, server: &Documents, key: &SamlKey, count: usize) -> anyhow::Result<()> {
     let document = saml::federation(key, (0..count).map(|number| saml::entity(number, &[key], &[])), 86_400)?;
     let settings = json!({
@@ -36,12 +36,12 @@ async fn connect(cluster: &Cluster, server: &Documents, key: &SamlKey, count: us
         admin.show(&format!("{managers}/of-{count}")).await.ok()?.pointer("/sync/last/read").and_then(Value::as_u64)
     };
     let (read, _) = eventually("the federation is loaded", Duration::from_secs(300), loaded).await?;
-    ensure!(read == count as u64, "{read} institutes of {count}");
+    ensure!(read == count as u64, "loaded {read} of {count} identity providers");
     Ok(())
 }
 
 pub(crate) fn run() -> anyhow::Result<()> {
-    ensure!(saml::is_installed(), "xmlsec1 is needed: scripts/setup.sh test");
+    ensure!(saml::is_installed(), "xmlsec1 is required: run scripts/setup.sh test");
     bench::run(async |folder, _, report: &mut Report| {
         let mut cluster = Cluster::form(folder).await?;
         cluster.restart(|site| site.sections.push_str("\n[outgoing]\nallow = ['127.0.0.0/8']\n")).await?;
@@ -55,7 +55,7 @@ pub(crate) fn run() -> anyhow::Result<()> {
             for _ in 0..RUNS {
                 for (count, rates) in SIZES.into_iter().zip(&mut all) {
                     let asks = [Ask::get(format!("/login/with/of-{count}/institutes?search={question}"))];
-                    // The first search at a node builds its index.
+                    // The first search on a node builds its index.
                     call.once(&asks[0]).await?;
                     rates.add(load::run(&call, 1, &Repeat::new(&asks, EACH, "name=\"search\"")).await?);
                 }

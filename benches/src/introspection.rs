@@ -9,17 +9,17 @@ use crate::measure::{self, READERS, RUNS, Runs, TIMES};
 use crate::report::{Report, Row};
 use crate::world::{Cluster, ask_token, send_token};
 
-/// Bytes of a value that etcd is asked for: about what a client's record takes.
+/// The size of the values read from etcd: about that of a client record.
 const VALUE: usize = 750;
 
-/// A token that rests on its client alone.
+/// Issues a token whose validity depends only on its client.
 pub(crate) async fn token_of_client(cluster: &Cluster) -> anyhow::Result<String> {
     let work = Mint::new(ask_token(), 1);
     load::run(&cluster.call_by(&cluster.client, cluster.followers()?)?, 1, &work).await?;
     work.into_tokens().pop().context("no token")
 }
 
-/// Asks a follower about one live token: each answer rests on a `ReadIndex` that a quorum confirmed.
+/// Introspects one live token at a follower. Each response relies on a `ReadIndex` that a quorum confirmed.
 pub(crate) async fn run(
     cluster: &Cluster,
     etcd: Option<&Etcd>,

@@ -1,4 +1,4 @@
-//! What takes long to load: many people, many refresh families, many issued tokens, in one cluster of three.
+//! Benchmarks that take long to set up: many users, refresh token families and issued tokens in one three-node cluster.
 
 mod disk;
 mod families;
@@ -13,7 +13,7 @@ use crate::bench;
 use crate::scim::Provisioner;
 use crate::world::Cluster;
 
-/// How many of each.
+/// The numbers of users, families and tokens.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sizes {
     users: usize,
@@ -22,27 +22,28 @@ pub(crate) struct Sizes {
 }
 
 impl Sizes {
-    /// From `--users N`, `--families N`, `--tokens N`; what is not said is what `make bench` takes.
+    /// Parses `--users N`, `--families N` and `--tokens N`. Omitted options default to the sizes that `make bench`
+    /// uses.
     ///
     /// # Errors
-    /// For another word, or what is no number above zero.
+    /// When an option is unknown, or a value is not a positive number.
     pub(crate) fn parse(words: &[&str]) -> anyhow::Result<Self> {
         let mut sizes = Self { users: 1_000_000, families: 1_000_000, tokens: 10_000_000 };
         for pair in words.chunks(2) {
-            let [name, number] = pair else { bail!("a number is missing behind {pair:?}") };
+            let [name, number] = pair else { bail!("a number is missing after {pair:?}") };
             let size = match *name {
                 "--users" => &mut sizes.users,
                 "--families" => &mut sizes.families,
                 "--tokens" => &mut sizes.tokens,
-                _ => bail!("{name:?} is none of --users, --families, --tokens"),
+                _ => bail!("unknown option {name:?}: expected --users, --families or --tokens"),
             };
-            *size = number.parse().ok().filter(|number| *number > 0).with_context(|| format!("no count: {number}"))?;
+            *size = number.parse().ok().filter(|number| *number > 0).with_context(|| format!("not a positive number: {number}"))?;
         }
         Ok(sizes)
     }
 }
 
-/// All rows.
+/// Runs the benchmarks and prints the table.
 pub(crate) fn run(sizes: Sizes) -> anyhow::Result<()> {
     bench::run(async |folder, flush, report| {
         let mut cluster = Cluster::form(folder).await?;

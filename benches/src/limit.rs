@@ -1,50 +1,51 @@
-//! What held a row's rate, as far as what was measured says.
+//! Identifies the bottleneck of a row, as far as the measurements show it.
 
 use std::time::{Duration, Instant};
 
 use crate::machine::{busy, cpu_time, cpus_of_machine};
 
-/// Shares above which a resource is the limit: the rest is lost to waking and to the kernel's own count.
+/// The utilisation above which a resource is the bottleneck. The remainder is lost to wake-ups and to the kernel's
+/// accounting.
 const FULL: f64 = 0.9;
 
-/// Reads what is used from now on.
+/// Measures CPU usage from the time it is started.
 pub(crate) struct Meter {
     busy: Option<Duration>,
     load: Duration,
     start: Instant,
 }
 
-/// What was used.
+/// CPU utilisation during a measurement.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Used {
-    /// Of all processors, by anybody.
+    /// The share of all CPUs used by any process.
     machine: f64,
-    /// Of one, by the load's only thread.
+    /// The share of one CPU used by the load generator's single thread.
     load: f64,
 }
 
-/// What a request waits for while no processor is full.
+/// The thing that requests wait for when no CPU is saturated.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Waits {
-    /// The one before it.
+    /// The previous request.
     Turn,
-    /// The disk.
+    /// A disk flush.
     Flush,
-    /// Answers of other nodes.
+    /// Responses from other nodes.
     Peers,
-    /// A thread of the pool that hashes passwords.
+    /// A thread of the password hashing pool.
     Pool,
-    /// A leader, or a node that starts.
+    /// A new leader, or a node that is starting.
     Nodes,
 }
 
 impl Waits {
-    /// Of so many requests at once, each of which writes.
+    /// Returns the wait cause for this many concurrent writes.
     pub(crate) const fn durable(in_flight: usize) -> Self {
         if in_flight == 1 { Self::Turn } else { Self::Flush }
     }
 
-    /// Of so many that only read.
+    /// Returns the wait cause for this many concurrent reads.
     pub(crate) const fn reads(in_flight: usize) -> Self {
         if in_flight == 1 { Self::Turn } else { Self::Peers }
     }
@@ -75,7 +76,7 @@ impl Meter {
 }
 
 impl Used {
-    /// The resource of which nothing was left, or what was waited for.
+    /// Describes the saturated resource or, if there is none, the wait cause.
     pub(crate) fn limit(self, waits: Waits) -> String {
         let Self { machine, load } = self;
         let percent = machine.min(1.0) * 100.0;
@@ -89,7 +90,7 @@ impl Used {
     }
 }
 
-/// The same for a server that is alone on its processor, of which it used so many percent.
+/// Describes the bottleneck of a server that is pinned to its own CPU and used this percentage of it.
 pub(crate) fn of_pinned(percent: f64) -> String {
     if percent >= FULL * 100.0 { format!("server's core {percent:.0} %") } else { format!("load; core {percent:.0} %") }
 }

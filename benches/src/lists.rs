@@ -1,5 +1,5 @@
-//! People, groups and lists alone, at one node: every way in which they are got, listed, searched and ordered, by SCIM
-//! and in the console, with few people and with many.
+//! Lists on a single node: every way to get, list, search and sort users and groups, over SCIM and in the console, with
+//! few users and with many.
 
 mod groups;
 mod kinds;
@@ -22,16 +22,17 @@ use crate::report::{Report, Row, progress};
 use crate::scim::{Provisioner, USERS};
 use crate::world::{Cluster, START_WITHIN, ready_within};
 
-/// What the others are compared with.
+/// The number of users to compare with.
 const FEW: usize = 1_000;
-/// Clients, each with one request under way: as many as lists that look at everybody are made at once.
+/// The number of clients, each with one request in flight. It equals the number of full scans that a node runs
+/// concurrently.
 const CLIENTS: usize = 4;
-/// Creates under way, and between two lines that tell how far it is.
+/// The number of concurrent creates, and the number of creates between two progress messages.
 const CREATES: (usize, usize) = (64, 20_000);
-/// Lists are whole again after a start, and a node is idle after many writes, within this.
+/// The time within which the in-memory lists must be complete after a start, and a node must be idle after many writes.
 const WHOLE_WITHIN: Duration = Duration::from_secs(120);
 
-/// Makes people until there are so many.
+/// Creates users until there are `count`.
 pub(crate) async fn load(call: &Call, by: &Provisioner, count: usize) -> anyhow::Result<()> {
     let (in_flight, at_once) = CREATES;
     while by.made() < count {
@@ -41,7 +42,8 @@ pub(crate) async fn load(call: &Call, by: &Provisioner, count: usize) -> anyhow:
     Ok(())
 }
 
-/// Waits until the node is idle: the database still merges what was written, which takes a processor from the lists.
+/// Waits until the node is idle. The database is still compacting what was written, which would take a CPU away from
+/// the lists.
 pub(crate) async fn idle(cluster: &Cluster) -> anyhow::Result<()> {
     let process = cluster.leader()?.process()?;
     let start = Instant::now();
@@ -55,12 +57,12 @@ pub(crate) async fn idle(cluster: &Cluster) -> anyhow::Result<()> {
     }
 }
 
-/// A node with people, each in a group of a hundred, and one of them in many more.
+/// A node with users, each in a group of a hundred, and one of them in many more groups.
 struct Loaded {
     cluster: Cluster,
     provisioner: Provisioner,
     groups: Groups,
-    /// The id of the person who is in many groups.
+    /// The ID of the user who is in many groups.
     busy: String,
 }
 
@@ -92,12 +94,12 @@ impl Loaded {
     }
 }
 
-/// A row for each kind of request: with many people, beside the same with few in turn.
+/// Adds a row for each scenario, alternating between the node with many users and the one with few.
 async fn measure(few: &Loaded, many: &Loaded, report: &mut Report) -> anyhow::Result<()> {
     let users = many.provisioner.made();
     for (fewer, more) in few.kinds().await?.iter().zip(&many.kinds().await?) {
         let (warm_up, run) = TIMES;
-        let bytes = more.call.answer(0, more.asks.first().context("nothing is asked")?).await?.body().len();
+        let bytes = more.call.answer(0, more.asks.first().context("the scenario has no requests")?).await?.body().len();
         load::run(&fewer.call, CLIENTS, &Repeat::new(&fewer.asks, warm_up, fewer.needle)).await?;
         load::run(&more.call, CLIENTS, &Repeat::new(&more.asks, warm_up, more.needle)).await?;
         let (mut theirs, mut ours, meter) = (Rates::default(), Rates::default(), Meter::start());
@@ -113,7 +115,7 @@ async fn measure(few: &Loaded, many: &Loaded, report: &mut Report) -> anyhow::Re
     Ok(())
 }
 
-/// How long after a start it takes until everybody is found again.
+/// Returns the time from a node's start until a search over all users succeeds again.
 async fn whole_after_start(cluster: &mut Cluster, by: &Provisioner) -> anyhow::Result<Duration> {
     let node = cluster.leader_mut()?;
     node.terminate().await?;
@@ -123,18 +125,18 @@ async fn whole_after_start(cluster: &mut Cluster, by: &Provisioner) -> anyhow::R
     let call = by.call([cluster.leader()?], cluster)?;
     let everybody = Ask::get(format!("{USERS}?count=0&filter={}", crate::world::encoded("userName co \"user\"")));
     while call.once(&everybody).await? != StatusCode::OK {
-        ensure!(start.elapsed() < WHOLE_WITHIN, "the lists are not whole within {WHOLE_WITHIN:?}");
+        ensure!(start.elapsed() < WHOLE_WITHIN, "the lists are not complete within {WHOLE_WITHIN:?}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     Ok(start.elapsed())
 }
 
-/// A row that says how many were made a second.
+/// Builds a row that reports how many items were created per second.
 fn made(what: String, count: usize, since: Instant) -> anyhow::Result<Row> {
     Ok(Row::new(what, f64::from(u32::try_from(count)?) / since.elapsed().as_secs_f64(), "/s"))
 }
 
-/// All rows, with so many people.
+/// Runs all list benchmarks with this many users.
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
     bench::run(async |folder, _, report: &mut Report| {
         let few = Loaded::new(&folder.join("few"), FEW).await?;

@@ -1,4 +1,4 @@
-//! A closed loop: so many connections, each with one request under way.
+//! A closed-loop load generator: a fixed number of connections, each with one request in flight.
 
 mod rates;
 mod work;
@@ -20,22 +20,23 @@ pub(crate) use self::work::{Mint, Once, Repeat, Times};
 use crate::world::http::Connection;
 use crate::world::{Tls, basic};
 
-/// A single request is given up after this long.
+/// The timeout of a single request.
 const ANSWERS: Duration = Duration::from_secs(10);
 
-/// Where requests go, and what all of them say.
+/// The addresses that requests are sent to, and the headers and options that they share.
 #[derive(Clone)]
 pub(crate) struct Call {
     to: Vec<SocketAddr>,
     headers: HeaderMap,
     apart: bool,
-    /// Between an answer and the next request of a connection.
+    /// The pause between a response and the connection's next request.
     thinks: Option<Duration>,
     tls: Option<Tls>,
 }
 
 impl Call {
-    /// To these addresses in turn, as this client posts forms to a host.
+    /// Creates a target that posts forms to these addresses in rotation, for this host and authenticated as this
+    /// client.
     pub(crate) fn by_client(to: Vec<SocketAddr>, host: &str, client: &Client) -> anyhow::Result<Self> {
         let call = Self { to, headers: HeaderMap::new(), apart: false, thinks: None, tls: None };
         call.with(HOST, host)?
@@ -43,39 +44,39 @@ impl Call {
             .with(CONTENT_TYPE, "application/x-www-form-urlencoded")
     }
 
-    /// Over TLS, if that is given.
+    /// Uses TLS if a configuration is given.
     pub(crate) fn over(self, tls: Option<Tls>) -> Self {
         Self { tls, ..self }
     }
 
-    /// Says this as well, or instead.
+    /// Adds or replaces a header.
     pub(crate) fn with(mut self, name: HeaderName, value: &str) -> anyhow::Result<Self> {
         self.headers.insert(name, HeaderValue::from_str(value)?);
         Ok(self)
     }
 
-    /// Does not say this.
+    /// Removes a header.
     pub(crate) fn without(mut self, name: &HeaderName) -> Self {
         self.headers.remove(name);
         self
     }
 
-    /// Each connection from an address of its own, as people come.
+    /// Gives each connection its own source address, as real users have.
     pub(crate) fn apart(self) -> Self {
         Self { apart: true, ..self }
     }
 
-    /// With so long a pause between an answer and the next request of a connection.
+    /// Pauses this long between a response and the connection's next request.
     pub(crate) fn thinking(self, pause: Duration) -> Self {
         Self { thinks: Some(pause), ..self }
     }
 
-    /// One request to the first address, on a connection of its own.
+    /// Sends one request to the first address on a new connection, with a timeout.
     pub(crate) async fn once(&self, ask: &Ask) -> anyhow::Result<StatusCode> {
         Ok(tokio::time::timeout(ANSWERS, self.answer(0, ask)).await??.status())
     }
 
-    /// The same, as this worker, however long it takes.
+    /// Sends one request to the first address as this worker, without a timeout.
     pub(crate) async fn answer(&self, worker: usize, ask: &Ask) -> anyhow::Result<Response<Bytes>> {
         let to = *self.to.first().context("no address")?;
         self.connect(worker, to).await?.send(self.request(ask)?).await
@@ -90,14 +91,14 @@ impl Call {
     }
 
     async fn connect(&self, worker: usize, to: SocketAddr) -> anyhow::Result<Connection> {
-        // All of 127.0.0.0/8 is this machine.
+        // All of 127.0.0.0/8 is loopback.
         let [high, low] = u16::try_from(worker)?.to_be_bytes();
         let from = if self.apart { Ipv4Addr::new(127, 1, high, low) } else { Ipv4Addr::LOCALHOST };
         Connection::open(from, to, self.tls.as_ref()).await
     }
 }
 
-/// One request.
+/// The method, path and body of a request.
 #[derive(Clone, Debug)]
 pub(crate) struct Ask {
     method: Method,
@@ -114,21 +115,21 @@ impl Ask {
         Self { method: Method::GET, path: Cow::Owned(path), body: Bytes::new() }
     }
 
-    /// A change of what this one asks for.
+    /// Builds a PATCH request for the same path.
     pub(crate) fn patch(&self, body: Bytes) -> Self {
         Self { method: Method::PATCH, path: self.path.clone(), body }
     }
 }
 
-/// Where requests come from, and where answers go.
+/// A source of requests that also checks their responses.
 pub(crate) trait Work {
-    /// The next request of a connection, or `None` when it is over.
+    /// Returns a connection's next request, or `None` when the workload is finished.
     fn next(&self, worker: usize) -> Option<Ask>;
-    /// Whether the answer to it is what it has to be; anything else ends the bench.
+    /// Returns whether the response is as expected. An unexpected response aborts the benchmark.
     fn accept(&self, worker: usize, answer: &Response<Bytes>) -> bool;
 }
 
-/// What a run came to.
+/// The throughput and latency of one run.
 #[derive(Clone, Debug)]
 pub(crate) struct Rate {
     pub(crate) per_second: f64,
@@ -139,7 +140,7 @@ pub(crate) struct Rate {
 }
 
 impl Rate {
-    /// Of requests that took so long each, all within that time.
+    /// Computes the statistics from the latency of each request and the total elapsed time.
     pub(crate) fn of(each: &mut [Duration], took: Duration) -> Self {
         each.sort_unstable();
         let requests = u32::try_from(each.len()).unwrap_or(u32::MAX);
@@ -148,13 +149,13 @@ impl Rate {
     }
 }
 
-/// The value that this percentage does not exceed.
+/// Returns the value at this percentile of a sorted slice.
 pub(crate) fn percentile(sorted: &[Duration], percent: usize) -> Duration {
     let at = (sorted.len() * percent).div_ceil(100).saturating_sub(1);
     sorted.get(at).copied().unwrap_or_default()
 }
 
-/// The run in the middle, by a figure.
+/// Returns the median run, ordered by the given key.
 pub(crate) fn median<T: Clone>(mut runs: Vec<T>, figure: impl Fn(&T) -> f64) -> anyhow::Result<T> {
     runs.sort_by(|a, b| figure(a).total_cmp(&figure(b)));
     runs.get(runs.len() / 2).cloned().context("no runs")
@@ -173,7 +174,7 @@ async fn worker(
         let answer = connection.send(request).await?;
         took.push(start.elapsed());
         let text = || String::from_utf8_lossy(answer.body());
-        ensure!(work.accept(number, &answer), "{} answered {}: {}", ask.path, answer.status(), text());
+        ensure!(work.accept(number, &answer), "{} responded with {}: {}", ask.path, answer.status(), text());
         if let Some(pause) = call.thinks {
             tokio::time::sleep(pause).await;
         }

@@ -1,5 +1,5 @@
-//! How latency rises with load: tokens at one node that has a processor to itself, and durable transactions through a follower
-//! beside etcd's puts. One run a point.
+//! Latency as a function of load: tokens at one node with a dedicated CPU, and durable transactions through a follower
+//! compared with etcd puts. Each point is one run.
 
 use std::time::Duration;
 
@@ -14,15 +14,15 @@ use crate::plot::{Curve, Panel, Point};
 use crate::report::{Report, Row, Share};
 use crate::world::{Cluster, ask_token, machine, make_realm};
 
-/// Connections, each with one request under way.
+/// The connection counts to measure. Each connection has one request in flight.
 const CONNECTIONS: [usize; 8] = [1, 2, 4, 8, 16, 32, 64, 128];
-/// Before each run, and each run.
+/// The duration of the warm-up before each run, and of the run itself.
 const WARM_UP: Duration = Duration::from_millis(300);
 const RUN: Duration = Duration::from_millis(1500);
-/// Transactions under way, and of each run.
+/// For each point, the number of concurrent transactions and their total.
 const TRANSACTIONS: [(usize, usize); 6] = [(1, 600), (4, 2000), (16, 4000), (64, 6000), (128, 6000), (256, 8000)];
 
-/// A row a curve, each with what held it at the end.
+/// Adds the panel to the report, and one row per curve with its bottleneck at the highest load.
 fn rows(panel: Panel, limits: &[String], report: &mut Report) {
     for (curve, limit) in panel.curves.iter().zip(limits) {
         let name = format!("{}, {}: most under rising load", panel.title, curve.who);
@@ -31,7 +31,7 @@ fn rows(panel: Panel, limits: &[String], report: &mut Report) {
     report.show(panel);
 }
 
-/// Tokens of one node.
+/// Measures the curve for token issuance on one node.
 pub(crate) async fn tokens(node: &Node, pinned: bool, report: &mut Report) -> anyhow::Result<()> {
     let realm = make_realm(&node.admin, "curve", "ES256").await?;
     let client = machine(&node.admin, &realm).await?;
@@ -52,7 +52,7 @@ pub(crate) async fn tokens(node: &Node, pinned: bool, report: &mut Report) -> an
     Ok(())
 }
 
-/// Transactions of three nodes.
+/// Measures the curve for durable transactions on three nodes.
 pub(crate) async fn transactions(cluster: &Cluster, etcd: Option<&Etcd>, report: &mut Report) -> anyhow::Result<()> {
     let (mut ours, mut theirs) = (Vec::new(), Vec::new());
     let (mut of_ours, mut of_theirs) = (String::new(), String::new());

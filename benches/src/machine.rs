@@ -1,4 +1,4 @@
-//! The machine: who uses it, and how much each process does.
+//! Measures the machine's load and the resource usage of individual processes.
 
 use std::fs::read_to_string;
 use std::process::Command;
@@ -6,23 +6,23 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 
-/// Linux counts processor time in hundredths of a second (`USER_HZ`).
+/// Linux counts CPU time in hundredths of a second (`USER_HZ`).
 const TICKS_PER_SECOND: f64 = 100.0;
-/// More of the machine than this in others' hands, and the figures are not ours.
+/// If other processes use more than this share of the machine, the results are invalid.
 const MAX_FOREIGN_SHARE: f64 = 0.05;
 
-/// Processors this process may use.
+/// Returns the number of CPUs that this process may use.
 pub(crate) fn cpus() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// Load average of the last minute.
+/// Returns the one-minute load average.
 pub(crate) fn load_average() -> f64 {
     let text = read_to_string("/proc/loadavg").unwrap_or_default();
     text.split(' ').next().and_then(|word| word.parse().ok()).unwrap_or(f64::NAN)
 }
 
-/// Model of the processor, version of the kernel without what its builder calls it, and whether the machine is virtual.
+/// Describes the CPU model, the kernel version without its vendor suffix, and whether the machine is virtual.
 pub(crate) fn description() -> String {
     let cpu = read_to_string("/proc/cpuinfo").unwrap_or_default();
     let of = |name: &str| cpu.lines().find_map(|line| Some(line.strip_prefix(name)?.split_once(": ")?.1));
@@ -33,16 +33,16 @@ pub(crate) fn description() -> String {
     format!("{} × {}, Linux {}{machine}", cpus(), of("model name").unwrap_or("unknown processor"), kernel.join("."))
 }
 
-/// Keeps this process's only thread on one processor, so that it takes nothing from the server beside it; `None` lets
-/// it go again. Without `taskset`, or with one processor, nothing happens.
+/// Pins this process's only thread to one CPU, so that it does not compete with the server; `None` unpins it. Has no
+/// effect without `taskset` or with a single CPU.
 pub(crate) fn pin_self(cpu: Option<usize>) {
     let list = cpu.map_or_else(|| format!("0-{}", cpus_of_machine() - 1), |cpu| cpu.to_string());
     let pid = std::process::id().to_string();
-    // Where it cannot be pinned the figures say so: server and load then share.
+    // If pinning is not possible, the results say so: the server and the load then share CPUs.
     let _ = Command::new("taskset").args(["-cp", &list, &pid]).output();
 }
 
-/// Whether servers and load can have a processor each.
+/// Returns whether the server and the load generator can each have their own CPU.
 pub(crate) fn can_pin() -> bool {
     cpus_of_machine() > 1 && Command::new("taskset").arg("--version").output().is_ok()
 }
@@ -52,7 +52,7 @@ pub(crate) fn cpus_of_machine() -> usize {
     text.lines().filter(|line| line.starts_with("processor")).count().max(1)
 }
 
-/// Processor time of a process and of the children it has waited for.
+/// The CPU time of a process and of the children that it has waited for.
 #[derive(Clone, Copy, Debug)]
 struct ProcessTime {
     own: Duration,
@@ -61,19 +61,19 @@ struct ProcessTime {
 
 fn process_time(pid: u32) -> Option<ProcessTime> {
     let text = read_to_string(format!("/proc/{pid}/stat")).ok()?;
-    // The name, in parentheses, may hold anything; utime is the 12th word behind it.
+    // The command name, in parentheses, may contain anything; utime is the 12th field after it.
     let words: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
     let ticks = |at: usize| words.get(at)?.parse::<f64>().ok();
     let sum = |at: usize| Some(Duration::from_secs_f64((ticks(at)? + ticks(at + 1)?) / TICKS_PER_SECOND));
     Some(ProcessTime { own: sum(11)?, children: sum(13)? })
 }
 
-/// Processor time that a process has used.
+/// Returns the CPU time that a process has used.
 pub(crate) fn cpu_time(pid: u32) -> Duration {
     process_time(pid).map(|time| time.own).unwrap_or_default()
 }
 
-/// A line of `/proc/PID/status`, in MiB.
+/// Reads a memory field of `/proc/PID/status`, in MiB.
 pub(crate) fn memory_mib(pid: u32, line: &str) -> anyhow::Result<f64> {
     let text = read_to_string(format!("/proc/{pid}/status"))?;
     let found = text.lines().find_map(|each| each.strip_prefix(line)?.strip_prefix(':'));
@@ -81,12 +81,12 @@ pub(crate) fn memory_mib(pid: u32, line: &str) -> anyhow::Result<f64> {
     Ok(kib / 1024.0)
 }
 
-/// From now on the line `VmHWM` has the most memory since this call.
+/// Resets `VmHWM`, so that it reports the peak memory since this call.
 pub(crate) fn reset_peak_memory(pid: u32) -> anyhow::Result<()> {
     Ok(std::fs::write(format!("/proc/{pid}/clear_refs"), "5")?)
 }
 
-/// The machine's busy time so far, ours included.
+/// Returns the machine's total busy CPU time so far, including ours.
 pub(crate) fn busy() -> Option<Duration> {
     let text = read_to_string("/proc/stat").ok()?;
     let words: Vec<f64> =
@@ -97,18 +97,18 @@ pub(crate) fn busy() -> Option<Duration> {
     Some(Duration::from_secs_f64(ticks / TICKS_PER_SECOND))
 }
 
-/// Watches whether the machine was ours.
+/// Monitors whether other processes used the machine during a benchmark.
 pub(crate) struct Watch {
     load_before: f64,
     started: Instant,
     busy: Option<Duration>,
 }
 
-/// What a watch has seen.
+/// The machine's load during a benchmark.
 pub(crate) struct Seen {
     pub(crate) load_before: f64,
     pub(crate) load_after: f64,
-    /// Of all processors' time, what neither this process nor its children used.
+    /// The share of total CPU time used by processes other than this one and its children.
     pub(crate) foreign_share: f64,
     pub(crate) valid: bool,
 }
@@ -118,7 +118,7 @@ impl Watch {
         Self { load_before: load_average(), started: Instant::now(), busy: busy() }
     }
 
-    /// To be asked once every child has been waited for.
+    /// Returns the observed load. Call it only after every child process has been waited for.
     pub(crate) fn stop(&self) -> Seen {
         let ours = process_time(std::process::id()).map(|time| time.own + time.children).unwrap_or_default();
         let all = busy().zip(self.busy).map(|(now, before)| now.saturating_sub(before)).unwrap_or_default();

@@ -1,7 +1,8 @@
-//! Figures of real `woad` processes, each beside a peer or the limit it rests on.
+//! Benchmarks of real `woad` processes. Each result is reported with a peer system for comparison, or with the resource
+//! that limits it.
 //!
-//! The load comes from this process (one thread, HTTP/1.1 keep-alive over loopback); nodes and peers are processes of
-//! their own. Every figure is the median of a few runs, peer and ours in turn.
+//! This process generates the load (one thread, HTTP/1.1 keep-alive over loopback); nodes and peers run as separate
+//! processes. Every result is the median of several runs, alternating between the peer and Woad.
 
 mod against;
 mod assertions;
@@ -71,19 +72,18 @@ use anyhow::Context as _;
 use large::Sizes;
 use parts::Parts;
 
-const USAGE: &str = "usage: woad-benches quick                (everything that is loaded soon; --only tokens,durable: some of it)\n\
-    woad-benches against NAME FOLDER       (tokens, the store, transactions and SCIM beside those of an earlier release,\n\
-                                            whose programs are in the folder; --only store: some of it)\n\
-    woad-benches large                     (a million people, a million families, ten million tokens; --users N,\n\
-                                            --families N, --tokens N: as many)\n\
-    woad-benches lists [N]                 (a million people, or N, at one node, and every list of them)\n\
-    woad-benches import [N]                (10⁵ people, or N, by `woadctl import file`, beside the same by SCIM)\n\
-    woad-benches decisions [N]             (policy decisions beside introspections; a dry run over 10⁵ people, or N)\n\
-    woad-benches institutes                (searches among 10,000 institutes beside the same among 100)\n\
-    woad-benches directory [N]             (50,000 people, or N, from slapd, beside as many by SCIM)\n\
-    woad-benches backup [N]                (backup and restore of a million people, or N, beside tar, zstd and age)\n\
-    woad-benches signer ES256|RS256 PORT   (what a token costs at least: started by quick)\n\
-    woad-benches voms-signer PORT          (the same of an attribute certificate)\n";
+const USAGE: &str = "usage: woad-benches COMMAND\n\n  quick [--only SUITES]\n      every benchmark that is quick to \
+    set up, or only some (--only tokens,durable)\n  against NAME DIR [--only SUITES]\n      compare tokens, the \
+    store, transactions and SCIM with the earlier release whose binaries are in DIR\n  large [--users N] \
+    [--families N] [--tokens N]\n      by default a million users, a million refresh token families and ten million \
+    tokens\n  lists [N]\n      every kind of list over N users (default: a million) on one node\n  import \
+    [N]\n      `woadctl import file` with N users (default: 100,000), compared with SCIM\n  decisions [N]\n      \
+    policy decisions compared with introspection, and a dry run over N users (default: 100,000)\n  \
+    institutes\n      searches among 10,000 SAML identity providers, compared with 100\n  directory [N]\n      a \
+    sync of N users (default: 50,000) from slapd, compared with SCIM\n  backup [N]\n      backup and restore of N \
+    users (default: a million), compared with tar, zstd and age\n  signer ES256|RS256 PORT\n      a bare token \
+    signer, the lower bound for a token's cost (started by quick)\n  voms-signer PORT\n      the same for attribute \
+    certificates\n";
 
 fn against(name: &str, folder: &str, names: &str) -> anyhow::Result<()> {
     let earlier = against::Earlier { name, programs: Path::new(folder) };
@@ -100,16 +100,16 @@ fn main() -> ExitCode {
         ["against", name, folder, "--only", names] => against(name, folder, names),
         ["large", sizes @ ..] => Sizes::parse(sizes).and_then(large::run),
         ["lists"] => lists::run(1_000_000),
-        ["lists", count] => count.parse().context("no count of people").and_then(lists::run),
+        ["lists", count] => count.parse().context("invalid number of users").and_then(lists::run),
         ["import"] => import::run(100_000),
-        ["import", count] => count.parse().context("no count of people").and_then(import::run),
+        ["import", count] => count.parse().context("invalid number of users").and_then(import::run),
         ["decisions"] => decisions::run(100_000),
-        ["decisions", count] => count.parse().context("no count of people").and_then(decisions::run),
+        ["decisions", count] => count.parse().context("invalid number of users").and_then(decisions::run),
         ["institutes"] => institutes::run(),
         ["directory"] => directory::run(50_000),
-        ["directory", count] => count.parse().context("no count of people").and_then(directory::run),
+        ["directory", count] => count.parse().context("invalid number of users").and_then(directory::run),
         ["backup"] => backup::run(1_000_000),
-        ["backup", count] => count.parse().context("no count of people").and_then(backup::run),
+        ["backup", count] => count.parse().context("invalid number of users").and_then(backup::run),
         ["signer", alg, port] => signer::run(alg, port),
         ["voms-signer", port] => voms::bare::run(port),
         _ => Err(anyhow::anyhow!(USAGE)),

@@ -1,4 +1,4 @@
-//! A run against three nodes, and what each process did for it.
+//! Runs a workload against three nodes and records the resources that each process used.
 
 use std::time::Duration;
 
@@ -10,14 +10,15 @@ use crate::machine::cpu_time;
 use crate::report::Share;
 use crate::world::{Cluster, Metrics};
 
-/// Runs of each row, in turn with its peers': many short ones, since the machine's speed changes within seconds.
+/// The number of runs per row, alternating with its peers'. There are many short runs because the machine's speed
+/// changes within seconds.
 pub(crate) const RUNS: usize = 9;
-/// Before the first run of what would never end by itself, and each of its runs.
+/// The duration of the warm-up and of each run, for workloads that do not end by themselves.
 pub(crate) const TIMES: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(800));
-/// Clients that read, each with one request under way.
+/// The number of reading clients, each with one request in flight.
 pub(crate) const READERS: usize = 32;
 
-/// A process before and after.
+/// A node's metrics and CPU time, sampled before or after a run.
 struct Before {
     metrics: Metrics,
     cpu: Duration,
@@ -29,7 +30,7 @@ impl Before {
     }
 }
 
-/// A run and what it cost.
+/// The result and resource usage of one run.
 #[derive(Clone)]
 pub(crate) struct Run {
     pub(crate) rate: Rate,
@@ -39,7 +40,7 @@ pub(crate) struct Run {
     pub(crate) in_flight: usize,
 }
 
-/// What the processes used.
+/// The CPU usage of each process.
 #[derive(Clone)]
 pub(crate) struct Shares {
     leader: Share,
@@ -54,7 +55,7 @@ impl std::fmt::Display for Shares {
     }
 }
 
-/// What a follower did for a transaction, and how many shared a flush of the leader.
+/// A follower's work per transaction, and the number of transactions that shared a flush on the leader.
 #[derive(Clone)]
 pub(crate) struct Apply {
     guards: f64,
@@ -62,19 +63,19 @@ pub(crate) struct Apply {
     micros: f64,
     per_flush: f64,
     conflicts: f64,
-    /// Transactions a request.
+    /// The number of transactions per request.
     per_request: f64,
 }
 
 impl std::fmt::Display for Apply {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { guards, bytes, micros, per_flush, conflicts, per_request } = self;
-        write!(f, "{per_request:.2} transactions a request, each {guards:.1} guards, {bytes:.0} bytes")?;
-        write!(f, ", apply {micros:.0} µs, {conflicts:.3} conflicts; {per_flush:.1} a flush at the leader")
+        write!(f, "{per_request:.2} transactions per request, each {guards:.1} guards, {bytes:.0} bytes")?;
+        write!(f, ", apply {micros:.0} µs, {conflicts:.3} conflicts; {per_flush:.1} per flush at the leader")
     }
 }
 
-/// One run.
+/// Performs one run.
 pub(crate) async fn once(cluster: &Cluster, call: &Call, in_flight: usize, work: &dyn Work) -> anyhow::Result<Run> {
     let leader = cluster.leader()?;
     let [first, second] = cluster.followers()?;
@@ -106,7 +107,7 @@ pub(crate) async fn once(cluster: &Cluster, call: &Call, in_flight: usize, work:
     Ok(Run { rate, apply, shares, used, in_flight })
 }
 
-/// The runs of a row.
+/// The runs of one row.
 #[derive(Default)]
 pub(crate) struct Runs(Vec<Run>);
 
@@ -115,10 +116,10 @@ impl Runs {
         self.0.push(run);
     }
 
-    /// The run in the middle.
+    /// Returns the run with the median rate.
     ///
     /// # Errors
-    /// Without runs.
+    /// When there are no runs.
     pub(crate) fn middle(&self) -> anyhow::Result<Run> {
         median(self.0.clone(), |run| run.rate.per_second)
     }
@@ -128,7 +129,7 @@ impl Runs {
     }
 }
 
-/// [`RUNS`], each with work of its own, the first one after a shorter one that is not counted.
+/// Performs [`RUNS`] runs, each with a new workload, after a shorter warm-up run that is not counted.
 pub(crate) async fn all<W: Work>(
     cluster: &Cluster,
     call: &Call,

@@ -1,4 +1,4 @@
-//! What nodes that were used hold in memory.
+//! The memory usage of nodes after a workload.
 
 use woad_tests::Node;
 
@@ -6,7 +6,7 @@ use crate::machine::memory_mib;
 use crate::report::{Report, Row};
 use crate::world::Cluster;
 
-/// A row with the memory of the leader, the others beside it.
+/// Adds a row with the leader's memory, and the followers' for comparison.
 pub(crate) fn memory(cluster: &Cluster, when: &str, report: &mut Report) -> anyhow::Result<()> {
     let [first, second] = cluster.followers()?;
     let mib = |node: &Node| memory_mib(node.process()?, "VmRSS");

@@ -1,4 +1,5 @@
-//! npm's `oidc-provider`: one Node process with its store in memory, on the same processor as the node it stands beside.
+//! npm's `oidc-provider`: one Node process with an in-memory store, on the same CPU as the node that it is compared
+//! with.
 
 use std::path::Path;
 
@@ -10,14 +11,14 @@ use crate::load::Call;
 use crate::peers;
 use crate::world::{SCOPE, Under};
 
-/// The server, and how it is asked.
+/// The running server, and the target for sending requests to it.
 pub(crate) struct OidcProvider {
     process: Child,
     pub(crate) call: Call,
 }
 
 impl OidcProvider {
-    /// Starts it, if it is there.
+    /// Starts the server, if it is installed.
     pub(crate) async fn start(folder: &Path, alg: &str, cpu: Option<usize>) -> anyhow::Result<Option<Self>> {
         let Some(script) = peers::find("oidc-provider.mjs") else { return Ok(None) };
         let client = Client { id: "bench".to_owned(), secret: "not-a-secret".to_owned() };
@@ -31,7 +32,7 @@ impl OidcProvider {
     }
 
     pub(crate) fn id(&self) -> anyhow::Result<u32> {
-        self.process.id().context("oidc-provider ended")
+        self.process.id().context("oidc-provider has exited")
     }
 
     pub(crate) async fn stop(mut self) -> anyhow::Result<()> {

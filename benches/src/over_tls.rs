@@ -1,4 +1,4 @@
-//! A few rows again where clients speak TLS, to us and to etcd alike.
+//! Repeats a few benchmarks with clients that use TLS, for both Woad and etcd.
 
 use std::path::Path;
 
@@ -9,10 +9,10 @@ use crate::introspection;
 use crate::report::Report;
 use crate::world::{Cluster, NAME, Under};
 
-/// Transactions through a follower.
+/// The plan for transactions through a follower.
 const PLAN: Plan = Plan { in_flight: 64, transactions: 3500, delay: None };
 
-/// The rows; the cluster serves plain HTTP again afterwards.
+/// Runs the benchmarks and adds their rows. The cluster serves plain HTTP again afterwards.
 pub(crate) async fn run(cluster: &mut Cluster, folder: &Path, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
     let folder = folder.join("tls");
     std::fs::create_dir_all(&folder)?;

@@ -1,8 +1,8 @@
-//! Which rows are taken.
+//! Selects the benchmarks to run.
 
 use anyhow::Context as _;
 
-/// Rows that are taken together.
+/// A group of benchmarks that run together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
     Empty,
@@ -67,12 +67,12 @@ impl Part {
         }
     }
 
-    /// Whether it asks the cluster of three nodes that several parts share.
+    /// Returns whether the suite uses the three-node cluster that several suites share.
     const fn three_nodes(self) -> bool {
         !matches!(self, Self::Empty | Self::Tokens | Self::Grants | Self::Store | Self::Voms)
     }
 
-    /// Whether people sign in for it.
+    /// Returns whether the suite needs signed-in users.
     const fn people(self) -> bool {
         matches!(
             self,
@@ -81,7 +81,7 @@ impl Part {
     }
 }
 
-/// Some of them, or all.
+/// The suites selected to run.
 #[derive(Clone, Debug)]
 pub(crate) struct Parts(Vec<Part>);
 
@@ -90,14 +90,14 @@ impl Parts {
         Self(Part::ALL.to_vec())
     }
 
-    /// Names with commas between them.
+    /// Parses a comma-separated list of suite names.
     ///
     /// # Errors
-    /// For a name that is none.
+    /// When a name is unknown.
     pub(crate) fn parse(text: &str) -> anyhow::Result<Self> {
         let find = |name: &str| Part::ALL.into_iter().find(|part| part.name() == name);
         let part =
-            |name| find(name).with_context(|| format!("{name:?} is none of {}", Part::ALL.map(Part::name).join(", ")));
+            |name| find(name).with_context(|| format!("unknown suite {name:?}: expected one of {}", Part::ALL.map(Part::name).join(", ")));
         text.split(',').map(part).collect::<anyhow::Result<_>>().map(Self)
     }
 
@@ -109,12 +109,12 @@ impl Parts {
         parts.iter().any(|part| self.have(*part))
     }
 
-    /// Whether one of them asks a cluster of three nodes.
+    /// Returns whether any selected suite uses the three-node cluster.
     pub(crate) fn three_nodes(&self) -> bool {
         self.0.iter().any(|part| part.three_nodes())
     }
 
-    /// Whether people sign in for one of them.
+    /// Returns whether any selected suite needs signed-in users.
     pub(crate) fn people(&self) -> bool {
         self.0.iter().any(|part| part.people())
     }

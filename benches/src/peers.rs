@@ -1,4 +1,4 @@
-//! What Woad is measured beside: where the programs are, and the rule that a missing one is said and not hidden.
+//! Finds and starts the peer systems that Woad is compared with. A missing peer is reported, never skipped silently.
 
 use std::fs::File;
 use std::net::SocketAddr;
@@ -13,20 +13,20 @@ use woad_tests::{behind, eventually};
 use crate::report::progress;
 use crate::world::Under;
 
-/// A start that takes longer has failed.
+/// A start that takes longer than this has failed.
 const START_WITHIN: Duration = Duration::from_secs(20);
 
-/// A program or script of `scripts/peers.sh`, whose folder is in `WOAD_PEERS`.
+/// Finds a program or script installed by `scripts/peers.sh`, in the directory that `WOAD_PEERS` names.
 pub(crate) fn find(name: &str) -> Option<PathBuf> {
     let found =
         std::env::var_os("WOAD_PEERS").map(|folder| PathBuf::from(folder).join(name)).filter(|path| path.exists());
     if found.is_none() {
-        progress(&format!("{name} is not in WOAD_PEERS: rows beside it are left out (scripts/peers.sh)"));
+        progress(&format!("{name} is not in WOAD_PEERS: comparisons with it are skipped (see scripts/peers.sh)"));
     }
     found
 }
 
-/// A peer's command. Variables of the bench's own are no settings of a peer's.
+/// Builds a peer's command with a clean environment, so that the benchmark's own variables do not configure the peer.
 pub(crate) fn command(program: &Path, under: Under) -> Command {
     let mut command = behind(&under.words(), program);
     let kept = ["PATH", "HOME"].into_iter().filter_map(|name| Some((name, std::env::var_os(name)?)));
@@ -34,14 +34,14 @@ pub(crate) fn command(program: &Path, under: Under) -> Command {
     command
 }
 
-/// Starts it; what it says goes to a file.
+/// Starts a peer, with its output appended to a log file.
 pub(crate) fn start(command: &mut Command, log: &Path) -> anyhow::Result<Child> {
     let out = File::options().create(true).append(true).open(log)?;
     let started = command.stdout(out.try_clone()?).stderr(out).kill_on_drop(true).spawn();
     started.with_context(|| format!("starting {command:?}"))
 }
 
-/// Waits until one takes connections there.
+/// Waits until the address accepts connections.
 pub(crate) async fn listens(at: SocketAddr) -> anyhow::Result<()> {
     eventually("a peer listens", START_WITHIN, async || TcpStream::connect(at).await.ok()).await.map(drop)
 }

@@ -1,4 +1,4 @@
-//! Runs against one process, which may have a processor to itself, and what it used of that.
+//! Runs against a single process, which may have a dedicated CPU, and measures its CPU usage.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use crate::machine::cpu_time;
 use crate::measure::{READERS, TIMES};
 use crate::report::Share;
 
-/// A run and what the server used of a processor.
+/// The result of one run, with the CPU usage of the server and of the load generator.
 #[derive(Clone)]
 pub(crate) struct Run {
     rate: Rate,
@@ -25,7 +25,7 @@ impl Run {
     }
 }
 
-/// One run against the process of that id, after a shorter one that is not counted.
+/// Performs one run against the process with this ID, after a shorter warm-up run that is not counted.
 pub(crate) async fn measure<W: Work>(call: &Call, server: u32, work: impl Fn(Duration) -> W) -> anyhow::Result<Run> {
     let (warm_up, long) = TIMES;
     load::run(call, READERS, &work(warm_up)).await?;

@@ -1,4 +1,4 @@
-//! Latency against load, as a picture: what was answered a second to the right, how long it took upwards.
+//! A chart of latency against load, with throughput on the x axis and latency on the y axis.
 
 mod svg;
 
@@ -10,7 +10,7 @@ use crate::load::Rate;
 
 pub(crate) use self::svg::draw;
 
-/// A number of requests under way, and what came of it.
+/// The throughput and latency at one level of concurrency.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Point {
     pub(crate) in_flight: usize,
@@ -25,7 +25,7 @@ impl Point {
     }
 }
 
-/// A server under rising load.
+/// The measurements of one server under rising load.
 #[derive(Clone, Debug)]
 pub(crate) struct Curve {
     pub(crate) who: String,
@@ -33,12 +33,12 @@ pub(crate) struct Curve {
 }
 
 impl Curve {
-    /// The most that was answered a second.
+    /// Returns the highest rate per second.
     pub(crate) fn most(&self) -> f64 {
         self.points.iter().map(|point| point.per_second).fold(0.0, f64::max)
     }
 
-    /// Its points in words.
+    /// Formats the points as text.
     pub(crate) fn text(&self) -> String {
         let words = self.points.iter().map(|Point { in_flight, per_second, p50, p99 }| {
             let ms = |time: &Duration| time.as_secs_f64() * 1e3;
@@ -48,17 +48,17 @@ impl Curve {
     }
 }
 
-/// Servers that do the same.
+/// The curves of servers that run the same workload.
 #[derive(Clone, Debug)]
 pub(crate) struct Panel {
     pub(crate) title: String,
-    /// What is counted a second.
+    /// The things whose rate is plotted, such as `tokens`.
     pub(crate) what: &'static str,
     pub(crate) curves: Vec<Curve>,
 }
 
 impl Panel {
-    /// The same for programs.
+    /// Returns the panel as JSON.
     pub(crate) fn json(&self) -> Value {
         let curves = self.curves.iter().map(|curve| {
             let points = curve.points.iter().map(|point| {

@@ -1,4 +1,4 @@
-//! First figures of everything in some seven minutes.
+//! A first measurement of everything, in about seven minutes.
 
 use std::path::Path;
 
@@ -17,25 +17,26 @@ use crate::{
     machine, over_tls, refresh, scim, sign_in, slow_flush, store, tokens, userinfo, voms, world,
 };
 
-/// Where a server runs while a processor of its own can be given to the load.
+/// The CPUs of the server and of the load generator, when each can have its own.
 pub(crate) const SERVER_CPU: usize = 0;
 pub(crate) const LOAD_CPU: usize = 1;
 
-/// People who can sign in: enough for a crowd and for [`MORE_FAMILIES`], and that nobody signs in too often.
+/// The number of users who can sign in: enough for a sign-in burst and for [`MORE_FAMILIES`], and so that no user signs
+/// in too often.
 const PEOPLE: usize = 200;
-/// Refresh families for most rows, and for the row that shows whether their number matters.
+/// The number of refresh token families for most rows, and for the row that shows whether their number matters.
 const FAMILIES: usize = 1_000;
 const MORE_FAMILIES: usize = 10_000;
-/// Refreshes under way.
+/// The numbers of concurrent refreshes.
 const REFRESHES: [usize; 2] = [1, 64];
-/// Creates under way, and creates of a run.
+/// The number of concurrent creates, and the total per run.
 const CREATES: [(usize, usize); 2] = [(1, 300), (32, 1700)];
-/// Sign-ins under way: one person alone, and more than the pool computes at once.
+/// The numbers of concurrent sign-ins: a single user, and more than the password pool hashes at once.
 const SIGN_INS: [usize; 2] = [1, 8];
-/// Groups that a user's token speaks of.
+/// The groups that a user's token lists.
 const GROUPS: [&str; 5] = ["collaboration", "detectors", "tracker", "calibration", "shifts"];
 
-/// Measures everything and prints the table.
+/// Runs the selected suites and prints the table.
 pub(crate) fn run(parts: &Parts) -> anyhow::Result<()> {
     bench::run(async |folder, flush, report| {
         if parts.have_any(&[Part::Empty, Part::Tokens, Part::Grants, Part::LoadCurve]) {
@@ -161,7 +162,7 @@ async fn beside_etcd(
     Ok(())
 }
 
-/// A user's token rests on more: the user, the consent, the grant, and the groups as they are now.
+/// A user's token depends on more state than a client's: the user, the consent, the grant, and the current groups.
 async fn user_introspection(
     cluster: &Cluster,
     people: &[Person],
@@ -178,7 +179,7 @@ async fn user_introspection(
     userinfo::run(cluster, &token, &whose, report).await
 }
 
-/// Rows of refreshes; answers with the families that rotate, and how many of those are refreshed a second.
+/// Adds the refresh rows. Returns the rotating families and their refresh rate per second.
 async fn refreshes(
     cluster: &Cluster,
     browsers: &mut [Browser],

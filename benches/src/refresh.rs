@@ -1,4 +1,5 @@
-//! The refresh grant at both followers: one durable transaction, or none where the client keeps its token.
+//! The refresh grant at both followers. It costs one durable transaction, or none if the client reuses its refresh
+//! token.
 
 use std::cell::RefCell;
 use std::time::{Duration, Instant};
@@ -15,14 +16,14 @@ use crate::measure::{self, Runs, TIMES};
 use crate::report::{Report, Row, micros};
 use crate::world::{Cluster, Refresh};
 
-/// From one family of a connection to the next, so that a run goes all over them however many there are: a prime, so that
-/// everybody's turn comes before anybody's second.
+/// The step from one family of a connection to the next, so that a run is spread over all families however many there
+/// are. It is prime, so that every family is used once before any is used twice.
 const STRIDE: usize = 7919;
 
-/// Refreshes families in turn; each connection has its own.
+/// Refreshes families in rotation. Each connection has its own families.
 struct Turn<'a> {
     families: &'a Families,
-    /// Of each connection, which of its own is next.
+    /// For each connection, the position of its next family.
     at: RefCell<Vec<usize>>,
     until: Instant,
     refresh: Refresh,
@@ -35,7 +36,7 @@ impl<'a> Turn<'a> {
         Self { families, at, until: Instant::now() + within, refresh }
     }
 
-    /// Whose turn it is at a connection.
+    /// Returns the index of the family that a connection refreshes next.
     fn family(&self, worker: usize) -> Option<usize> {
         let at = self.at.borrow();
         let (connections, count) = (at.len(), self.families.count());
@@ -44,7 +45,7 @@ impl<'a> Turn<'a> {
     }
 }
 
-/// The refresh token that came with an access token.
+/// Extracts the refresh token from a response that also has an access token.
 fn refresh_token(body: &[u8]) -> Option<String> {
     let body: Value = serde_json::from_slice(body).ok()?;
     body.get("access_token")?;
@@ -77,16 +78,16 @@ async fn measure(cluster: &Cluster, families: &Families, in_flight: usize, how: 
     measure::all(cluster, &call, in_flight, work, TIMES).await
 }
 
-/// How a rotation's row is measured.
+/// The parameters of a row of rotating refreshes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Plan {
     pub(crate) in_flight: usize,
-    /// Added to every flush.
+    /// A delay added to every flush.
     pub(crate) delay: Option<Duration>,
     pub(crate) flush: Flush,
 }
 
-/// A row of refreshes that rotate; answers with its rate, beside `before` where that is given.
+/// Adds a row for refreshes with rotation, compared with `before` if that is given. Returns the rate.
 pub(crate) async fn rotation(
     cluster: &Cluster,
     families: &Families,
@@ -107,7 +108,7 @@ pub(crate) async fn rotation(
     Ok(rate)
 }
 
-/// A row of refreshes that keep their token.
+/// Adds a row for refreshes that reuse their token.
 pub(crate) async fn kept(
     cluster: &Cluster,
     families: &Families,

@@ -1,4 +1,4 @@
-//! The table.
+//! The results table.
 
 use std::fmt;
 use std::io::{self, Write as _};
@@ -13,10 +13,10 @@ use crate::machine::Seen;
 use crate::measure::Runs;
 use crate::plot::{self, Panel};
 
-/// What a process used of a processor during a run.
+/// The CPU usage of a process during a run.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Share {
-    /// Of one processor, percent.
+    /// The percentage of one CPU.
     pub(crate) percent: f64,
     micros_per_request: f64,
 }
@@ -36,7 +36,7 @@ impl fmt::Display for Share {
     }
 }
 
-/// A duration in the unit that suits it.
+/// Formats a duration in microseconds or milliseconds, whichever suits it.
 pub(crate) fn micros(duration: Duration) -> String {
     match duration.as_secs_f64() {
         seconds if seconds < 0.001 => format!("{:.0} µs", seconds * 1e6),
@@ -44,15 +44,15 @@ pub(crate) fn micros(duration: Duration) -> String {
     }
 }
 
-/// A line of the table, with notes below it.
+/// A row of the table, with notes below it.
 pub(crate) struct Row {
     name: String,
     figure: String,
-    /// The lowest and the highest of several runs.
+    /// The lowest and the highest value of several runs.
     spread: Option<(f64, f64)>,
     p50: String,
     p99: String,
-    /// What held it.
+    /// The resource that limited the result.
     limit: String,
     beside: String,
     notes: Vec<String>,
@@ -81,27 +81,27 @@ impl Row {
         }
     }
 
-    /// Those of a run, beside another figure of it.
+    /// Adds the latency percentiles of a run.
     pub(crate) fn percentiles(self, rate: &Rate) -> Self {
         Self { p50: micros(rate.p50), p99: micros(rate.p99), ..self }
     }
 
-    /// The run in the middle, and how far all lie apart.
+    /// Creates a row from the median run and the spread of a series.
     ///
     /// # Errors
-    /// Without runs; so do those that follow.
+    /// When there are no runs. The same applies to the methods that follow.
     pub(crate) fn rates(name: impl Into<String>, rates: &Rates) -> anyhow::Result<Self> {
         let rate = rates.middle()?;
         Ok(Self { spread: Some(rates.spread()), ..Self::new(name, rate.per_second, "/s").percentiles(&rate) })
     }
 
-    /// The same, what held it, and what each process used.
+    /// Creates a row from cluster runs, including the bottleneck and each process's CPU usage.
     pub(crate) fn runs(name: impl Into<String>, runs: &Runs, waits: Waits) -> anyhow::Result<Self> {
         let run = runs.middle()?;
         Ok(Self::rates(name, &runs.rates())?.limit(run.used.limit(waits)).note(run.shares.to_string()))
     }
 
-    /// A row whose requests write: beside it what a flush costs, which may be `delay` more.
+    /// Creates a row for requests that write, and shows the cost of a flush, plus `delay` if there is one.
     pub(crate) fn durable(
         name: impl Into<String>,
         runs: &Runs,
@@ -115,13 +115,13 @@ impl Row {
         Ok(row.beside_text(&beside).note(run.apply.to_string()))
     }
 
-    /// What held it.
+    /// Sets the resource that limited the result.
     pub(crate) fn limit(mut self, limit: impl Into<String>) -> Self {
         self.limit = limit.into();
         self
     }
 
-    /// A peer's figure in runs taken in turn with ours, and ours over it.
+    /// Adds a peer's rate, from runs that alternated with ours, and the ratio of ours to it.
     pub(crate) fn beside(mut self, peer: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
         let (rate, ratio, (lowest, highest)) = (theirs.middle()?, ours.over(theirs)?, theirs.spread());
         self.peers.push(json!({
@@ -135,26 +135,27 @@ impl Row {
         )))
     }
 
-    /// An earlier release's figure in runs taken in turn with ours, and whether ours is slower by more than those lie apart.
+    /// Adds an earlier release's rate, from runs that alternated with ours, and flags a regression if ours is slower by
+    /// more than the variation between runs.
     pub(crate) fn against(self, release: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
         let (lowest, highest) = ours.surely_over(theirs)?;
         let verdict = match (lowest, highest) {
             (_, highest) if highest < 1.0 => "SLOWER",
             (lowest, _) if lowest > 1.0 => "faster",
-            _ => "no difference that this run can show",
+            _ => "no significant difference",
         };
         let row = self.beside(release, theirs, ours)?;
         let row = row.note(format!("{lowest:.2} to {highest:.2} times as fast as {release}: {verdict}"));
         Ok(Self { slower: highest < 1.0, ..row })
     }
 
-    /// Another figure in the same unit, and ours over it.
+    /// Adds another rate for comparison, and the ratio of ours to it.
     pub(crate) fn beside_figure(mut self, what: &str, figure: f64, ratio: f64) -> Self {
         self.peers.push(json!({"peer": what, "per_second": figure, "ratio": ratio}));
         self.beside_text(&format!("{what} {figure:.0} /s, ratio {ratio:.2}"))
     }
 
-    /// How long the same took elsewhere, in runs taken in turn with ours, and how many times as long ours took.
+    /// Adds the median latency of a series that alternated with ours, and the ratio of ours to it.
     pub(crate) fn beside_p50(mut self, what: &str, theirs: &Rates, ours: &Rates) -> anyhow::Result<Self> {
         let (p50, times) = (theirs.middle()?.p50, ours.times(theirs)?);
         self.peers.push(json!({"peer": what, "p50_us": p50.as_micros(), "times": times}));
@@ -175,7 +176,7 @@ impl Row {
     }
 }
 
-/// Everything that is printed, at the end.
+/// The rows and charts that are printed at the end.
 #[derive(Default)]
 pub(crate) struct Report {
     rows: Vec<Row>,
@@ -188,22 +189,22 @@ impl Report {
         self.rows.push(row);
     }
 
-    /// The rows in which an earlier release was faster.
+    /// Returns the names of the rows in which an earlier release was faster.
     pub(crate) fn slower(&self) -> Vec<String> {
         self.rows.iter().filter(|row| row.slower).map(|row| row.name.clone()).collect()
     }
 
-    /// Part of the picture.
+    /// Adds a panel to the chart.
     pub(crate) fn show(&mut self, panel: Panel) {
         self.panels.push(panel);
     }
 
-    /// The picture, if there is anything to see.
+    /// Renders the chart, if it has any panels.
     pub(crate) fn picture(&self) -> anyhow::Result<Option<String>> {
         (!self.panels.is_empty()).then(|| plot::draw(&self.panels)).transpose()
     }
 
-    /// The same for programs, as JSON.
+    /// Returns the report as JSON.
     pub(crate) fn json(&self, heading: &str, seen: &Seen) -> Value {
         let rows = self.rows.iter().map(|row| {
             json!({
@@ -241,24 +242,24 @@ impl Report {
                 writeln!(out, "    {note}")?;
             }
         }
-        let verdict = if seen.valid { "the machine was ours" } else { "INVALID: the machine was busy with other work" };
+        let verdict = if seen.valid { "no other work disturbed the run" } else { "INVALID: the machine was busy with other work" };
         let Seen { load_before, load_after, foreign_share, .. } = seen;
         let share = foreign_share * 100.0;
         writeln!(
             out,
-            "\nload average {load_before:.2} before, {load_after:.2} after; {share:.1} % of the machine went elsewhere (kernel and \
-             disk included): {verdict}"
+            "\nload average {load_before:.2} before, {load_after:.2} after; other work used {share:.1} % of \
+             the machine (kernel and disk included): {verdict}"
         )
     }
 }
 
-/// Tells that something goes on.
+/// Prints a progress message to standard error.
 pub(crate) fn progress(text: &str) {
-    // Nobody is left to tell when standard error is closed.
+    // If standard error is closed, there is nowhere left to report the error.
     let _ = writeln!(io::stderr(), "woad-benches: {text}");
 }
 
-/// Why there are no figures.
+/// Prints the error that aborted the benchmark.
 pub(crate) fn error(text: &str) {
     progress(text);
 }

@@ -1,4 +1,4 @@
-//! Provisioning by SCIM at a follower.
+//! SCIM provisioning at a follower.
 
 use std::cell::Cell;
 
@@ -16,24 +16,23 @@ use crate::measure::{self, READERS, RUNS, Runs, TIMES};
 use crate::report::{Report, Row};
 use crate::world::{Cluster, encoded};
 
-/// Where users are.
 pub(crate) const USERS: &str = "/scim/v2/Users";
-/// Clients that ask for pages with the number of everybody.
+/// The number of clients that request pages with a total count.
 const COUNTERS: usize = 4;
-/// Resources in a page: the most that is served.
+/// The number of resources per page: the maximum that the server returns.
 const PAGE: usize = 100;
-/// Names that are looked up, in turn.
+/// The number of user names that are looked up in rotation.
 const NAMES: usize = 100;
 
-/// A provisioning program.
+/// A provisioning client.
 pub(crate) struct Provisioner {
     authorization: String,
-    /// Users it has made.
+    /// The number of users that it has created.
     made: Cell<usize>,
 }
 
 impl Provisioner {
-    /// Registers it, and gets its token.
+    /// Registers the client and obtains its token.
     pub(crate) async fn register(cluster: &Cluster) -> anyhow::Result<Self> {
         let scope = "scim:read scim:write iam:admin.read";
         let client = json!({"client_name": "provisioner", "grant_types": ["client_credentials"], "scope": scope});
@@ -49,25 +48,26 @@ impl Provisioner {
         self.made.get()
     }
 
-    /// As this program asks these nodes.
+    /// Returns a target that sends requests to these nodes as this client.
     pub(crate) fn call<'a>(&self, nodes: impl IntoIterator<Item = &'a Node>, of: &Cluster) -> anyhow::Result<Call> {
         let call = of.call_by(&of.client, nodes)?.with(AUTHORIZATION, &self.authorization)?;
         call.with(CONTENT_TYPE, "application/scim+json")
     }
 
-    /// Makes one further user.
+    /// Returns a request that creates one more user.
     pub(crate) fn create(&self) -> Ask {
         Ask::post(USERS, body(self.made.replace(self.made.get() + 1)))
     }
 
-    /// Makes so many further users; none has a password, whose hash would be all that is measured.
+    /// Returns a workload that creates `count` more users. They have no passwords, because hashing would dominate the
+    /// measurement.
     pub(crate) fn creates(&self, count: usize) -> Once {
         let first = self.made.replace(self.made.get() + count);
         Once::new((first..first + count).map(|number| Ask::post(USERS, body(number))).collect(), StatusCode::CREATED)
     }
 }
 
-/// The name of the user that was made after so many.
+/// Returns the name of the user with this sequence number.
 pub(crate) fn user_name(number: usize) -> String {
     format!("user{number:07}")
 }
@@ -85,13 +85,13 @@ fn body(number: usize) -> Bytes {
     Bytes::from(body.to_string())
 }
 
-/// A page of users by a query.
+/// Builds the path for a page of users with the given query.
 pub(crate) fn listed(query: &str) -> String {
     let more = if query.is_empty() { "" } else { "&" };
     format!("{USERS}?count={PAGE}{more}{query}")
 }
 
-/// A row of creates.
+/// Adds a row for creating users.
 pub(crate) async fn creates(
     cluster: &Cluster,
     by: &Provisioner,
@@ -109,25 +109,25 @@ pub(crate) async fn creates(
     Ok(())
 }
 
-/// Gets of those whom the lookups find.
+/// Runs the lookups and returns a GET request by ID for each user found.
 pub(crate) async fn by_id(call: &Call, lookups: &[Ask]) -> anyhow::Result<Vec<Ask>> {
     let mut gets = Vec::new();
     for lookup in lookups {
         let answer = call.answer(0, lookup).await?;
         let found: Value = serde_json::from_slice(answer.body())?;
-        let id = found.pointer("/Resources/0/id").and_then(Value::as_str).context("nobody has that name")?;
+        let id = found.pointer("/Resources/0/id").and_then(Value::as_str).context("no user has that name")?;
         gets.push(Ask::get(format!("{USERS}/{id}")));
     }
     Ok(gets)
 }
 
-/// Lookups by name, of some among so many users.
+/// Builds lookups by name for a sample of this many users.
 pub(crate) fn lookups(users: usize) -> Vec<Ask> {
     let names = (0..NAMES).map(|at| user_name(at * users / NAMES));
     names.map(|name| Ask::get(format!("{USERS}?filter={}", encoded(&format!("userName eq \"{name}\""))))).collect()
 }
 
-/// Rows of gets, of lookups by name, and of pages.
+/// Adds rows for gets by ID, lookups by name, and pages.
 pub(crate) async fn reads(cluster: &Cluster, by: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
     let users = by.made();
     let lookups = lookups(users);

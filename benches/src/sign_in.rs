@@ -1,5 +1,5 @@
-//! `POST /login` complete: the attempt counted, the password verified, a session begun; two durable transactions and an
-//! argon2id hash on the node's bounded pool.
+//! A complete `POST /login`: the attempt is counted, the password verified and a session created. This takes two
+//! durable transactions and an argon2id hash on the node's bounded pool.
 
 use std::cell::Cell;
 use std::net::Ipv4Addr;
@@ -18,18 +18,18 @@ use crate::measure;
 use crate::report::{Report, Row, micros};
 use crate::world::{Cluster, browser, form, login_form};
 
-/// The node's parameters: 19 MiB, two passes, one lane.
+/// The node's argon2id parameters: 19 MiB, two passes, one lane.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
-/// Hashes for the middle one.
+/// The number of hashes timed to find the median.
 const HASHES: usize = 15;
-/// The pool's threads where nobody says otherwise.
+/// The default number of threads in the pool.
 const POOL: usize = 2;
-/// Before the first run, and each run.
+/// The duration of the warm-up and of each run.
 const TIMES: (Duration, Duration) = (Duration::from_millis(300), Duration::from_millis(1200));
 
-/// Signs everybody in, again and again.
+/// Signs all users in repeatedly.
 struct SignIns<'a> {
     forms: &'a [Bytes],
     at: Cell<usize>,
@@ -51,7 +51,7 @@ impl Work for SignIns<'_> {
     }
 }
 
-/// What a hash takes on one core, computed here.
+/// Measures, in this process, how long a hash takes on one core.
 pub(crate) fn hash() -> anyhow::Result<Duration> {
     let params = Params::new(MEMORY_KIB, PASSES, LANES, None).map_err(|error| anyhow::anyhow!("{error}"))?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
@@ -66,7 +66,7 @@ pub(crate) fn hash() -> anyhow::Result<Duration> {
     median(took, Duration::as_secs_f64)
 }
 
-/// Everybody's login form, filled in, and the cookies that go with them all.
+/// Returns the cookies that are valid for all forms, and a filled-in login form for each user.
 pub(crate) async fn login_forms(
     cluster: &Cluster,
     node: &Node,
@@ -80,7 +80,7 @@ pub(crate) async fn login_forms(
     Ok((browser.cookies(), forms))
 }
 
-/// A row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(
     cluster: &Cluster,
     people: &[Person],
@@ -92,7 +92,7 @@ pub(crate) async fn run(
     let call = cluster.call(follower)?.with(COOKIE, &cookies)?.apart();
     let at = Cell::new(0);
     let work = |within| {
-        // Everybody's turn comes before anybody's second.
+        // Use every user once before any user is used twice.
         let first = at.replace((at.get() + forms.len() / 2) % forms.len());
         SignIns { forms: &forms, at: Cell::new(first), until: Instant::now() + within }
     };

@@ -1,5 +1,5 @@
-//! The least a token can cost: a bare axum handler that writes the claims of a `wlcg` token and signs them, with
-//! neither realm nor client nor store behind it.
+//! The lower bound for the cost of a token: a bare axum handler that builds the claims of a `wlcg` token and signs
+//! them, without any realm, client or store.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD as BASE64;
 use serde_json::{Value, json};
 
-/// Seconds that a token lives.
+/// The lifetime of a token.
 const LIFETIME: u64 = 3600;
 
 enum Key {
@@ -34,7 +34,7 @@ impl Key {
                 let key = PrivateDecryptingKey::generate(KeySize::Rsa2048)?;
                 Ok(Self::Rs256(RsaKeyPair::from_pkcs8(key.as_der()?.as_ref())?))
             }
-            _ => bail!("ES256 or RS256"),
+            _ => bail!("the algorithm must be ES256 or RS256"),
         }
     }
 
@@ -88,7 +88,7 @@ async fn handle(State(signer): State<Arc<Signer>>, _form: String) -> Result<Json
     })))
 }
 
-/// Serves until it is told to stop.
+/// Serves requests until the process is stopped.
 pub(crate) fn run(alg: &str, port: &str) -> anyhow::Result<()> {
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port.parse().context("PORT")?));
     let header = BASE64.encode(json!({"alg": alg, "typ": "at+jwt", "kid": "bench"}).to_string());

@@ -1,4 +1,4 @@
-//! The same where each flush takes as long as on a disk without write cache, ours and etcd's alike.
+//! Repeats the write benchmarks, for both Woad and etcd, with each flush as slow as on a disk without a write cache.
 
 use std::path::Path;
 use std::time::Duration;
@@ -15,18 +15,18 @@ use crate::report::{Report, progress};
 use crate::store;
 use crate::world::{Cluster, Under, flush_delay};
 
-/// What a disk without write cache may take for a flush.
+/// The time that a disk without a write cache may take for a flush.
 const DELAY: Duration = Duration::from_millis(10);
-/// Transactions of a run: a second or two each.
+/// The plans for slow flushes. Each run takes a second or two.
 const PLANS: [Plan; 3] = [
     Plan { in_flight: 1, transactions: 40, delay: Some(DELAY) },
     Plan { in_flight: 64, transactions: 1800, delay: Some(DELAY) },
     Plan { in_flight: 256, transactions: 3500, delay: Some(DELAY) },
 ];
-/// Refreshes under way.
+/// The numbers of concurrent refreshes.
 const REFRESHES: [usize; 2] = [1, 64];
 
-/// All rows; the cluster's flushes stay slow.
+/// Runs the benchmarks and adds their rows. The cluster's flushes stay slow afterwards.
 pub(crate) async fn run(
     cluster: &mut Cluster,
     folder: &Path,
@@ -38,7 +38,7 @@ pub(crate) async fn run(
     let mut etcd = if strace {
         Etcd::form(&folder.join("slow"), under, None).await?
     } else {
-        progress("strace does not work here: ours is slowed down by node.debug_fsync_delay, and etcd is left out");
+        progress("strace does not work here: Woad is slowed down by node.debug_fsync_delay instead, and etcd is skipped");
         None
     };
     if strace {

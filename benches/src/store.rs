@@ -1,4 +1,5 @@
-//! The store alone beside etcd: the same calls, payload, connections and loop; ours to a follower, etcd's puts to its leader.
+//! The bare store compared with etcd, using the same calls, payload, connections and loop. Puts go to a follower of the
+//! store, and to etcd's leader.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,18 +14,18 @@ use crate::measure::{READERS, RUNS};
 use crate::report::{Report, Row, micros};
 use crate::world::Under;
 
-/// In flight, and puts of a run.
+/// The number of concurrent puts, and the total per run.
 pub(crate) const PLANS: [(usize, usize); 3] = [(1, 600), (64, 11_000), (256, 22_000)];
 const SLOW_PLANS: [(usize, usize); 3] = [(1, 40), (64, 2_500), (256, 7_000)];
 pub(crate) const BYTES: usize = 750;
 const READ: Duration = Duration::from_millis(1_100);
 
-/// What the row of writes is called.
+/// Returns the name of the row for writes.
 pub(crate) fn row_of_writes(in_flight: usize) -> String {
     format!("store: transactions of {BYTES} bytes, {in_flight} in flight, follower of three")
 }
 
-/// What the row of reads is called.
+/// Returns the name of the row for reads.
 pub(crate) fn row_of_reads() -> String {
     format!("store: linearizable reads of a record, {READERS} clients, follower of three")
 }
@@ -33,7 +34,7 @@ fn today() -> anyhow::Result<PathBuf> {
     program("woad-bench-store")
 }
 
-/// Runs, and what held the last of them.
+/// A series of runs, and the bottleneck of the last one.
 #[derive(Default)]
 struct Held {
     rates: Rates,
@@ -106,7 +107,7 @@ async fn reads(ours: &Etcd, etcd: Option<&Etcd>, report: &mut Report) -> anyhow:
     Ok(())
 }
 
-/// Both clusters of their own, so that no other load is on the machine.
+/// Runs the benchmarks on two dedicated clusters, so that there is no other load on the machine.
 pub(crate) async fn run(folder: &Path, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
     let folder = folder.join("alone");
     let mut ours = Etcd::store(&today()?, &folder, Under::default(), None).await?;
@@ -120,7 +121,7 @@ pub(crate) async fn run(folder: &Path, flush: Flush, report: &mut Report) -> any
     }
 }
 
-/// The same writes where each flush takes longer, by the same means for both.
+/// Repeats the writes with slower flushes, delayed by the same means for both systems.
 pub(crate) async fn slow(
     folder: &Path,
     etcd: Option<&Etcd>,
@@ -134,7 +135,7 @@ pub(crate) async fn slow(
     ours.stop().await
 }
 
-/// Writes of ours alone where the store itself sleeps after each flush: what the same costs without a tracer.
+/// Repeats the writes for the store only, which itself sleeps after each flush. This shows the cost without a tracer.
 pub(crate) async fn slow_by_itself(
     folder: &Path,
     delay: Duration,

@@ -1,4 +1,4 @@
-//! Tokens a second from one node, beside a process that only signs, and beside npm's `oidc-provider`.
+//! Tokens per second from one node, compared with a process that only signs and with npm's `oidc-provider`.
 
 use std::path::Path;
 use std::time::Duration;
@@ -16,10 +16,11 @@ use crate::pinned::{self, Run};
 use crate::report::{Report, Row};
 use crate::world::{Under, ask_token, machine, make_realm};
 
-/// Of each server, in turn. Their ratios have the widest spread of all: with nine runs those of two tables were a fifth apart.
+/// The number of alternating runs per server. These ratios have the widest spread of all: with nine runs, two tables
+/// differed by a fifth.
 pub(crate) const TURNS: usize = 3 * RUNS;
 
-/// Until a peer that compiles what it runs has done so.
+/// The time that a peer with a JIT compiler needs to warm up.
 pub(crate) const PEER_WARM_UP: Duration = Duration::from_secs(4);
 
 async fn measure(call: &Call, server: u32) -> anyhow::Result<Run> {
@@ -27,7 +28,7 @@ async fn measure(call: &Call, server: u32) -> anyhow::Result<Run> {
     pinned::measure(call, server, |within| Repeat::new(&asks, within, "access_token")).await
 }
 
-/// A node with a realm that signs by one algorithm, and a client that asks it.
+/// A node with a realm that signs with one algorithm, and a client that requests tokens from it.
 pub(crate) struct Issuer<'a> {
     node: &'a Node,
     realm: Realm,
@@ -42,7 +43,7 @@ impl<'a> Issuer<'a> {
         Ok(Self { node, realm, client, runs: Vec::new() })
     }
 
-    /// One run.
+    /// Performs one run.
     pub(crate) async fn turn(&mut self) -> anyhow::Result<()> {
         let call = Call::by_client(vec![self.node.https_address], self.realm.host(), &self.client)?;
         self.runs.push(measure(&call, self.node.process()?).await?);
@@ -53,7 +54,7 @@ impl<'a> Issuer<'a> {
         Run::rates(&self.runs)
     }
 
-    /// Its row; `pinned`: the node has a processor to itself.
+    /// Builds the result row. `pinned` means that the node has a dedicated CPU.
     pub(crate) fn row(self, alg: &str, pinned: bool) -> anyhow::Result<Row> {
         let place = if pinned { "one node on one core" } else { "one node" };
         let row = Row::rates(format!("tokens, {alg}, {place}, {READERS} connections"), &self.rates())?;
@@ -63,7 +64,7 @@ impl<'a> Issuer<'a> {
     }
 }
 
-/// What tokens are measured beside, on the node's processor.
+/// The peers that token issuance is compared with. They run on the node's CPU.
 pub(crate) struct Peers {
     signer: Child,
     ask_signer: Call,
@@ -73,7 +74,7 @@ pub(crate) struct Peers {
 }
 
 impl Peers {
-    /// Starts them. The signer is asked as `issuer` is, and looks at none of that.
+    /// Starts the peers. The signer gets the same requests as `issuer`, but ignores their content.
     pub(crate) async fn start(
         issuer: &Issuer<'_>,
         folder: &Path,
@@ -93,9 +94,9 @@ impl Peers {
         Ok(Self { signer, ask_signer, provider, signed: Vec::new(), provided: Vec::new() })
     }
 
-    /// One run of each.
+    /// Performs one run against each peer.
     pub(crate) async fn turn(&mut self) -> anyhow::Result<()> {
-        let signer = self.signer.id().context("the signer ended")?;
+        let signer = self.signer.id().context("the signer has exited")?;
         self.signed.push(measure(&self.ask_signer, signer).await?);
         if let Some(provider) = &self.provider {
             self.provided.push(measure(&provider.call, provider.id()?).await?);
@@ -103,7 +104,7 @@ impl Peers {
         Ok(())
     }
 
-    /// Ends them, and puts them beside a row of runs that were made in turn with theirs.
+    /// Stops the peers and adds their results to a row whose runs alternated with theirs.
     pub(crate) async fn beside(mut self, row: Row, rates: &Rates) -> anyhow::Result<Row> {
         self.signer.kill().await?;
         let row = row.beside("bare signer", &Run::rates(&self.signed), rates)?;
@@ -115,7 +116,7 @@ impl Peers {
     }
 }
 
-/// One algorithm.
+/// Runs the benchmark for one algorithm and adds its row.
 pub(crate) async fn run(
     node: &Node,
     folder: &Path,

@@ -1,4 +1,4 @@
-//! What an application asks about whoever signed in: `/userinfo` at a follower.
+//! `/userinfo` at a follower, which clients call to learn about the signed-in user.
 
 use http::header::AUTHORIZATION;
 
@@ -8,7 +8,8 @@ use crate::measure::{self, READERS, TIMES};
 use crate::report::{Report, Row};
 use crate::world::Cluster;
 
-/// The row, by an access token of a person's: each answer rests on a `ReadIndex` that a quorum confirmed.
+/// Runs the benchmark with a user's access token and adds its row. Each response relies on a `ReadIndex` that a quorum
+/// confirmed.
 pub(crate) async fn run(cluster: &Cluster, token: &str, whose: &str, report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
     let call = cluster.call(follower)?.with(AUTHORIZATION, &format!("Bearer {token}"))?;

@@ -1,7 +1,8 @@
-//! An audit chain computed again, apart from the node that keeps it: what was tampered with is named.
+//! Verifies an audit chain independently of the node that stores it, and reports the first record that was tampered
+//! with.
 //!
-//! Of event n with stamp t (ms) and body b, all numbers big-endian in 8 bytes:
-//! digest = SHA-256(t ‖ SHA-256(b)), head(n) = SHA-256(head(n − 1) ‖ index ‖ digest), head(0) = 32 zero bytes.
+//! For event n with timestamp t (ms) and body b, all numbers big-endian in 8 bytes: digest = SHA-256(t ‖ SHA-256(b)),
+//! head(n) = SHA-256(head(n − 1) ‖ index ‖ digest), head(0) = 32 zero bytes.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use jsonwebtoken::jwk::Jwk;
 use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
 use serde::{Deserialize, Serialize};
 
-/// The facts about a chain beside its events; the first line of an export.
+/// The base, checkpoints and public keys of a chain. The first line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(crate) struct Anchors {
     pub(crate) chain: String,
@@ -22,14 +23,14 @@ pub(crate) struct Anchors {
     pub(crate) keys: Vec<Jwk>,
 }
 
-/// The end of a chain; the last line of an export.
+/// The final count and head of a chain. The last line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(crate) struct End {
     pub(crate) count: u64,
     pub(crate) head: String,
 }
 
-/// An event; a line of an export.
+/// One event of a chain, and one line of an export.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 pub(crate) struct Record {
     pub(crate) number: u64,
@@ -37,7 +38,7 @@ pub(crate) struct Record {
     pub(crate) at_ms: u64,
     pub(crate) body_digest: String,
     pub(crate) head: String,
-    /// Null when it was erased.
+    /// The event body, or null if it was erased.
     pub(crate) body: Option<String>,
 }
 
@@ -50,28 +51,28 @@ struct Claims {
     head: String,
 }
 
-/// Why a chain does not hold.
+/// The reason that a chain failed verification.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Broken {
-    /// A record.
+    /// A record is invalid.
     #[error("record {number} at index {index}: {why}")]
     Record {
-        /// Its place.
+        /// The record's number in the chain.
         number: u64,
-        /// The log entry that carried it.
+        /// The index of the Raft log entry that carried the record.
         index: u64,
-        /// What is wrong.
+        /// The check that failed.
         why: &'static str,
     },
     /// Events are missing at the end.
-    #[error("the chain ends after record {seen}, its head says {said}")]
+    #[error("the chain ends after record {seen}, but should have {said} records")]
     Short {
-        /// The last that is there.
+        /// The number of the last record that is present.
         seen: u64,
-        /// How many there are to be.
+        /// The expected number of records.
         said: u64,
     },
-    /// What vouches for it.
+    /// The base, a checkpoint or the final head is invalid.
     #[error("{0}")]
     Anchor(String),
 }
@@ -80,39 +81,39 @@ fn digest_of(text: &str) -> Option<[u8; 32]> {
     HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok()?.try_into().ok()
 }
 
-/// The count and head that a checkpoint vouches for.
+/// Verifies a checkpoint and returns the count and head that it signs.
 fn vouched(jws: &str, anchors: &Anchors) -> Result<(u64, String), Broken> {
     let bad = |why: &str| Broken::Anchor(format!("a checkpoint {why}"));
     let header = decode_header(jws).map_err(|_| bad("is malformed"))?;
-    let key = anchors.keys.iter().find(|key| key.common.key_id == header.kid).ok_or_else(|| bad("has no key"))?;
-    let key = DecodingKey::from_jwk(key).map_err(|_| bad("has no usable key"))?;
+    let key = anchors.keys.iter().find(|key| key.common.key_id == header.kid).ok_or_else(|| bad("is signed with an unknown key"))?;
+    let key = DecodingKey::from_jwk(key).map_err(|_| bad("is signed with an unusable key"))?;
     let mut validation = Validation::new(Algorithm::ES256);
     validation.validate_exp = false;
     validation.validate_aud = false;
     validation.required_spec_claims.clear();
-    let claims = decode::<Claims>(jws, &key, &validation).map_err(|_| bad("has a wrong signature"))?.claims;
+    let claims = decode::<Claims>(jws, &key, &validation).map_err(|_| bad("has an invalid signature"))?.claims;
     if claims.purpose != "audit-checkpoint" || claims.chain != anchors.chain {
-        return Err(bad("is of another chain"));
+        return Err(bad("belongs to another chain"));
     }
     Ok((claims.count, claims.head))
 }
 
-/// Takes a chain's records in order.
+/// Verifies the records of a chain in order.
 pub(crate) struct Verifier {
     count: u64,
     head: [u8; 32],
-    /// Heads that checkpoints vouch for, by count.
+    /// The heads signed by checkpoints that have not been reached yet, by count.
     expected: BTreeMap<u64, String>,
-    /// How many records were computed again.
+    /// The number of verified records.
     pub(crate) records: u64,
-    /// Of those, how many had no body any more.
+    /// The number of verified records whose body was erased.
     pub(crate) erased: u64,
-    /// The newest count that a signature vouches for.
+    /// The highest count covered by a signed checkpoint.
     pub(crate) vouched: u64,
 }
 
 impl Verifier {
-    /// Begins at the base, whose checkpoint must vouch for it.
+    /// Starts at the base of the chain, which must match its checkpoint.
     pub(crate) fn begin(anchors: &Anchors) -> Result<Self, Broken> {
         let malformed = || Broken::Anchor("the base is malformed".to_owned());
         let head = digest_of(&anchors.base_head).ok_or_else(malformed)?;
@@ -121,12 +122,12 @@ impl Verifier {
         match &anchors.base_checkpoint {
             Some(jws) => {
                 if vouched(jws, anchors)? != (anchors.base_count, anchors.base_head.clone()) {
-                    return Err(Broken::Anchor("the base is not the one its checkpoint vouches for".to_owned()));
+                    return Err(Broken::Anchor("the base does not match its checkpoint".to_owned()));
                 }
                 this.vouched = anchors.base_count;
             }
             None if anchors.base_count == 0 && head == [0; 32] => {}
-            None => return Err(Broken::Anchor("nothing vouches for the base".to_owned())),
+            None => return Err(Broken::Anchor("the base has no checkpoint".to_owned())),
         }
         if let Some(jws) = &anchors.checkpoint {
             this.expect(jws, anchors)?;
@@ -134,11 +135,11 @@ impl Verifier {
         Ok(this)
     }
 
-    /// Takes a checkpoint into account. One before what was seen already vouches for nothing more.
+    /// Registers a checkpoint to compare with later. A checkpoint before the current position is ignored.
     fn expect(&mut self, jws: &str, anchors: &Anchors) -> Result<(), Broken> {
         let (count, head) = vouched(jws, anchors)?;
         if count == self.count && head != HEXLOWER.encode(&self.head) {
-            return Err(Broken::Anchor(format!("the checkpoint after record {count} vouches for another head")));
+            return Err(Broken::Anchor(format!("the checkpoint after record {count} has a different head")));
         }
         if count > self.count {
             self.expected.insert(count, head);
@@ -146,11 +147,11 @@ impl Verifier {
         Ok(())
     }
 
-    /// The next record.
+    /// Verifies the next record.
     pub(crate) fn take(&mut self, record: &Record) -> Result<(), Broken> {
         let broken = |why| Broken::Record { number: record.number, index: record.index, why };
         if record.number != self.count + 1 {
-            return Err(broken("it does not follow the one before: records are missing, doubled or moved"));
+            return Err(broken("it is out of sequence: records are missing, duplicated or reordered"));
         }
         let body_digest = digest_of(&record.body_digest).ok_or_else(|| broken("its digest is malformed"))?;
         match &record.body {
@@ -169,10 +170,10 @@ impl Verifier {
         head.update(event.finish().as_ref());
         let head = head.finish();
         if HEXLOWER.encode(head.as_ref()) != record.head {
-            return Err(broken("its head does not follow: it was altered, or another stood in its place"));
+            return Err(broken("its head does not match: the record was altered or replaced"));
         }
         if self.expected.get(&record.number).is_some_and(|expected| *expected != record.head) {
-            return Err(broken("a checkpoint vouches for another head here: the chain was rewritten up to it"));
+            return Err(broken("a checkpoint has a different head here: the chain was rewritten up to this record"));
         }
         if self.expected.remove(&record.number).is_some() {
             self.vouched = record.number;
@@ -183,12 +184,12 @@ impl Verifier {
         Ok(())
     }
 
-    /// How far it has come.
+    /// Returns the number of the last verified record.
     pub(crate) const fn count(&self) -> u64 {
         self.count
     }
 
-    /// The end of the chain.
+    /// Verifies that the chain ends with the expected count and head.
     pub(crate) fn end(&self, end: &End) -> Result<(), Broken> {
         if let Some(count) = self.expected.keys().next().filter(|_| self.count == end.count) {
             return Err(Broken::Short { seen: self.count, said: *count });
@@ -197,7 +198,7 @@ impl Verifier {
             return Err(Broken::Short { seen: self.count, said: end.count });
         }
         if HEXLOWER.encode(&self.head) != end.head {
-            return Err(Broken::Anchor("the chain's head is another than its records come to".to_owned()));
+            return Err(Broken::Anchor("the chain's head does not match the one computed from its records".to_owned()));
         }
         Ok(())
     }
@@ -329,7 +330,7 @@ mod tests {
         }
         rewritten.anchors.clone_from(&chain.anchors);
         assert_eq!(rewritten.broken_at(), 40);
-        // One that was cut off before the checkpoint.
+        // A chain that was truncated before the checkpoint.
         chain.records.truncate(3);
         let mut verifier = Verifier::begin(&chain.anchors).unwrap();
         chain.records.iter().for_each(|record| verifier.take(record).unwrap());

@@ -1,4 +1,4 @@
-//! Asking before something that can't be taken back.
+//! Confirmation prompts before irreversible actions.
 
 use std::io::{self, BufRead as _, IsTerminal as _, Write as _};
 
@@ -6,22 +6,22 @@ use clap::Args;
 
 use crate::failure::Failure;
 
-/// Whether to ask.
+/// The option to skip confirmation.
 #[derive(Args)]
 pub(crate) struct Confirmation {
-    /// Don't ask.
+    /// Do not ask for confirmation.
     #[arg(long, short)]
     pub(crate) yes: bool,
 }
 
 impl Confirmation {
-    /// Returns when the operator has agreed.
+    /// Prompts the operator, and succeeds only if the operator agrees or `--yes` was given.
     pub(crate) fn ask(&self, question: &str) -> Result<(), Failure> {
         if self.yes {
             return Ok(());
         }
         if !io::stdin().is_terminal() {
-            return Err(Failure::Usage(format!("{question} There is nobody to ask; say --yes")));
+            return Err(Failure::Usage(format!("{question} No terminal is available to confirm this; pass --yes")));
         }
         let mut err = io::stderr().lock();
         let asked = write!(err, "{question} [y/N] ").and_then(|()| err.flush());

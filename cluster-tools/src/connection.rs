@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-/// Which node to speak to. Any member will do.
+/// The node to connect to. Any member of the cluster works.
 #[derive(Args)]
 #[command(next_help_heading = "Connection")]
 pub(crate) struct Connection {
@@ -12,25 +12,25 @@ pub(crate) struct Connection {
     #[arg(
         long,
         global = true,
-        // The node's own variable, so that one environment serves both.
+        // The same variable as the node's, so that one environment serves both.
         env = "WOAD_OPERATIONS_SOCKET",
         hide_env_values = true,
         value_name = "PATH",
         default_value = "/var/lib/woad/woad.sock"
     )]
     pub(crate) socket: PathBuf,
-    /// Operations listener of a node, in place of its socket: https, or http to a loopback address (a tunnel's end).
-    /// Needs an operator token.
+    /// URL of a node's operations listener, instead of its socket: https, or http to a loopback address (such as a
+    /// tunnel). Requires an operator token.
     #[arg(long, global = true, value_name = "URL")]
     pub(crate) url: Option<String>,
-    /// File with the operator token for --url. Without it, the variable `WOAD_OPERATOR_TOKEN`.
+    /// File with the operator token for --url. Default: the variable `WOAD_OPERATOR_TOKEN`.
     #[arg(long, global = true, value_name = "FILE", requires = "url")]
     pub(crate) token_file: Option<PathBuf>,
-    /// PEM file with the authority that signed the certificate at --url. Without it, those of the system.
+    /// PEM file with the CA that signed the server certificate at --url. Default: the system's trusted CAs.
     #[arg(long, global = true, value_name = "FILE", requires = "url")]
     pub(crate) ca_file: Option<PathBuf>,
-    /// Answer with what this node knows, and say how old that is: for when there is no quorum.
-    // Shown by the commands that understand it.
+    /// Read from this node's local state and report its age. Use this when the cluster has no quorum.
+    // Shown only in the help of commands that support it.
     #[arg(long, global = true, hide = true)]
     pub(crate) stale: bool,
 }

@@ -1,4 +1,4 @@
-//! Why a command came to nothing, and how a script can tell.
+//! The errors of `woadctl` commands, and their exit codes.
 
 use std::io;
 use std::path::PathBuf;
@@ -8,86 +8,86 @@ use serde_json::{Value, json};
 use crate::admin::Subject;
 use crate::demo::Failed;
 
-/// How a refusal ends that has no words of the node's.
-const NO_REASON: &str = " and gives no reason";
+/// The end of the error message for a rejection that has no detail from the node.
+const NO_REASON: &str = " without giving a reason";
 
-/// What ends a command.
+/// An error that ends a command.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Failure {
-    /// The node refused.
+    /// The node rejected the request.
     #[error("{}", refusal(*status, kind.as_deref(), detail, about))]
     Refused {
         /// HTTP status.
         status: u16,
-        /// The problem's kind, if it has a name.
+        /// The problem type, if it is one of Woad's.
         kind: Option<String>,
-        /// In the node's words.
+        /// The node's error message.
         detail: String,
-        /// What the request was about.
+        /// The object that the request was about.
         about: Subject,
     },
-    /// What the command is about is not there, as a list has shown.
+    /// A list showed that the command's object does not exist.
     #[error("{0}")]
     Missing(String),
-    /// The operator said no.
+    /// The operator declined the confirmation.
     #[error("not confirmed; nothing was done")]
     NotConfirmed,
-    /// The node's answer is not what this version understands. Never quotes it: it may hold a secret.
-    #[error("the node's answer can't be read; is it of the same version as this woadctl ({})?", env!("CARGO_PKG_VERSION"))]
+    /// This version cannot parse the node's response. The response is never quoted, because it may hold a secret.
+    #[error("the node's response can't be parsed; does the node run the same version as this woadctl ({})?", env!("CARGO_PKG_VERSION"))]
     Answer,
-    /// A file.
+    /// A file operation failed.
     #[error("{}: {}", path.display(), in_words(source))]
     File {
-        /// Which.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         source: io::Error,
     },
-    /// This machine.
-    #[error("this machine: {}", in_words(.0))]
+    /// A local system call failed.
+    #[error("system error: {}", in_words(.0))]
     Machine(#[source] io::Error),
-    /// The command line can't be used.
+    /// The command line is invalid.
     #[error("{0}")]
     Usage(String),
-    /// Nobody answers, and nothing happened.
+    /// The server could not be reached, so nothing was changed.
     #[error("{place}: {why}; nothing was done")]
     Unreachable {
         /// Socket or URL.
         place: String,
-        /// Why.
+        /// The reason why it could not be reached.
         why: String,
     },
-    /// The node answers but can't act now, and nothing happened.
+    /// The node responded but cannot process the request now. Nothing was changed.
     #[error("not possible now: {0}")]
     Unavailable(String),
-    /// The request went out and no answer came back.
+    /// The request was sent, but no response arrived.
     #[error("it is not known whether it happened: {0}")]
     Unknown(String),
-    /// The cluster can't take writes.
+    /// The cluster cannot accept writes.
     #[error("the cluster has no quorum")]
     NoQuorum,
-    /// An undertaking of several steps ended at one of them. Says how to go on.
+    /// A multi-step operation stopped partway. The message says how to continue.
     #[error("{0}")]
     Stopped(String),
-    /// The doctor found something.
-    #[error("{0} to see to")]
+    /// A check, such as `woadctl cluster doctor`, found this many issues.
+    #[error("issues to resolve: {0}")]
     Findings(usize),
-    /// The replicas are not, or not known to be, equal.
+    /// The replicas differ, or are not known to be equal.
     #[error("{0}")]
     Disagreement(String),
-    /// Some records of an import were not made.
+    /// This many records of an import were not created.
     #[error("{} not imported", lines_were(*.0))]
     NotAll(usize),
-    /// There is no such backup, or none that could be used.
+    /// The backup does not exist or is unusable.
     #[error("{0}")]
     Backup(String),
-    /// The demo.
+    /// The demo failed.
     #[error(transparent)]
     Demo(#[from] Box<Failed>),
 }
 
 impl Failure {
-    /// The same, said of what a request was about.
+    /// Attaches to a rejection the object that the request was about.
     pub(crate) fn about(self, subject: Subject) -> Self {
         match self {
             Self::Refused { status, kind, detail, .. } => Self::Refused { status, kind, detail, about: subject },
@@ -95,7 +95,7 @@ impl Failure {
         }
     }
 
-    /// A refusal in words that say more than the node can.
+    /// Replaces the message of a rejection with a more specific one than the node can give.
     pub(crate) fn saying(self, words: String) -> Self {
         match self {
             Self::Refused { status, kind, .. } => {
@@ -105,7 +105,8 @@ impl Failure {
         }
     }
 
-    /// Why, where it is plain what it is about: what is not there is named even so.
+    /// Returns the reason without the subject prefix, for contexts in which the subject is clear. A missing object is
+    /// still identified.
     pub(crate) fn reason(&self) -> String {
         match self {
             Self::Refused { kind, detail, about, .. } => {
@@ -115,7 +116,7 @@ impl Failure {
         }
     }
 
-    /// See [`crate::cli`].
+    /// Returns the process exit code. The codes are listed in [`crate::cli`].
     pub(crate) fn exit_code(&self) -> u8 {
         match self {
             Self::Refused { .. }
@@ -137,17 +138,18 @@ impl Failure {
         }
     }
 
-    /// Whether it is a problem of this kind.
+    /// Returns whether this is a rejection with the given problem type.
     pub(crate) fn is_kind(&self, wanted: &str) -> bool {
         matches!(self, Self::Refused { kind: Some(kind), .. } if kind == wanted)
     }
 
-    /// Whether the refusal gives no reason: what answers may be no operations listener.
+    /// Returns whether this is a rejection without a reason, which suggests that the server is not an operations
+    /// listener.
     pub(crate) fn is_silent(&self) -> bool {
         matches!(self, Self::Refused { kind: None, detail, .. } if detail.ends_with(NO_REASON))
     }
 
-    /// For programs. `status` and `kind` are the node's, where it refused.
+    /// Converts the error to JSON. For a rejection, `status` and `kind` come from the node.
     pub(crate) fn to_json(&self) -> Value {
         let (status, kind) = match self {
             Self::Refused { status, kind, .. } => (Some(*status), kind.as_deref()),
@@ -156,11 +158,11 @@ impl Failure {
         json!({ "error": self.to_string(), "exit_code": self.exit_code(), "status": status, "kind": kind })
     }
 
-    /// The failure that an error answer stands for (RFC 9457). A body that is none is not shown.
+    /// Converts an error response (RFC 9457). A body that is not problem details is never shown.
     pub(crate) fn of_answer(status: u16, body: &[u8]) -> Self {
         let problem: Problem = serde_json::from_slice(body).unwrap_or_default();
         let kind = problem.kind.strip_prefix("urn:woad:problem:").map(str::to_owned);
-        let silent = || format!("the node refuses with status {status}{NO_REASON}");
+        let silent = || format!("the node rejected the request with status {status}{NO_REASON}");
         let detail = if problem.detail.is_empty() { silent() } else { problem.detail };
         match (status, kind.as_deref()) {
             (503, Some("outcome-unknown")) => Self::Unknown(detail),
@@ -174,16 +176,16 @@ fn lines_were(count: usize) -> String {
     if count == 1 { "1 line was".to_owned() } else { format!("{count} lines were") }
 }
 
-/// Why the node refused: what it was about, what is wrong, and where known the way out.
+/// Formats a rejection: its subject, the problem, and the remedy if one is known.
 fn refusal(status: u16, kind: Option<&str>, detail: &str, about: &Subject) -> String {
     let kind = kind.unwrap_or_default();
     if let Some(missing) = about.missing(kind) {
         return missing;
     }
     if kind == "has-administrator" {
-        return "the realm has an active administrator; --another makes one more".to_owned();
+        return "the realm already has an active administrator; pass --another to create one more".to_owned();
     }
-    // Who may not ask at all is refused whatever the request is about.
+    // An unauthorized caller is rejected regardless of the subject, so the subject is omitted.
     let subject = about
         .innermost()
         .filter(|_| !matches!(status, 401 | 403))
@@ -192,7 +194,7 @@ fn refusal(status: u16, kind: Option<&str>, detail: &str, about: &Subject) -> St
     format!("{subject}{}", lowered(detail))
 }
 
-/// The text with a small first letter, unless it begins with an abbreviation.
+/// Lowercases the first letter, unless the text starts with an abbreviation.
 fn lowered(text: &str) -> String {
     let mut letters = text.chars();
     match (letters.next(), letters.clone().next()) {
@@ -201,15 +203,15 @@ fn lowered(text: &str) -> String {
     }
 }
 
-/// What the system says, without its number, and what to do where that is known.
+/// Describes an I/O error without its error number, and with a remedy if one is known.
 pub(crate) fn in_words(error: &io::Error) -> String {
     match error.kind() {
-        // Only a file of this program's own making has a source of its own.
+        // Only errors created by this program have an inner error.
         _ if error.get_ref().is_some() => error.to_string(),
-        io::ErrorKind::AlreadyExists => "is there already, and is not overwritten; name another file".to_owned(),
-        io::ErrorKind::NotFound => "is not there".to_owned(),
-        io::ErrorKind::PermissionDenied => "is closed to this user; try sudo".to_owned(),
-        io::ErrorKind::IsADirectory => "is a folder, not a file".to_owned(),
+        io::ErrorKind::AlreadyExists => "already exists and will not be overwritten; specify another file".to_owned(),
+        io::ErrorKind::NotFound => "no such file or directory".to_owned(),
+        io::ErrorKind::PermissionDenied => "permission denied; try sudo".to_owned(),
+        io::ErrorKind::IsADirectory => "is a directory, not a file".to_owned(),
         io::ErrorKind::StorageFull => "the disk is full".to_owned(),
         _ => {
             let text = error.to_string();

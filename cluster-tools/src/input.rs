@@ -1,4 +1,4 @@
-//! What commands read from files and standard input.
+//! Reads the input of commands from files and standard input.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -12,10 +12,10 @@ use zeroize::Zeroizing;
 use crate::failure::Failure;
 use crate::strict::Strict;
 
-/// Most bytes of a file of fields; the node accepts no more.
+/// The maximum size of a text or JSON input file. The node accepts no larger request.
 const MAX_FIELDS: u64 = 1024 * 1024;
 
-/// Stands for standard input.
+/// The path that means standard input.
 const STANDARD_INPUT: &str = "-";
 
 fn open_raw(path: &Path) -> Result<Box<dyn Read>, Failure> {
@@ -26,12 +26,12 @@ fn open_raw(path: &Path) -> Result<Box<dyn Read>, Failure> {
     Ok(Box::new(file))
 }
 
-/// Opens a text file, which is converted to UTF-8 if it was saved as UTF-16; `-` is standard input.
+/// Opens a text file, converting it to UTF-8 if it was saved as UTF-16. `-` is standard input.
 pub(crate) fn open(path: &Path) -> Result<Utf8<Box<dyn Read>>, Failure> {
     open_raw(path).map(Utf8::new)
 }
 
-/// All bytes of a binary file; `-` is standard input.
+/// Reads a binary file of at most `limit` bytes. `-` is standard input.
 pub(crate) fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, Failure> {
     let failed = |source| Failure::File { path: path.to_owned(), source };
     let mut bytes = Vec::new();
@@ -42,7 +42,7 @@ pub(crate) fn bytes(path: &Path, limit: u64) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-/// The text in a file, which may be secret; `-` is standard input.
+/// Reads a text file, which may contain a secret. `-` is standard input.
 pub(crate) fn text(path: &Path) -> Result<Zeroizing<String>, Failure> {
     let bytes = woad_text_file::read(open_raw(path)?, MAX_FIELDS);
     let bytes = bytes.map_err(|source| Failure::File { path: path.to_owned(), source })?;
@@ -50,7 +50,7 @@ pub(crate) fn text(path: &Path) -> Result<Zeroizing<String>, Failure> {
     text.map(|text| text.to_owned().into()).map_err(|error| Failure::Usage(format!("{}: {error}", path.display())))
 }
 
-/// The JSON object in a file; `-` is standard input.
+/// Reads a JSON object from a file. `-` is standard input.
 pub(crate) fn object(path: &Path) -> Result<Map<String, Value>, Failure> {
     let parsed = serde_json::from_str::<Strict>(&text(path)?);
     let wrong = |why: String| Failure::Usage(format!("{}: {why}", path.display()));
@@ -61,7 +61,8 @@ pub(crate) fn object(path: &Path) -> Result<Map<String, Value>, Failure> {
     }
 }
 
-/// The fields of a file, overridden by those of the options. An option that serializes to null was not given.
+/// Returns the fields of a JSON file, overridden by those of the options. An option that serializes to null was not
+/// given.
 pub(crate) fn fields(from: Option<&Path>, options: &impl Serialize) -> Result<Map<String, Value>, Failure> {
     let mut fields = from.map(object).transpose()?.unwrap_or_default();
     let Ok(Value::Object(options)) = serde_json::to_value(options) else { return Ok(fields) };
@@ -82,7 +83,7 @@ pub(crate) fn fields(from: Option<&Path>, options: &impl Serialize) -> Result<Ma
     Ok(fields)
 }
 
-/// Serializes an option that may repeat: null if it was not given. A single empty text becomes the empty list, which
+/// Serializes a repeatable option, as null if it was not given. A single empty value becomes the empty list, which
 /// removes all existing values.
 pub(crate) fn repeated<S: Serializer>(values: &[String], to: S) -> Result<S::Ok, S::Error> {
     match values {

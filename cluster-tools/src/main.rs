@@ -1,4 +1,4 @@
-//! `woadctl`: operates a cluster of `woad` nodes, and shows one at work (`woadctl demo`).
+//! `woadctl`: administers a cluster of `woad` nodes, and runs a demo cluster (`woadctl demo`).
 
 mod admin;
 mod chain;
@@ -28,7 +28,7 @@ use crate::commands::realm;
 use crate::failure::Failure;
 use crate::output::{Format, Screen};
 
-/// The variable that names the realm of commands that don't.
+/// The environment variable that holds the default realm.
 const REALM_VARIABLE: &str = "WOAD_REALM";
 
 fn main() -> ExitCode {
@@ -41,7 +41,7 @@ fn main() -> ExitCode {
             Format::of_words(&words).fail(&failure);
             return ExitCode::from(failure.exit_code());
         }
-        // Prints it, or the help that was asked for.
+        // Prints the error, or the help that was requested.
         Err(error) => error.exit(),
     };
     let cli = match &line {
@@ -52,7 +52,7 @@ fn main() -> ExitCode {
     Screen::open(format, cli.color);
     match run(line) {
         Ok(()) => ExitCode::SUCCESS,
-        // Whoever read the output has seen enough.
+        // The reader closed the pipe early, which is not an error.
         Err(Failure::File { source, .. }) if source.kind() == std::io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
         Err(failure) => {
             let failure = match hint.filter(|_| failure.is_kind("no-such-realm")) {
@@ -68,7 +68,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// What is wrong with a command line, without its usage.
+/// Returns a command-line error as one line, without the usage text.
 fn summary(error: &clap::Error) -> String {
     let text = error.to_string();
     let first = text.split("\n\n").next().unwrap_or_default().trim_start_matches("error: ");
@@ -76,7 +76,7 @@ fn summary(error: &clap::Error) -> String {
 }
 
 fn run(line: Line) -> Result<(), Failure> {
-    // Refused only when one is installed already.
+    // Fails only if a provider is already installed.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().map_err(Failure::Machine)?;
     runtime.block_on(async {

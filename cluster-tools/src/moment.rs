@@ -1,4 +1,4 @@
-//! Moments on the command line.
+//! Parses dates and times on the command line.
 
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
@@ -6,57 +6,56 @@ use jiff::{Timestamp, ToSpan as _};
 
 use crate::units;
 
-/// A moment in milliseconds since the epoch.
+/// A timestamp in milliseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Moment(pub(crate) u64);
 
-/// A moment, or the lack of one.
+/// An end time, or none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// Then.
     At(Moment),
-    /// There is none.
     Never,
 }
 
-/// Reads a moment as RFC 3339 or this program writes it. Without an offset it is in this machine's time zone.
+/// Parses a timestamp in RFC 3339 or in this program's output format. Without an offset, it is in this machine's time
+/// zone.
 pub(crate) fn moment(text: &str) -> Result<Moment, String> {
     let wrong = || {
-        "a day such as 2027-01-31, or a moment such as \"2027-01-31 12:00\" in local time or 2027-01-31T12:00:00Z, is needed"
+        "expected a date such as 2027-01-31, or a time such as \"2027-01-31 12:00\" (local) or 2027-01-31T12:00:00Z"
             .to_owned()
     };
     let text = text.trim();
-    // A day alone is for `start` and `end` to understand: it could begin or end what it is for.
+    // A date without a time is left to `start` and `end`, because it could mean the beginning or the end of that day.
     let local =
         || DateTime::strptime("%Y-%m-%d %H:%M", text).ok().or_else(|| text.parse().ok().filter(|_| text.contains(':')));
     let read = text.parse::<Timestamp>().ok();
     let read =
         read.or_else(|| Some(local()?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp())).ok_or_else(wrong)?;
-    // Zero means "not set" in the records.
+    // Zero means "not set" in stored records.
     u64::try_from(read.as_millisecond()).ok().filter(|millis| *millis > 0).map(Moment).ok_or_else(wrong)
 }
 
-/// Reads when something begins. A day begins it at midnight, in this machine's time zone.
+/// Parses a start time. A date means the beginning of that day, in this machine's time zone.
 pub(crate) fn start(text: &str) -> Result<Moment, String> {
     in_day(text, Some).map_or_else(|| moment(text), of)
 }
 
-/// Reads when something ends. A day is meant with all of it.
+/// Parses an end time. A date includes that whole day.
 pub(crate) fn end(text: &str) -> Result<Moment, String> {
     in_day(text, next_day).map_or_else(|| moment(text), of)
 }
 
-/// Reads when something ends, or `never`.
+/// Parses an end time, or `never`.
 pub(crate) fn end_or_never(text: &str) -> Result<End, String> {
     if text.trim().eq_ignore_ascii_case("never") { Ok(End::Never) } else { end(text).map(End::At) }
 }
 
-/// Reads the beginning of a time: a moment, a day in this machine's time zone, or how long ago, as `2h`.
+/// Parses the start of a time range: a timestamp, a date in this machine's time zone, or a duration ago, such as `2h`.
 pub(crate) fn since(text: &str) -> Result<Moment, String> {
     bound(text, Some)
 }
 
-/// Reads the end of a time in the same way. A day is within it.
+/// Parses the end of a time range, in the same formats. A date includes that whole day.
 pub(crate) fn until(text: &str) -> Result<Moment, String> {
     bound(text, next_day)
 }
@@ -64,20 +63,22 @@ pub(crate) fn until(text: &str) -> Result<Moment, String> {
 fn bound(text: &str, midnight: fn(Date) -> Option<Date>) -> Result<Moment, String> {
     let ago = || Timestamp::now().checked_sub(humantime::parse_duration(text.trim()).ok()?).ok();
     let at = in_day(text, midnight).or_else(ago);
-    at.map_or_else(|| moment(text).map_err(|wrong| format!("{wrong}; or how long ago, as 2h")), of)
+    at.map_or_else(|| moment(text).map_err(|wrong| format!("{wrong}; or a duration ago, such as 2h")), of)
 }
 
 fn next_day(day: Date) -> Option<Date> {
     day.checked_add(1.day()).ok()
 }
 
-/// The beginning of a day, in this machine's time zone; `None`: the text is no day. `midnight` tells which one is meant.
+/// Parses a date and returns the beginning of the day that `midnight` selects for it, in this machine's time zone.
+/// Returns `None` if the text is not a date.
 fn in_day(text: &str, midnight: fn(Date) -> Option<Date>) -> Option<Timestamp> {
     let day = Date::strptime("%Y-%m-%d", text.trim()).ok()?;
     Some(midnight(day)?.to_zoned_datetime(TimeZone::system()).ok()?.timestamp())
 }
 
-/// The last second of a day with this machine's offset, for a program that reads no days; `None`: the text is no day.
+/// Formats the last second of a date with this machine's offset, for a program that does not accept dates. Returns
+/// `None` if the text is not a date.
 pub(crate) fn last_second(text: &str) -> Option<String> {
     let next = in_day(text, next_day)?.as_millisecond();
     units::moment(u64::try_from(next).ok()?.checked_sub(1000)?)
@@ -130,7 +131,7 @@ mod tests {
     fn what_is_shown_can_be_given() {
         let shown = crate::units::moment(1_801_396_800_000).unwrap();
         assert_eq!(moment(&shown), Ok(Moment(1_801_396_800_000)));
-        // In local time: as shown, without the offset.
+        // Local time: as printed, without the offset.
         let local = shown.get(..16).unwrap();
         assert_eq!(moment(local), Ok(Moment(1_801_396_800_000)), "{local}");
         assert_eq!(moment(&local.replace(' ', "T")), moment(local));

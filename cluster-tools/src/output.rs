@@ -1,4 +1,4 @@
-//! Answers on standard output.
+//! Prints results to standard output, and errors and notes to standard error.
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::failure::Failure;
 use crate::units::duration;
 
-/// How answers are written.
+/// The output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Format {
     // No documentation comments here: clap would give each value a paragraph in every command's help.
@@ -24,7 +24,7 @@ pub(crate) enum Format {
 }
 
 impl Format {
-    /// What a command line asks for that can't be parsed.
+    /// Extracts the requested format from a command line that could not be parsed.
     pub(crate) fn of_words(words: &[OsString]) -> Self {
         let text = |word: &OsString| word.to_str().unwrap_or_default().to_owned();
         let value = |(place, word): (usize, &OsString)| match text(word).as_str() {
@@ -35,7 +35,8 @@ impl Format {
         words.iter().enumerate().filter_map(value).filter_map(known).next_back().unwrap_or(Self::Table)
     }
 
-    /// Writes an answer. One with `--stale` has its age beside it, or among the members that programs read.
+    /// Prints a response. With `--stale`, JSON and YAML output include the age of the data as a field; tables come with
+    /// a note instead.
     pub(crate) fn show(self, answer: &Value, table: impl FnOnce(&Value) -> String) -> Result<(), Failure> {
         let aged = match (AGE.get(), answer) {
             (Some(age), Value::Object(members)) if !self.is_table() => {
@@ -53,20 +54,20 @@ impl Format {
         }
     }
 
-    /// Whether people read it, so that ids need names.
+    /// Returns whether the output is a table for humans, in which IDs should be resolved to names.
     pub(crate) fn is_table(self) -> bool {
         matches!(self, Self::Table | Self::Wide)
     }
 
-    /// Whether a table has all its columns.
+    /// Returns whether tables show all their columns.
     pub(crate) fn is_wide(self) -> bool {
         self == Self::Wide
     }
 
-    /// Tells on standard error why the command failed.
+    /// Prints to standard error why the command failed.
     pub(crate) fn fail(self, failure: &Failure) {
         let mut err = io::stderr().lock();
-        // Nobody is left to tell when standard error is closed.
+        // If standard error is closed, there is nowhere to report that.
         let _ = match self {
             Self::Table | Self::Wide => writeln!(err, "woadctl: {failure}"),
             Self::Json => writeln!(err, "{}", failure.to_json()),
@@ -76,11 +77,11 @@ impl Format {
 }
 
 fn yaml(value: &Value) -> String {
-    // Every JSON value is one of YAML, so that nothing can fail.
+    // Every JSON value is valid YAML, so this cannot fail.
     yaml_serde::to_string(value).unwrap_or_default()
 }
 
-/// Whether tables have colours.
+/// When to use colours in tables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Colour {
     Auto,
@@ -88,10 +89,10 @@ pub(crate) enum Colour {
     Never,
 }
 
-/// What tables are written to.
+/// The width and colour support of standard output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Screen {
-    /// Columns of a line; `None`: as many as are needed.
+    /// The line width in columns, or `None` if it is unlimited.
     pub(crate) width: Option<usize>,
     pub(crate) has_colours: bool,
 }
@@ -99,12 +100,12 @@ pub(crate) struct Screen {
 static SCREEN: OnceLock<Screen> = OnceLock::new();
 
 impl Screen {
-    /// Standard output, which a process has one of.
+    /// Returns the process-wide settings of standard output.
     pub(crate) fn get() -> Self {
         SCREEN.get().copied().unwrap_or_default()
     }
 
-    /// Looks what standard output is. Call it once, before anything is written.
+    /// Detects the settings of standard output. Call this once, before anything is written.
     pub(crate) fn open(format: Format, colour: Colour) {
         let out = io::stdout();
         let width = if format.is_wide() || !out.is_terminal() { None } else { columns() };
@@ -113,29 +114,29 @@ impl Screen {
             Colour::Always => true,
             Colour::Never => false,
         };
-        // Set already only if this was called twice.
+        // Fails only if this function is called twice.
         let _ = SCREEN.set(Self { width, has_colours });
     }
 }
 
-/// The columns of the terminal; `None` if it doesn't say.
+/// Returns the width of the terminal, or `None` if it is unknown.
 fn columns() -> Option<usize> {
     let size = rustix::termios::tcgetwinsize(io::stdout()).ok()?;
     Some(usize::from(size.ws_col)).filter(|columns| *columns > 0)
 }
 
-/// How old the state is that answers come from, with `--stale`.
+/// With `--stale`, the age in seconds of the state that responses are based on.
 static AGE: OnceLock<u64> = OnceLock::new();
-/// A node says so when it has heard of no quorum since its start.
+/// The age that a node reports if it has not seen a quorum since it started.
 const UNKNOWN_AGE: u64 = 1 << 31;
 
-/// Tells once how old the state is from which the node answers.
+/// Reports, only once, the age of the state from which the node responds.
 pub(crate) fn tell_age(seconds: u64) {
     if AGE.set(seconds).is_ok() {
         note(&if seconds >= UNKNOWN_AGE {
-            "this is what the node knows; nobody can say how old it is".to_owned()
+            "this is the node's local state; its age is unknown".to_owned()
         } else {
-            format!("as the node knew it {} ago; others may know more", duration(seconds).unwrap_or_default())
+            format!("this is the node's state as of {} ago; other nodes may have newer data", duration(seconds).unwrap_or_default())
         });
     }
 }
@@ -144,14 +145,14 @@ pub(crate) fn tell_age(seconds: u64) {
 pub(crate) fn write(text: &str) -> Result<(), Failure> {
     let mut out = io::stdout().lock();
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        // Whoever read it has seen enough.
+        // The reader has closed the pipe, and needs no more output.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         written => written.map_err(|source| Failure::File { path: Path::new("standard output").to_owned(), source }),
     }
 }
 
-/// Tells the operator something beside the answer.
+/// Prints a note for the operator to standard error.
 pub(crate) fn note(text: &str) {
-    // Nobody is left to tell when standard error is closed.
+    // If standard error is closed, there is nowhere to report that.
     let _ = writeln!(io::stderr(), "woadctl: {text}");
 }

@@ -1,4 +1,5 @@
-//! Passwords, on their way to a node. Never an argument: those are in every process list and in the shell's history.
+//! Reads passwords from a file or a terminal. They are never accepted as arguments, which appear in process lists and
+//! in the shell's history.
 
 use std::io::{self, BufRead as _, IsTerminal as _, Read as _, Write as _};
 use std::path::Path;
@@ -11,15 +12,15 @@ use zeroize::Zeroizing;
 use crate::failure::Failure;
 use crate::input;
 
-/// Bytes of a file's first line: the longest password is a quarter of this.
+/// Maximum length of a file's first line in bytes. The longest password is a quarter of this.
 const MAX_LINE: usize = 4096;
 
-/// Added by shells to the number of the signal that ended a program.
+/// The offset that shells add to the signal number to form the exit code of a terminated program.
 const SIGNALLED: i32 = 128;
-/// In the place of a key: there is none (`_POSIX_VDISABLE`).
+/// The value that disables a terminal control character (`_POSIX_VDISABLE`).
 const NO_KEY: u8 = 0;
 
-/// The first line of a file; `-` is standard input.
+/// Reads a password from the first line of a file; `-` is standard input.
 pub(crate) fn from_file(path: &Path) -> Result<Zeroizing<String>, Failure> {
     let mut bytes = Zeroizing::new(Vec::with_capacity(MAX_LINE));
     let read = input::open(path)?.take(MAX_LINE as u64).read_to_end(&mut bytes);
@@ -34,18 +35,17 @@ pub(crate) fn from_file(path: &Path) -> Result<Zeroizing<String>, Failure> {
     if line.is_empty() { Err(unusable("has no password in its first line")) } else { Ok(line.to_owned().into()) }
 }
 
-/// Asks for a password twice, without showing it. Whatever ends the program meanwhile, the terminal shows again what is
-/// typed.
+/// Prompts for a password twice, without echo. Echo is restored even if a signal ends the program in the meantime.
 pub(crate) fn from_terminal(prompt: &str) -> Result<Zeroizing<String>, Failure> {
     if !io::stdin().is_terminal() {
-        return Err(Failure::Usage("there is nobody to ask for the password; say --file FILE, or --file -".to_owned()));
+        return Err(Failure::Usage("no terminal is available to prompt for the password; pass --file FILE, or --file -".to_owned()));
     }
     let first = ask(prompt)?;
-    let again = ask("Once more")?;
-    if *first == *again { Ok(first) } else { Err(Failure::Usage("the two differ; nothing was done".to_owned())) }
+    let again = ask("Repeat the password")?;
+    if *first == *again { Ok(first) } else { Err(Failure::Usage("the passwords differ; nothing was done".to_owned())) }
 }
 
-/// Switches the terminal's echo off, and on again when dropped.
+/// Turns the terminal's echo off, and back on when dropped.
 struct Unseen(Termios);
 
 impl Unseen {
@@ -55,7 +55,7 @@ impl Unseen {
         silent.local_modes.remove(LocalModes::ECHO);
         // Ctrl-Z here would leave the terminal without echo.
         silent.special_codes[SpecialCodeIndex::VSUSP] = NO_KEY;
-        // From now on, so that there is no moment in which a signal ends the program and leaves the echo off.
+        // Install the handlers first, so that a signal can never end the program with echo off.
         interruptible(&before)?;
         tcsetattr(io::stdin(), OptionalActions::Flush, &silent)?;
         Ok(Self(before))
@@ -69,11 +69,11 @@ impl Drop for Unseen {
 }
 
 fn show(before: &Termios) {
-    // A terminal that has gone needs no echo.
+    // If the terminal is gone, there is nothing to restore.
     let _ = tcsetattr(io::stdin(), OptionalActions::Flush, before);
 }
 
-/// For the rest of the program: upon a signal that ends it, puts the terminal back as it was, then ends.
+/// Installs handlers, for the rest of the program, that restore the terminal and then exit on a terminating signal.
 fn interruptible(before: &Termios) -> io::Result<()> {
     static ONCE: OnceLock<()> = OnceLock::new();
     if ONCE.set(()).is_err() {
@@ -85,7 +85,7 @@ fn interruptible(before: &Termios) -> io::Result<()> {
         tokio::spawn(async move {
             if signals.recv().await.is_some() {
                 show(&before);
-                // Nobody is left to tell when standard error is closed.
+                // If standard error is closed, there is nowhere to report that.
                 let _ = writeln!(io::stderr());
                 std::process::exit(SIGNALLED.saturating_add(kind.as_raw_value()));
             }
@@ -94,9 +94,9 @@ fn interruptible(before: &Termios) -> io::Result<()> {
     Ok(())
 }
 
-/// Asks for a secret once, without showing it.
+/// Prompts for a secret once, without echo.
 pub(crate) fn ask(prompt: &str) -> Result<Zeroizing<String>, Failure> {
-    // Standard error is not locked while this waits, so that a handler that ends the program can write there, too.
+    // Standard error is not locked while waiting for input, so that the signal handler can write to it too.
     let tell = |text: &str| write!(io::stderr(), "{text}").map_err(Failure::Machine);
     let mut line = Zeroizing::new(String::new());
     {
@@ -122,10 +122,10 @@ mod tests {
             ("correct horse \r\nmore", "correct horse "),
             ("batterystaple", "batterystaple"),
             (" x\n", " x"),
-            // Only the first line is looked at.
+            // Only the first line is read.
             (&long, "x"),
         ] {
-            // As Windows saves it: with a byte order mark, or as the shell there writes what `echo` says.
+            // As saved on Windows: with a byte order mark, or as its shell writes the output of `echo`.
             let marked = format!("\u{feff}{content}");
             let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             for saved in [content.as_bytes().to_vec(), marked.into_bytes(), utf16] {

@@ -1,14 +1,14 @@
-//! Files that only this user may read.
+//! Creates files that only their owner can read.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
-/// Makes a file with mode 0600. One that is there is not touched.
+/// Creates a file with mode 0600. An existing file is left untouched.
 ///
 /// # Errors
-/// `AlreadyExists`, and what the system says.
+/// `AlreadyExists` if the file exists, or any other I/O error.
 pub(crate) fn create(path: &Path) -> io::Result<File> {
     OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)
 }
@@ -23,18 +23,18 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
     file.sync_all()
 }
 
-/// Puts a file with mode 0600 in the place of another, or of none, at once.
+/// Atomically creates or replaces a file, with mode 0600.
 ///
 /// # Errors
-/// What the system says.
+/// When writing or renaming the file fails.
 pub(crate) fn replace(path: &Path, text: &str) -> io::Result<()> {
-    let name = path.file_name().ok_or_else(|| io::Error::other("not the name of a file"))?;
+    let name = path.file_name().ok_or_else(|| io::Error::other("not a file name"))?;
     let mut fresh = name.to_owned();
     fresh.push(format!(".{}", std::process::id()));
     let fresh = path.with_file_name(fresh);
     write(&fresh, text)?;
     fs::rename(&fresh, path).inspect_err(|_| {
-        // It holds secrets and is of no use.
+        // The temporary file holds secrets and is no longer needed.
         let _ = fs::remove_file(&fresh);
     })
 }

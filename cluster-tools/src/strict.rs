@@ -1,4 +1,4 @@
-//! JSON in which no member of an object is named twice: of two the first or the last would be lost in silence.
+//! JSON parsing that rejects duplicate keys in objects, because one of the two values would be lost silently.
 
 use std::fmt;
 
@@ -6,13 +6,13 @@ use serde::Deserialize;
 use serde::de::{Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
-/// A value without such objects.
+/// A JSON value in which no object has duplicate keys.
 pub(crate) struct Strict(pub(crate) Value);
 
 impl Strict {
-    /// Why a text is not JSON, without quoting it. The parser's own message may.
+    /// Describes a parse error without quoting the input, which the parser's own message may do.
     pub(crate) fn why(error: &serde_json::Error) -> &'static str {
-        if error.is_data() { "a member is named twice" } else { "not a JSON object" }
+        if error.is_data() { "an object has a duplicate key" } else { "not a JSON object" }
     }
 }
 
@@ -72,7 +72,7 @@ impl<'de> Visitor<'de> for Any {
         while let Some(name) = map.next_key::<String>()? {
             let Strict(value) = map.next_value()?;
             if fields.insert(name, value).is_some() {
-                return Err(A::Error::custom("a member is named twice"));
+                return Err(A::Error::custom("an object has a duplicate key"));
             }
         }
         Ok(fields.into())

@@ -1,4 +1,4 @@
-//! Answers as tables.
+//! Renders responses as tables.
 
 use std::fmt::Write as _;
 
@@ -8,15 +8,15 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 use crate::output::Screen;
 use crate::units::{bytes, duration, moment};
 
-/// Between columns.
+/// The number of spaces between columns.
 const GAP: usize = 2;
-/// A column that doesn't fit the terminal keeps so many places at least.
+/// The minimum width of a column that is truncated to fit the terminal.
 const MIN_WIDTH: usize = 10;
 const BOLD: &str = "\u{1b}[1m";
 const GREEN: &str = "\u{1b}[32m";
 const YELLOW: &str = "\u{1b}[33m";
 const PLAIN: &str = "\u{1b}[0m";
-/// Cells that say what one looks for.
+/// Cell values that are highlighted, with their colours.
 const TONES: [(&str, &str); 8] = [
     ("active", GREEN),
     ("granted", GREEN),
@@ -28,8 +28,8 @@ const TONES: [(&str, &str); 8] = [
     ("DENY", YELLOW),
 ];
 
-/// Rows below their headings, each column as wide as its widest cell. Where a terminal is too narrow, the widest columns
-/// are cut, but never the first, which is what other commands take.
+/// Renders rows under their headings, each column as wide as its widest cell. If the terminal is too narrow, the widest
+/// columns are truncated, but never the first, whose values other commands take as arguments.
 pub(crate) fn columns(headings: &[&str], rows: &[Vec<String>]) -> String {
     on(Screen::get(), headings, rows)
 }
@@ -65,7 +65,7 @@ fn tone(cell: &str) -> Option<&'static str> {
     TONES.iter().find(|(text, _)| *text == cell).map(|(_, tone)| *tone)
 }
 
-/// Takes places from the widest columns, until all fit or none can give any.
+/// Shrinks the widest columns until all fit, or until none can shrink further.
 fn narrow(widths: &mut [usize], room: usize) {
     let gaps = GAP * widths.len().saturating_sub(1);
     let mut excess = (widths.iter().sum::<usize>() + gaps).saturating_sub(room);
@@ -76,7 +76,7 @@ fn narrow(widths: &mut [usize], room: usize) {
     }
 }
 
-/// The text, or what fits of it and `…`.
+/// Truncates a text to a width, ending it with `…` if it does not fit.
 fn cut(text: &str, width: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
@@ -93,7 +93,7 @@ fn cut(text: &str, width: usize) -> String {
     out
 }
 
-/// Names and values, a line each; what has no value is left out.
+/// Renders labels and values, one pair per line. Fields without a value are omitted.
 pub(crate) fn fields(object: &Value, names: &[(&str, &str)]) -> String {
     let shown: Vec<(&str, String)> =
         names.iter().map(|(label, name)| (*label, cell(object, name))).filter(|(_, value)| value != NONE).collect();
@@ -107,12 +107,12 @@ pub(crate) fn fields(object: &Value, names: &[(&str, &str)]) -> String {
 
 const NONE: &str = "-";
 
-/// A member of an object, as a cell.
+/// Formats a field of an object as a table cell.
 pub(crate) fn cell(object: &Value, name: &str) -> String {
     let value = object.get(name).unwrap_or(&Value::Null);
     let number = value.as_u64();
     let figure = match name {
-        // How long ago, not when.
+        // This is an elapsed time, not a timestamp.
         "last_ack_ms" => None,
         "grace_ms" => number.and_then(|ms| duration(ms / 1000)),
         "disk_free" => number.map(bytes),
@@ -138,22 +138,22 @@ fn text(value: &Value) -> String {
     }
 }
 
-/// Without characters that could move a terminal's cursor.
+/// Replaces control characters, which could move a terminal's cursor.
 pub(crate) fn printable(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { '?' } else { c }).collect()
 }
 
-/// Whether a member of an object is true.
+/// Returns whether a field of an object is `true`.
 pub(crate) fn is(object: &Value, name: &str) -> bool {
     object.get(name) == Some(&Value::Bool(true))
 }
 
-/// The objects in an array member.
+/// Returns the elements of an array field, or an empty slice if it is missing.
 pub(crate) fn list<'a>(answer: &'a Value, name: &str) -> &'a [Value] {
     answer.get(name).and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
-/// Rows of an array member, by names of the objects' members.
+/// Builds one row for each object in an array field, from the given fields of the objects.
 pub(crate) fn rows(answer: &Value, name: &str, members: &[&str]) -> Vec<Vec<String>> {
     list(answer, name).iter().map(|object| members.iter().map(|member| cell(object, member)).collect()).collect()
 }

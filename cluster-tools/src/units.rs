@@ -1,4 +1,4 @@
-//! Figures with their units, and moments, as people read them.
+//! Formats durations, timestamps and sizes for display.
 
 use jiff::fmt::friendly::{Designator, Direction, Spacing, SpanPrinter};
 use jiff::tz::TimeZone;
@@ -9,14 +9,15 @@ const PRINTER: SpanPrinter = SpanPrinter::new()
     .spacing(Spacing::BetweenUnitsAndDesignators)
     .direction(Direction::Suffix);
 
-/// How long: `1 hour 30 minutes`. `None`: longer than there has been time.
+/// Formats a duration, such as `1 hour 30 minutes`. Returns `None` if it is out of range.
 pub(crate) fn duration(seconds: u64) -> Option<String> {
     let span = Span::new().try_seconds(i64::try_from(seconds).ok()?).ok()?;
     let span = span.round(SpanRound::new().largest(Unit::Day).days_are_24_hours()).ok()?;
     Some(PRINTER.span_to_string(&span).replace(", ", " "))
 }
 
-/// A moment, in ms since 1970, in this machine's time zone: `2026-12-18 02:23:45+01:00`, which commands read too.
+/// Formats a timestamp, given in ms since 1970, in this machine's time zone: `2026-12-18 02:23:45+01:00`. Commands
+/// accept this format as input too.
 pub(crate) fn moment(ms: u64) -> Option<String> {
     moment_in(ms, &TimeZone::system())
 }
@@ -26,7 +27,7 @@ fn moment_in(ms: u64, zone: &TimeZone) -> Option<String> {
     Some(at.to_zoned_datetime(zone.clone()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string())
 }
 
-/// How far a moment is from now: `3 minutes ago`, `in 2 hours`.
+/// Formats a timestamp relative to now: `3 minutes ago`, `in 2 hours`.
 pub(crate) fn from_now(ms: u64) -> Option<String> {
     between(Timestamp::now().as_millisecond(), i64::try_from(ms).ok()?)
 }
@@ -44,7 +45,7 @@ fn between(now: i64, then: i64) -> Option<String> {
     Some(if seconds > 0 { format!("in {text}") } else { text })
 }
 
-/// `75.8 GiB`.
+/// Formats a size in binary units, such as `75.8 GiB`.
 pub(crate) fn bytes(count: u64) -> String {
     let units = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"];
     let Some((unit, name)) = (1_u32..).zip(units).take_while(|(power, _)| count >> (10 * power) > 0).last() else {

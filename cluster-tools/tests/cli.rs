@@ -1,4 +1,4 @@
-//! `woadctl` as a program: what it sends, what it prints, how it ends.
+//! Tests of the `woadctl` binary: the requests it sends, its output and its exit codes.
 
 #![cfg(test)]
 
@@ -199,13 +199,13 @@ fn the_recovery_bundle_goes_to_a_private_new_file() {
     let bundle: Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
     assert_eq!(bundle, json!({"cluster_id": "c1", "cluster_key": "s3cret"}));
 
-    // A second time: the file is not touched, and nothing is asked of the node.
+    // On a second run, the file is not touched and no request is sent to the node.
     let before = node.requests();
     let output = run(node.socket(), &line);
     assert_eq!((code(&output), node.requests()), (1, before), "{}", err(&output));
     assert_eq!(serde_json::from_str::<Value>(&fs::read_to_string(&path).unwrap()).unwrap(), bundle);
 
-    // Without a file: to standard output, with a warning beside it.
+    // Without a file, the bundle goes to standard output, with a warning.
     let output = run(node.socket(), "cluster init");
     assert_eq!(serde_json::from_str::<Value>(&out(&output)).unwrap(), bundle);
     assert!(err(&output).contains("shown this once"));
@@ -255,7 +255,8 @@ fn a_join_token_is_all_that_is_printed() {
 
 #[test]
 fn an_operator_elsewhere_shows_a_token() {
-    // A listener of our own that hangs up. Which URLs are refused unasked is tested where they are read.
+    // A local listener that closes the connection. URLs that are rejected without a request are tested where they are
+    // parsed.
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let asked = thread::spawn(move || listener.accept().map(drop).is_ok());

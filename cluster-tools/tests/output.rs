@@ -1,4 +1,4 @@
-//! `woadctl` as people use it: which realm is meant, what lists show, and what a shell and `man` are told.
+//! Tests of `woadctl`'s usability: realm selection, list output, shell completion and manual pages.
 
 #![cfg(test)]
 

@@ -1,4 +1,4 @@
-//! `woadctl` for people and groups: what it sends, what it prints, how it ends.
+//! Tests of `woadctl`'s user and group commands: the requests they send, their output and their exit codes.
 
 #![cfg(test)]
 
@@ -55,7 +55,7 @@ fn body(node: &FakeNode, place: usize) -> Value {
     serde_json::from_str(&node.bodies()[place]).unwrap()
 }
 
-/// Whether a body has the expected members, and no others except empty ones (`""`, `false` or 0).
+/// Returns whether a body has the expected fields, and no others except empty ones (`""`, `false` or 0).
 fn says(found: &Value, expected: &Value) -> bool {
     match (found, expected) {
         (Value::Object(found), Value::Object(expected)) => {
@@ -386,7 +386,7 @@ fn a_link_is_all_that_is_printed() {
     assert_eq!(code(&run(node.socket(), "admin create --realm vo")), 1);
     assert_eq!(body(&node, 0), json!({"user_name": "admin", "email": "", "given": "", "family": "", "another": false}));
 
-    // The answer to a request that was repeated with the same idempotency key: it has no link to show.
+    // The response to a request that was repeated with the same idempotency key has no link to show.
     let node = FakeNode::answering(201, r#"{"user":{"user_name":"root"},"note":"made by an earlier request"}"#);
     let output = run(node.socket(), "admin create --realm vo");
     assert_eq!((code(&output), out(&output)), (0, String::new()));
@@ -503,14 +503,14 @@ fn an_import_insists_until_the_answer_is_clear() {
     fs::write(&file, r#"{"kind":"user","user_name":"alice"}"#).unwrap();
     let unknown = PROBLEM.replace("KIND", "outcome-unknown");
     let unavailable = PROBLEM.replace("KIND", "unavailable");
-    // Of somebody who was deleted a moment ago.
+    // The ID belongs to a user who has just been deleted.
     let leaving = PROBLEM.replace("KIND", "being-removed");
     let node = FakeNode::answering_each(&[(503, &unavailable), (503, &unknown), (409, &leaving), (201, "{}")]);
     let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));
     assert_eq!(code(&output), 0, "{}", err(&output));
     assert_eq!(node.requests().len(), 4);
 
-    // If the node can't be reached at all, the import stops at once.
+    // If the node can't be reached at all, the import stops immediately.
     let output = run(&folder.path().join("none"), &format!("import --realm vo --file {}", file.display()));
     assert_eq!(code(&output), 3, "{}", err(&output));
     assert!(err(&output).contains("goes on from there"), "{}", err(&output));
@@ -524,7 +524,7 @@ fn an_export_is_private_and_can_be_imported() {
     let node = FakeNode::answering_each(&[
         (200, r#"{"groups":[{"id":"2","full_name":"a/b","leaf":"b"},{"id":"1","full_name":"a","leaf":"a"}]}"#),
         (200, r#"{"users":[{"id":"7","user_name":"alice","active":true}],"next":"7"}"#),
-        // While the cluster chooses a leader.
+        // The cluster is electing a leader.
         (503, &unavailable),
         (200, r#"{"users":[{"id":"8","user_name":"bob","active":false}]}"#),
         (200, r#"{"members":[{"user":"7","user_name":"alice"},{"user":"9"}]}"#),
@@ -549,7 +549,7 @@ fn an_export_is_private_and_can_be_imported() {
     // An existing file is not overwritten.
     assert_eq!(code(&run(node.socket(), &line)), 1);
 
-    // Both people go in one request.
+    // Both users are sent in one request.
     let (made, people) = ((200, "{}"), (200, r#"{"outcomes":["created","exists"]}"#));
     let node = FakeNode::answering_each(&[made, made, people, made, made, made]);
     let output = run(node.socket(), &format!("import --realm vo --file {}", file.display()));

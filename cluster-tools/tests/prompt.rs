@@ -1,4 +1,4 @@
-//! A password that is asked for at a terminal.
+//! Tests of the password prompt on a terminal.
 
 #![cfg(test)]
 
@@ -18,7 +18,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{LocalModes, tcgetattr};
 
-/// A terminal with `woadctl` at it.
+/// A pseudo-terminal in which `woadctl` runs.
 struct Terminal {
     keyboard: File,
     screen: File,
@@ -44,7 +44,7 @@ impl Terminal {
         Self { screen: keyboard.try_clone().unwrap(), keyboard, tty, child }
     }
 
-    /// Waits for these last words.
+    /// Reads the screen until the output ends with this text.
     fn until(&mut self, words: &str) -> String {
         let mut seen = Vec::new();
         while !seen.ends_with(words.as_bytes()) {

@@ -1,4 +1,4 @@
-//! `woadctl settings`: what it sends and prints.
+//! Tests of `woadctl settings`: the requests it sends and its output.
 
 #![cfg(test)]
 

@@ -1,4 +1,4 @@
-//! `woadctl voms`: what it sends and prints.
+//! Tests of `woadctl voms`: the requests it sends and its output.
 
 #![cfg(test)]
 

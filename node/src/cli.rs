@@ -1,4 +1,4 @@
-//! The command line.
+//! The command-line interface.
 
 use std::path::{Path, PathBuf};
 
@@ -7,69 +7,70 @@ use clap::{Parser, Subcommand};
 use crate::config::DEFAULT_FILE;
 use crate::{dev, recover, restore};
 
-/// One node of a Woad cluster. Without a command: runs it.
+/// One node of a Woad cluster. Without a command, runs the node.
 #[derive(Debug, Parser)]
 #[command(name = "woad", version = crate::VERSION, about)]
 pub struct Cli {
-    /// Configuration file. Default: /etc/woad/woad.toml if it exists, else the environment alone.
+    /// Configuration file. Default: /etc/woad/woad.toml if it exists, otherwise only the environment.
     #[arg(long, short, env = "WOAD_CONFIG", global = true, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// What to do.
+    /// The command to run.
     #[command(subcommand)]
     pub command: Option<Command>,
 }
 
-/// What to do.
+/// The commands of `woad`.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Run the node until SIGTERM or SIGINT.
     Run,
-    /// For writing an application: serve one person and one client on this machine alone, and print what the application needs.
+    /// Run a local development server with one user and one client, and print the settings that an application needs.
     Dev(dev::DevArgs),
-    /// Check the configuration, the files it names and their modes, and print what was found. Exit code 1 if the node
-    /// would not start.
+    /// Check the configuration, the files it refers to and their modes, and print the findings. Exits with code 1 if
+    /// the node would not start.
     CheckConfig {
-        /// The file to check, in place of --config.
+        /// The file to check, instead of --config.
         file: Option<PathBuf>,
     },
-    /// Give up this node's data and join again as a new node: what is in the data folder is moved aside within it, and a
-    /// join token (`woadctl cluster rejoin NODE` at a healthy node) lets it in. For a stopped node only.
+    /// Discard this node's data and join again as a new node. The contents of the data directory are moved aside within
+    /// it. Requires a join token (run `woadctl cluster rejoin NODE` on a healthy node). The node must be stopped.
     Rejoin {
-        /// File with the join token. Default: the configured token, else standard input.
+        /// File that contains the join token. Default: the configured token, otherwise standard input.
         #[arg(long, value_name = "FILE")]
         token_file: Option<PathBuf>,
     },
-    /// Make a new cluster of this stopped node, when a quorum is lost for ever. Shows first what is lost by it. (Also:
-    /// woadctl cluster recover)
+    /// Create a new cluster from this stopped node after the quorum is permanently lost. First shows what will be lost.
+    /// (Also: woadctl cluster recover)
     Recover(recover::RecoverArgs),
-    /// Make a new cluster of a backup, with this stopped node as the first one. Shows first what the backup leads to, and
-    /// what was in the data folder is moved aside.
+    /// Create a new cluster from a backup, with this stopped node as its first member. First shows the state that will
+    /// be restored. The contents of the data directory are moved aside.
     Restore(restore::RestoreArgs),
-    /// Restore a backup as a trial, for the node that starts this process and says on its standard input what to do.
+    /// Run a restore drill for the node that starts this process and passes instructions on standard input.
     #[command(hide = true)]
     RestoreDrill,
-    /// Print the highest cluster level that this program understands. A node that is to go on as it asks first.
+    /// Print the highest cluster level that this binary supports. A node checks this before it restarts into the
+    /// binary.
     #[command(hide = true)]
     SupportedLevel,
     /// Print the configuration reference (docs/configuration.md).
     ConfigReference,
     /// Print the metrics reference (docs/metrics.md).
     MetricsReference,
-    /// Print a script with which a shell completes commands and options.
+    /// Print a shell completion script.
     Completion {
-        /// The shell. Its manual says where such scripts belong.
+        /// The shell. See its manual for where to install completion scripts.
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
-    /// Write a manual page for each command.
+    /// Write a man page for each command.
     Man {
-        /// Where to write them, such as ~/.local/share/man/man1. It is made if it is not there.
+        /// The output directory, such as ~/.local/share/man/man1. It is created if it does not exist.
         folder: PathBuf,
     },
 }
 
 impl Cli {
-    /// The configuration file to read, if any.
+    /// Returns the configuration file to read, if any.
     #[must_use]
     pub fn file(&self) -> Option<PathBuf> {
         let named = match &self.command {

@@ -1,4 +1,5 @@
-//! How the process ends, for those who start it again or not (docs/runbook.md). The numbers are those of sysexits(3).
+//! Exit codes, which tell a supervisor whether to restart the process (docs/runbook.md). The numbers are those of
+//! sysexits(3).
 
 use std::process::ExitCode;
 
@@ -6,17 +7,17 @@ use raft_store::{Fault, StartError};
 
 use crate::folder::Unwritable;
 
-/// An entry of the log is not understood: starting again comes to the same entry. A newer version may understand it.
+/// A log entry is not understood. A restart would reach the same entry, but a newer version may understand it.
 pub const SOFTWARE: u8 = 70;
-/// The data must not be served from: the node must join again as a new one.
+/// The data must not be served. The node must rejoin as a new node.
 pub const REJOIN: u8 = 65;
-/// The disk fails, is full, read-only or hangs. Starting again may help.
+/// The disk is failing, full, read-only or hung. A restart may help.
 pub const DISK: u8 = 74;
 
-/// The data folder is another user's, or read-only.
+/// The data directory belongs to another user or is read-only.
 pub const CONFIG: u8 = 78;
 
-/// The exit code that an error stands for.
+/// Returns the exit code for an error.
 #[must_use]
 pub fn code(error: &anyhow::Error) -> ExitCode {
     let known = error.chain().find_map(|cause| {
@@ -27,7 +28,7 @@ pub fn code(error: &anyhow::Error) -> ExitCode {
     known.map_or(ExitCode::FAILURE, ExitCode::from)
 }
 
-/// What went wrong, and why, in one line. Many errors say their cause themselves: it is told once.
+/// Formats an error and its causes on one line. Many errors already include their cause, which is then not repeated.
 #[must_use]
 pub fn told(error: &anyhow::Error) -> String {
     error.chain().map(ToString::to_string).fold(String::new(), |told, cause| {

@@ -1,4 +1,4 @@
-//! What `woadctl top` shows of this node: some of its metrics, summed over the labels that are not told apart.
+//! This node's statistics for `woadctl top`: selected metrics, summed over all labels except the listed ones.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use prometheus::proto::MetricType;
 
 use crate::metrics::Metrics;
 
-/// Names of metrics, and the labels that are told apart.
+/// The names of the reported metrics, each with the labels to group by.
 const SHOWN: [(&str, &[&str]); 10] = [
     ("woad_backup_verified_timestamp_seconds", &[]),
     ("woad_clock_offset_seconds", &[]),
@@ -20,13 +20,13 @@ const SHOWN: [(&str, &[&str]); 10] = [
     ("woad_tokens_total", &["grant", "outcome"]),
 ];
 
-/// What other nodes are told of them.
+/// Returns the statistics as JSON, for other nodes.
 #[must_use]
 pub fn answer(metrics: &Metrics) -> Option<String> {
     serde_json::to_string(&figures(metrics)).ok()
 }
 
-#[expect(clippy::cast_precision_loss, reason = "it would take 2⁵³ requests")]
+#[expect(clippy::cast_precision_loss, reason = "precision is lost only beyond 2⁵³ requests")]
 fn figures(metrics: &Metrics) -> BTreeMap<String, f64> {
     let mut all = BTreeMap::new();
     for family in metrics.registry().gather() {

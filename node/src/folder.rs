@@ -1,24 +1,25 @@
-//! Whether the data folder can be written, asked before anything else is begun: containers often start with a volume that is
-//! another user's.
+//! Checks that the data directory is writable before anything else starts, because containers often start with a volume
+//! that belongs to another user.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{Access, access};
 
-/// It can't.
+/// The error for a data directory that this process cannot write to.
 #[derive(Debug, thiserror::Error)]
-#[error("the data folder {} can't be written by user {user}: {source}; give it to that user, or name another in node.data_dir", path.display())]
+#[error("the data directory {} is not writable by user {user}: {source}; make that user its owner, or set another \
+    directory in node.data_dir", path.display())]
 pub struct Unwritable {
     path: PathBuf,
     user: u32,
     source: io::Error,
 }
 
-/// Looks at the folder, or at the one in which it will be made.
+/// Checks the directory, or its parent if it does not exist yet.
 ///
 /// # Errors
-/// When this process can't write there.
+/// When this process cannot write there.
 pub fn check(path: &Path) -> Result<(), Unwritable> {
     let looked_at = if path.exists() { path } else { path.parent().unwrap_or(path) };
     access(looked_at, Access::WRITE_OK | Access::EXEC_OK).map_err(|error| Unwritable {

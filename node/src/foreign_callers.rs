@@ -1,4 +1,5 @@
-//! Nodes of another cluster that call this one: after a restore or a recovery, what is left of the old cluster.
+//! Tracks nodes of another cluster that connect to this one, such as remnants of the old cluster after a restore or
+//! recovery.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -9,12 +10,13 @@ use raft_store_core::cluster::{ClusterControl, OTHER_CLUSTER, RefusedPeer};
 use raft_store_core::health::Finding;
 use woad_admin::Question;
 
-/// A caller that has been silent for so long is forgotten.
+/// A caller is forgotten after being silent for this long.
 const GONE: Duration = Duration::from_secs(60);
-/// Addresses that are kept.
+/// The maximum number of addresses to remember.
 const KEPT: usize = 16;
 
-/// Who called, and when they last did. All nodes show all of them: an old node may know the address of one node alone.
+/// The addresses of foreign callers, with the time of their last call. Every node reports all of them, because an old
+/// node may know the address of only one node.
 #[derive(Debug, Default)]
 pub struct ForeignCallers {
     own: Mutex<BTreeMap<IpAddr, Instant>>,
@@ -22,7 +24,7 @@ pub struct ForeignCallers {
 }
 
 impl ForeignCallers {
-    /// Notes a refused peer if it is of another cluster.
+    /// Records a rejected peer if it belongs to another cluster.
     pub fn note(&self, peer: &RefusedPeer) {
         let Some(from) = peer.from.filter(|_| peer.kind == OTHER_CLUSTER) else { return };
         let mut own = self.own.lock();
@@ -37,16 +39,16 @@ impl ForeignCallers {
         own.keys().copied().collect()
     }
 
-    /// What other nodes are told of those who called this one.
+    /// Returns this node's foreign callers as JSON, for other nodes.
     #[must_use]
     pub fn answer(&self) -> Option<String> {
         let own = Some(self.own()).filter(|own| !own.is_empty())?;
         serde_json::to_string(&own).ok()
     }
 
-    /// Asks the other nodes who called them.
+    /// Fetches the foreign callers of the other nodes.
     pub async fn ask(&self, control: &dyn ClusterControl) {
-        // A cluster that never had another life can't have left anything behind.
+        // A cluster in its first incarnation cannot have left old nodes behind.
         if control.status().trust.incarnation == 0 {
             return;
         }
@@ -55,7 +57,7 @@ impl ForeignCallers {
         *self.told.lock() = told.flatten().take(KEPT).collect();
     }
 
-    /// Findings for the operator.
+    /// Returns the findings for the operator.
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
         let mut all = self.own();
@@ -66,9 +68,9 @@ impl ForeignCallers {
             Finding {
             code: "other-cluster",
             node: None,
-            what: format!("a node of another cluster calls from {from} and is refused"),
-            remedy: "if it is left of the cluster that this one was restored or recovered from, stop it: tokens that it gives out \
-                     are accepted here, because the signing keys are the same"
+            what: format!("a node of another cluster is connecting from {from} and being rejected"),
+            remedy: "if it remains from the cluster that this one was restored or recovered from, stop it: the \
+                tokens it issues are accepted here, because the signing keys are the same"
                 .to_owned(),
             seconds: None,
         }

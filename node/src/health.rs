@@ -1,4 +1,4 @@
-//! Whether the node is alive, and whether it should get requests.
+//! Liveness and readiness of the node.
 
 use std::time::Duration;
 
@@ -7,51 +7,51 @@ use serde_json::{Map, Value, json};
 
 use crate::phase::Phase;
 
-/// A quorum must have answered within this long. A cut-off node leaves the load balancer in less than 2 s; an election
-/// (400 to 800 ms) alone does not make it leave.
+/// A quorum must have responded within this time. A partitioned node leaves the load balancer in less than 2 s, but an
+/// election (400 to 800 ms) is not enough to make it leave.
 pub const MAX_QUORUM_AGE: Duration = Duration::from_millis(1500);
-/// Committed entries that may wait to be applied; well under a second's worth.
+/// The maximum number of committed entries that wait to be applied: well under a second's worth.
 pub const MAX_APPLY_LAG: u64 = 10_000;
-/// How far the clock may be off the voters' median, in ms.
+/// The maximum offset of the clock from the voters' median, in ms.
 pub const MAX_CLOCK_OFFSET_MS: u64 = 5_000;
 
-/// One thing that readiness rests on.
+/// One condition of readiness.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
-    /// What it is called in `/readyz`.
+    /// The name of the check in `/readyz`.
     pub name: &'static str,
-    /// Whether it is as it should be.
+    /// Whether the check passed.
     pub ok: bool,
-    /// What was seen.
+    /// The observed value.
     pub seen: Value,
 }
 
-/// The health of a node at one moment.
+/// The health of a node at one point in time.
 #[derive(Clone, Debug)]
 pub struct Assessment {
-    /// Where it is in its life.
+    /// The node's lifecycle phase.
     pub phase: Phase,
-    /// Whether a restart would not help: false only when storage or Raft has failed for good.
+    /// Whether the node is live. False only when storage or Raft has failed permanently, so that a restart is needed.
     pub live: bool,
-    /// Everything readiness rests on; empty before there is a store.
+    /// All readiness checks. Empty until there is a store.
     pub checks: Vec<Check>,
 }
 
 impl Assessment {
-    /// Judges a phase and what the store tells of itself, if there is one yet.
+    /// Assesses the node from its phase and the health of its store, if it has one yet.
     #[must_use]
     pub fn new(phase: Phase, health: Option<&Health>) -> Self {
         let live = health.is_none_or(|health| health.storage_ok);
         Self { phase, live, checks: health.map(checks).unwrap_or_default() }
     }
 
-    /// Whether the node should get requests.
+    /// Returns whether the node should receive requests.
     #[must_use]
     pub fn ready(&self) -> bool {
         self.phase == Phase::Running && self.live && self.checks.iter().all(|check| check.ok)
     }
 
-    /// For people and monitoring on the operations listener.
+    /// Returns the details for operators and monitoring on the operations listener.
     #[must_use]
     pub fn details(&self) -> Value {
         let checks: Map<String, Value> = self

@@ -1,8 +1,9 @@
-//! Whether this node may act as the leader towards other systems.
+//! Decides whether this node may act as the leader towards other systems.
 //!
-//! A leader that is cut off from its peers calls itself the leader for as long as the partition lasts. Its writes fail, but nothing
-//! in the store can stop its requests to other servers. So the leader's work runs only while a quorum has answered recently
-//! ([`Leadership::is_held`]), and each external effect is preceded by a quorum's confirmation ([`Leadership::confirm`]).
+//! A leader that is cut off from its peers considers itself the leader for as long as the partition lasts. Its writes
+//! fail, but nothing in the store can stop its requests to other servers. So the leader's work runs only while a quorum
+//! has responded recently ([`Leadership::is_held`]), and each external effect is preceded by a quorum's confirmation
+//! ([`Leadership::confirm`]).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,17 +13,17 @@ use raft_store_core::{Abort, Freshness, Request, Store, StoreError, View};
 
 use crate::store::Member;
 
-/// The leader's work stops when no quorum has answered for this long. It is longer than an election, so that a busy machine does
-/// not restart long-running jobs; [`Leadership::confirm`] covers the time in between.
+/// The leader's work stops when no quorum has responded for this long. It is longer than an election, so that a busy
+/// machine does not restart long-running jobs; [`Leadership::confirm`] covers the time in between.
 const MAX_QUORUM_AGE: Duration = Duration::from_secs(3);
 
-/// Why this node must not act as the leader now.
+/// The reason why this node must not act as the leader now.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum FenceError {
-    /// No quorum answered, or the read failed.
+    /// No quorum responded, or the read failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// A quorum answered, and another node leads it.
+    /// A quorum responded, but another node is its leader.
     #[error("this node is no longer the leader")]
     NotLeader,
 }
@@ -35,7 +36,7 @@ pub(crate) struct Leadership {
 }
 
 impl Leadership {
-    /// Follows the health of a cluster member.
+    /// Creates a claim that follows the health of a cluster member.
     pub(crate) fn of(member: Arc<dyn Member>) -> Self {
         let node = member.control().status().node.0;
         Self::new(member.store(), move || leads_with_quorum(&member.health(), node))
@@ -45,7 +46,7 @@ impl Leadership {
         Self { store, is_held: Arc::new(is_held) }
     }
 
-    /// Whether this node is the leader and a quorum has answered it recently. Never waits.
+    /// Returns whether this node is the leader and a quorum has responded to it recently. Never blocks.
     pub(crate) fn is_held(&self) -> bool {
         (self.is_held)()
     }

@@ -1,6 +1,6 @@
-//! The binary `woad`: one node of a cluster. Configuration, listeners, TLS, start and stop.
+//! The `woad` binary, which runs one node of a cluster: configuration, listeners, TLS, startup and shutdown.
 //!
-//! What it serves is written elsewhere: protocols in `api/`, the replicated store in `raft-store/`. Here they meet.
+//! This crate wires together the protocols in `api/` and the replicated store in `raft-store/`.
 
 pub mod backup;
 pub mod cli;

@@ -1,4 +1,4 @@
-//! Logs: one event a line on standard error.
+//! Logging to standard error, one event per line.
 
 mod audit;
 mod cure;
@@ -25,32 +25,32 @@ pub use self::level::{LevelError, filter};
 use self::openraft_filter::OpenraftFilter;
 use crate::config::{Format, Log};
 
-/// The logger can't be had.
+/// An error in initialising the logger.
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
-    /// The level isn't one.
+    /// The log level is invalid.
     #[error("log.level: {0}")]
     Level(#[from] LevelError),
-    /// Another logger runs in this process.
-    #[error("a logger is installed already")]
+    /// This process already has a logger.
+    #[error("a logger is already installed")]
     Installed,
-    /// There is no thread that could write.
-    #[error("log: {0}")]
+    /// The writer thread cannot be spawned.
+    #[error("cannot spawn the log thread: {0}")]
     Thread(#[from] io::Error),
 }
 
-/// Starts writing: warnings and errors at once, other lines together with those of a few milliseconds.
+/// Initialises logging. Warnings and errors are written immediately; other lines are buffered for a few milliseconds.
 ///
 /// # Errors
-/// See [`LogError`].
+/// When the level is invalid, a logger is already installed, or the writer thread cannot be spawned.
 pub fn init(config: &Log) -> Result<Rest, LogError> {
     start(config, false)
 }
 
-/// The same for somebody who writes an application, and is told what to do about a refusal.
+/// Initialises logging like [`init`], and adds hints that tell application developers how to fix a rejected request.
 ///
 /// # Errors
-/// See [`LogError`].
+/// As for [`init`].
 pub fn init_for_development(config: &Log) -> Result<Rest, LogError> {
     start(config, true)
 }
@@ -63,7 +63,7 @@ fn start(config: &Log, with_cures: bool) -> Result<Rest, LogError> {
         Format::Json => {
             let builder = builder.fmt_fields(json::Fields).event_format(json::Lines).with_filter_reloading();
             let handle = builder.reload_handle();
-            // A logger that is gone has nothing to change.
+            // Reloading fails only if the logger is gone, and then there is nothing to change.
             dial::install(&config.level, move |filter| drop(handle.reload(filter)));
             builder.finish().with(FailedRequests).with(cures).with(OpenraftFilter::default()).try_init()
         }

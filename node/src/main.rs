@@ -93,20 +93,20 @@ fn dev(args: &dev::DevArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Lets a stopped node's remaining tasks end with the process. Waiting for them would delay the exit, and shutting the runtime
-/// down would make a task that returns from `block_in_place` panic at its next timer.
+/// Lets a stopped node's remaining tasks end with the process. Waiting for them would delay the exit, and shutting the
+/// runtime down would make a task that returns from `block_in_place` panic at its next timer.
 fn keep_until_exit(runtime: tokio::runtime::Runtime) {
     std::mem::forget(runtime);
 }
 
-/// The configuration, if the node would start with it.
+/// Loads the configuration and checks that the node can start with it.
 fn usable(cli: &Cli) -> anyhow::Result<Config> {
     let config = load(cli)?;
     let report = config.check();
     if report.failed() {
         let errors = report.findings.iter().filter(|finding| finding.severity == Severity::Error);
         let errors: Vec<String> = errors.map(ToString::to_string).collect();
-        anyhow::bail!("the configuration can't be used:\n{}", errors.join("\n"));
+        anyhow::bail!("invalid configuration:\n{}", errors.join("\n"));
     }
     dev::refuse_folder(&config.node.data_dir)?;
     folder::check(&config.node.data_dir)?;
@@ -136,12 +136,12 @@ fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         anyhow::Ok(ExitCode::SUCCESS)
     });
     keep_until_exit(runtime);
-    // A slow disk must not turn a restart into an exit. What was acknowledged is flushed, as it is after a kill.
+    // A slow disk must not turn a restart into an exit. Acknowledged writes are already flushed, just as after a kill.
     let store_is_late =
         outcome.as_ref().is_err_and(|error| matches!(error.downcast_ref(), Some(runtime::RunError::StoreHangs)));
     if program.restarts() && (outcome.is_ok() || store_is_late) {
         if store_is_late {
-            tracing::warn!("the store did not stop in time; the node restarts anyway");
+            tracing::warn!("the store did not stop in time; restarting anyway");
         }
         drop(rest);
         return Err(anyhow::Error::new(program.replace_process()).context("the restart failed"));

@@ -1,4 +1,4 @@
-//! Everything that is measured, in one registry and one list.
+//! All metrics of the node, in one registry and one list of descriptions.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::jobs::JobMetrics;
 use crate::refusals::RefusalMetrics;
 use crate::resources::MemoryMetrics;
 
-/// The source revision this binary was built from, if the build named one.
+/// The source revision that this binary was built from, if the build specified one.
 const REVISION: &str = match option_env!("BUILD_REVISION") {
     Some(revision) => revision,
     None => "unknown",
@@ -26,18 +26,18 @@ const REVISION: &str = match option_env!("BUILD_REVISION") {
 /// The description of a metric.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Family {
-    /// `counter`, `gauge`, `histogram`.
+    /// The metric type: `counter`, `gauge` or `histogram`.
     pub kind: &'static str,
-    /// What it means.
+    /// The help text.
     pub help: String,
-    /// Labels whose values vary.
+    /// The label names.
     pub labels: Vec<String>,
 }
 
-/// What a served certificate tells.
+/// The metrics of a served TLS certificate.
 #[derive(Clone, Debug)]
 pub struct TlsMetrics {
-    /// When the served certificate ends, in seconds since the Unix epoch.
+    /// The expiry time of the served certificate, in seconds since the Unix epoch.
     pub certificate_not_after: IntGauge,
     /// Reloads by outcome: `ok`, `failed`.
     pub reloads: IntCounterVec,
@@ -47,7 +47,7 @@ impl TlsMetrics {
     fn new(prefix: &str, of: &str) -> prometheus::Result<Self> {
         let certificate_not_after = IntGauge::new(
             format!("{prefix}certificate_not_after_timestamp_seconds"),
-            format!("When the certificate of the {of} listeners ends, since the Unix epoch."),
+            format!("Unix time at which the certificate of the {of} listeners expires."),
         )?;
         let help = format!("Reloads of the {of} listeners' certificate by outcome.");
         let reloads = IntCounterVec::new(Opts::new(format!("{prefix}certificate_reloads_total"), help), &["outcome"])?;
@@ -62,36 +62,36 @@ impl TlsMetrics {
     }
 }
 
-/// The registry of this process and the list of what is in it.
+/// The metrics registry of this process, with the descriptions of its metrics.
 #[derive(Debug)]
 pub struct Metrics {
     registry: Registry,
     families: RwLock<BTreeMap<String, Family>>,
     ready: IntGauge,
-    /// Of the https listeners.
+    /// The certificate of the HTTPS listeners.
     pub tls: TlsMetrics,
-    /// Of the VOMS listeners, if they have a certificate of their own.
+    /// The certificate of the VOMS listeners, if they have their own.
     pub voms_tls: TlsMetrics,
-    /// Of VOMS.
+    /// VOMS requests.
     pub voms: woad_voms::Metrics,
-    /// Of the leader's jobs.
+    /// The leader's jobs.
     pub jobs: JobMetrics,
-    /// Of backups.
+    /// Backups.
     pub backups: BackupMetrics,
-    /// Of refused operations.
+    /// Rejected operations.
     pub refusals: RefusalMetrics,
-    /// Of the https listeners' connections.
+    /// The connections of the HTTPS listeners.
     pub https: DoorMetrics,
-    /// Of the operations listeners' connections.
+    /// The connections of the operations listeners.
     pub operations: DoorMetrics,
-    /// Of requests under way.
+    /// Requests in progress.
     pub load: LoadMetrics,
-    /// Of memory.
+    /// Memory use.
     pub memory: MemoryMetrics,
 }
 
 impl Metrics {
-    /// A registry that holds what the node itself measures.
+    /// Creates a registry with the node's own metrics.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
@@ -99,7 +99,7 @@ impl Metrics {
         let info = Opts::new("woad_build_info", "Version and source revision of this binary; always 1.");
         let info = IntGaugeVec::new(info, &["version", "revision"])?;
         info.with_label_values(&[VERSION, REVISION]).set(1);
-        let ready = IntGauge::new("woad_ready", "1 while /readyz says that this node should get requests.")?;
+        let ready = IntGauge::new("woad_ready", "1 while /readyz reports that this node should receive requests.")?;
         let tls = TlsMetrics::new("woad_tls_", "https")?;
         let voms_tls = TlsMetrics::new("woad_voms_tls_", "VOMS")?;
         let voms = woad_voms::Metrics::new()?;
@@ -139,10 +139,10 @@ impl Metrics {
         Ok(metrics)
     }
 
-    /// Adds what a part measures, its empty families too.
+    /// Registers a collector, and records the descriptions of its metrics, including those without a value.
     ///
     /// # Errors
-    /// When a name is taken or malformed.
+    /// When a metric name is malformed or already registered.
     pub fn add(&self, collector: Box<dyn Collector>) -> prometheus::Result<()> {
         let mut found = BTreeMap::new();
         let kinds: BTreeMap<String, &'static str> = collector
@@ -162,31 +162,31 @@ impl Metrics {
         Ok(())
     }
 
-    /// Every metric by name, also those that have no value yet.
+    /// Returns the description of every metric by name, including those that have no value yet.
     #[must_use]
     pub fn families(&self) -> BTreeMap<String, Family> {
         self.families.read().clone()
     }
 
-    /// Where other parts register what they measure.
+    /// Returns the registry, in which other components register their metrics.
     #[must_use]
     pub const fn registry(&self) -> &Registry {
         &self.registry
     }
 
-    /// The Prometheus text format, version 0.0.4.
+    /// Updates the readiness gauge and encodes all metrics in the Prometheus text format, version 0.0.4.
     ///
     /// # Errors
-    /// When a collector answers something malformed.
+    /// When a collector returns malformed data.
     pub fn scrape(&self, ready: bool) -> prometheus::Result<Vec<u8>> {
         self.ready.set(i64::from(ready));
         self.text()
     }
 
-    /// The same as they are, with readiness as it was when somebody last asked.
+    /// Encodes all metrics, with readiness as of the last scrape.
     ///
     /// # Errors
-    /// As [`Self::scrape`].
+    /// As for [`Self::scrape`].
     pub fn text(&self) -> prometheus::Result<Vec<u8>> {
         let mut text = Vec::new();
         TextEncoder::new().encode(&self.registry.gather(), &mut text)?;
@@ -204,7 +204,7 @@ const fn kind(kind: MetricType) -> &'static str {
     }
 }
 
-/// Everything in a registry that has a value.
+/// Returns the descriptions of all metrics in a registry that have a value.
 #[must_use]
 pub fn families_of(registry: &Registry) -> BTreeMap<String, Family> {
     let gathered = registry.gather();

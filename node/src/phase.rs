@@ -1,25 +1,26 @@
-//! Where a node is in its life.
+//! The lifecycle phases of a node.
 
 use std::fmt;
 use std::time::Duration;
 
 use tokio::sync::watch;
 
-/// How long requests at https may still take once the node was told to stop.
+/// The time that HTTPS requests have to finish once the node is told to stop.
 pub const DRAIN: Duration = Duration::from_secs(1);
 
-/// The phases of a process, in order; no way leads back but from a failed start to waiting.
+/// The phases of a process, in order. The only backward transition is from a failed start to uninitialised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// Its data folder is empty and nobody has told it what to become. Serves its operations listener alone.
+    /// The data directory is empty, and the node waits to initialise or join a cluster. It serves only its operations
+    /// listener.
     Uninitialised,
-    /// Its store is being made, joined or opened.
+    /// The store is being created, joined or opened.
     Starting,
-    /// It serves.
+    /// The node serves requests.
     Running,
-    /// It was told to stop: unready, accepts nothing new, finishes what it has.
+    /// The node is stopping: it is unready, accepts no new work, and finishes the work in progress.
     Draining,
-    /// It serves nothing any more.
+    /// The node no longer serves anything.
     Stopped,
 }
 
@@ -47,17 +48,17 @@ impl fmt::Display for Phase {
     }
 }
 
-/// A change of phase that does not exist.
+/// An invalid transition between phases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a node that is {from} does not become {to}")]
+#[error("a node cannot go from {from} to {to}")]
 pub struct InvalidTransition {
-    /// The phase it is in.
+    /// The current phase.
     pub from: Phase,
-    /// The phase it was told to enter.
+    /// The requested phase.
     pub to: Phase,
 }
 
-/// The phase of this process, for all who ask or wait.
+/// The shared, observable phase of this process.
 #[derive(Debug)]
 pub struct Phases(watch::Sender<Phase>);
 
@@ -68,7 +69,7 @@ impl Default for Phases {
 }
 
 impl Phases {
-    /// The phase now.
+    /// Returns the current phase.
     #[must_use]
     pub fn now(&self) -> Phase {
         *self.0.borrow()
@@ -77,7 +78,7 @@ impl Phases {
     /// Enters a phase.
     ///
     /// # Errors
-    /// When no way leads there from here; of two that try at once, one gets this.
+    /// When the transition is invalid. Of two concurrent attempts at the same transition, one fails.
     pub fn enter(&self, to: Phase) -> Result<(), InvalidTransition> {
         let mut result = Ok(());
         self.0.send_if_modified(|phase| {

@@ -1,6 +1,7 @@
-//! Checks that the processor has the instructions that this program needs.
+//! Checks that the CPU supports the instructions that this binary needs.
 
-/// RocksDB's checksums are compiled for these (`scripts/cxx.sh`).
+/// Returns the CPU features that RocksDB's checksums are compiled for (`scripts/cxx.sh`), and whether each is
+/// supported.
 #[cfg(target_arch = "x86_64")]
 fn instructions() -> [(&'static str, bool); 2] {
     [
@@ -14,17 +15,18 @@ const fn instructions() -> [(&'static str, bool); 0] {
     []
 }
 
-/// Checks that this processor has what the store is compiled for.
+/// Checks that this CPU has the features that the store is compiled for.
 ///
 /// # Errors
-/// When it has not: without this check, the first checksum would end the process by an illegal instruction.
+/// When a feature is missing. Without this check, the first checksum would kill the process with an illegal
+/// instruction.
 pub fn check() -> anyhow::Result<()> {
     let missing: Vec<&str> = instructions().into_iter().filter_map(|(name, there)| (!there).then_some(name)).collect();
     anyhow::ensure!(
         missing.is_empty(),
-        "this processor has no {}, which Woad needs and every x86-64 server made since 2011 has; \
-         in a virtual machine, choose a processor model that passes it on (`host`, or `x86-64-v2-AES`)",
-        missing.join(" and no ")
+        "this CPU does not support {}, which Woad requires and every x86-64 server made since 2011 has; in a \
+         virtual machine, choose a CPU model that exposes it (`host` or `x86-64-v2-AES`)",
+        missing.join(" or ")
     );
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! The program file that this process was started from. An upgrade replaces the file; the process goes on until it is
-//! told to restart, and then becomes what the file holds now.
+//! The binary that this process was started from. An upgrade replaces the file; the process keeps running until it is
+//! told to restart, and then executes the new binary.
 
 use std::ffi::OsString;
 use std::fs;
@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{VERSION, supervisor};
 
-/// Which file it is. A package puts a new file in place of the old one.
+/// The identity of a file. A package upgrade replaces the old file with a new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Identity {
     device: u64,
@@ -34,61 +34,62 @@ impl Identity {
     }
 }
 
-/// What the file holds now.
+/// The binary that is currently installed.
 #[derive(Clone, Debug)]
 struct Installed {
     identity: Identity,
-    /// `Err`: why it can't be started.
+    /// The binary's release, or the reason why it cannot be started.
     release: Result<Release, String>,
 }
 
-/// What a program says of itself.
+/// The version information that a binary reports.
 #[derive(Clone, Debug)]
 struct Release {
     version: String,
-    /// The highest cluster level that it understands.
+    /// The highest cluster level that the binary supports.
     level: u32,
 }
 
 impl Release {
-    /// Checks that it can serve a cluster at this level.
+    /// Checks that the release can serve a cluster at this level.
     fn serves(&self, level: u32) -> Result<(), String> {
         if self.level >= level {
             return Ok(());
         }
         let Self { version, level: known } = self;
         Err(format!(
-            "version {version} understands cluster level {known} at most, and this cluster is at level {level}: it could not \
-             open the node's data; install a newer one"
+            "version {version} supports cluster levels up to {known}, but this cluster is at level {level}: it \
+             could not open the node's data; install a newer version"
         ))
     }
 }
 
-/// What the node is like when it is asked.
+/// The node's state at the time of a query.
 #[derive(Clone, Copy, Debug)]
 pub struct Present {
-    /// As `/readyz` says.
+    /// Whether the node is ready, as `/readyz` reports.
     pub ready: bool,
-    /// The level of its cluster.
+    /// The cluster level.
     pub level: u32,
 }
 
-/// The program of this process.
+/// The binary of this process, and the means to restart into an upgraded one.
 #[derive(Debug)]
 pub struct Program {
     path: PathBuf,
-    /// The configuration file that it was started with.
+    /// The configuration file that the process was started with.
     config: Option<PathBuf>,
     started: Option<Identity>,
     began_ms: u64,
-    /// Looked at again whenever the file has changed.
+    /// A cache that is refreshed whenever the file changes.
     installed: Mutex<Option<Installed>>,
     stop: CancellationToken,
     restarts: AtomicBool,
 }
 
 impl Program {
-    /// To be called at the start, while the file is the one that runs. `stop` has the node stop.
+    /// Records the running binary. Must be called at startup, before the file can be replaced. Cancelling `stop` stops
+    /// the node.
     #[must_use]
     pub fn new(config: Option<PathBuf>, stop: CancellationToken) -> Self {
         let path = path().unwrap_or_default();
@@ -112,26 +113,26 @@ impl Program {
         Ok(known.insert(Installed { identity, release }).clone())
     }
 
-    /// Asks the installed program what it is.
+    /// Queries the installed binary for its version and supported cluster level.
     fn release(&self) -> Result<Release, String> {
         let version = self.ask(&["--version"])?.trim_start_matches("woad ").to_owned();
         let level = match self.ask(&["supported-level"]) {
-            Ok(said) => said.parse().map_err(|_| format!("{}: {said} is no cluster level", self.path.display()))?,
-            // Releases 0.1 and 0.2 don't know the question. The second one knows backups, and level 2.
+            Ok(said) => said.parse().map_err(|_| format!("{}: {said} is not a cluster level", self.path.display()))?,
+            // Releases 0.1 and 0.2 lack this command. Release 0.2, which has backups, supports level 2.
             Err(_) if self.ask(&["restore", "--help"]).is_ok() => 2,
             Err(_) => 1,
         };
         Ok(Release { version, level })
     }
 
-    /// What the installed program prints.
+    /// Runs the installed binary and returns its output.
     fn ask(&self, words: &[&str]) -> Result<String, String> {
         let mut command = Command::new(&self.path);
         if let Some(config) = &self.config {
             command.arg("--config").arg(config);
         }
         let run = || command.args(words).env_remove("NOTIFY_SOCKET").output();
-        // It takes some milliseconds, which must not hold up the tasks of a runtime.
+        // This takes a few milliseconds, which must not block the runtime's other tasks.
         let output = tokio::task::block_in_place(run).map_err(|error| format!("{}: {error}", self.path.display()))?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
         if output.status.success() {
@@ -141,7 +142,7 @@ impl Program {
         Err(format!("{} {}: {}\n{}", self.path.display(), words.join(" "), output.status, said.trim()))
     }
 
-    /// What other nodes are told of it.
+    /// Returns the running and installed versions as JSON, for other nodes.
     #[must_use]
     pub fn told(&self, Present { ready, level }: Present) -> String {
         let installed = self.installed();
@@ -161,8 +162,8 @@ impl Program {
         told.to_string()
     }
 
-    /// Has the node stop in order and go on as the installed program, unless that would not start. `level` is the cluster's.
-    /// Returns the answer to who wanted it.
+    /// Stops the node gracefully and restarts it with the installed binary, unless that binary would not start. `level`
+    /// is the cluster level. Returns the JSON response for the requester.
     #[must_use]
     pub fn restart(&self, level: u32) -> String {
         let answer = match self.begin_restart(level) {
@@ -175,20 +176,20 @@ impl Program {
     fn begin_restart(&self, level: u32) -> Result<(), String> {
         self.installed()?.release?.serves(level)?;
         self.ask(&["check-config"])?;
-        tracing::info!("the node restarts");
+        tracing::info!("restarting the node");
         self.restarts.store(true, Ordering::Release);
         self.stop.cancel();
         Ok(())
     }
 
-    /// Whether the process is to go on as the installed program once the node has stopped.
+    /// Returns whether the process is to execute the installed binary once the node has stopped.
     #[must_use]
     pub fn restarts(&self) -> bool {
         self.restarts.load(Ordering::Acquire)
     }
 
-    /// Becomes the installed program, with the words and the environment that this one was started with. Process id and
-    /// supervisor stay the same.
+    /// Executes the installed binary with this process's arguments and environment. The process ID and the supervisor
+    /// stay the same.
     ///
     /// # Errors
     /// Returns only if that fails.
@@ -198,7 +199,8 @@ impl Program {
     }
 }
 
-/// The path by which this process was started. A link stays one: an upgrade may turn it to another folder.
+/// Returns the path that this process was started with. Symbolic links are not resolved, because an upgrade may point
+/// them to another directory.
 fn path() -> Option<PathBuf> {
     let named: Option<OsString> = std::env::args_os().next();
     let named = named.map(PathBuf::from).filter(|path| path.components().count() > 1);
@@ -214,7 +216,7 @@ mod tests {
 
     use super::*;
 
-    /// A node whose program was replaced by a script that answers these words alone.
+    /// Creates a node whose binary was replaced by a script that responds only to the given arguments.
     fn replaced_by(answers: &[(&str, &str)]) -> (Program, TempDir) {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("woad");

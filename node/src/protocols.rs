@@ -1,4 +1,4 @@
-//! What the https listeners serve: every protocol's router, merged.
+//! The router of the HTTPS listeners, merged from the routers of all protocols.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use axum::Router;
 use woad_http::{Answers, Routes, Services, Shape, edge};
 use woad_ui::error::Pages;
 
-/// The routes of each protocol.
+/// Returns the routes of each protocol.
 fn routes() -> [Routes<Services>; 10] {
     [
         woad_oauth::routes(),
@@ -22,7 +22,8 @@ fn routes() -> [Routes<Services>; 10] {
     ]
 }
 
-/// All protocols over one set of services. Error pages look like the others, whichever protocol shows them.
+/// Builds the router for all protocols over one set of services. Error pages have the same look as other pages,
+/// whichever protocol shows them.
 pub fn https(services: Services) -> Router {
     let services = services.with_pages(Arc::new(Pages));
     let metrics = services.metrics.clone();
@@ -57,7 +58,7 @@ mod tests {
         ] {
             let routes = routes();
             let open = routes.iter().flat_map(Routes::declared).filter(|(.., requires)| kinds.contains(requires));
-            // A second slash leads to the same.
+            // A path with a doubled slash leads to the same handler.
             let paths: BTreeSet<_> = open
                 .map(|(_, path, _)| path.strip_prefix('/').filter(|rest| rest.starts_with('/')).unwrap_or(path))
                 .collect();

@@ -1,4 +1,4 @@
-//! Has the nodes learn from each other how many requests came to them, where a realm limits these.
+//! Exchanges request counts between nodes, for realms that have rate limits.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,16 +8,16 @@ use woad_http::Services;
 
 use crate::store::Member;
 
-/// How often. What a limit lets pass too much is what comes in this time.
+/// The interval between exchanges. A limit can be exceeded by the requests that arrive within this time.
 const EVERY: Duration = Duration::from_millis(500);
 
-/// What other nodes are told of this node's requests.
+/// Returns this node's request counts, for other nodes.
 #[must_use]
 pub fn answer(services: &Services) -> Option<String> {
     Some(services.rates.told()).filter(|told| !told.is_empty())
 }
 
-/// Asks the others as long as this node limits somebody. Never ends.
+/// Polls the other nodes whenever this node applies a rate limit. Never returns.
 pub async fn exchange(services: Services, member: Arc<dyn Member>) {
     let own = member.control().status().node;
     loop {

@@ -1,5 +1,5 @@
-//! `woad recover`: after the quorum is lost for ever, makes a new cluster of one surviving node. The operator must
-//! confirm it.
+//! `woad recover`: creates a new cluster from one surviving node after the quorum is permanently lost. The operator
+//! must confirm it.
 
 use std::fs::OpenOptions;
 use std::io::{self, BufRead as _, IsTerminal as _, Write};
@@ -16,26 +16,26 @@ use woad_identity::{Caller, realm, restore, token};
 use crate::config::Config;
 use crate::store::Options;
 
-/// What an operator wants of it.
+/// The arguments of `woad recover`.
 #[derive(Clone, Debug, Args)]
 pub struct RecoverArgs {
-    /// Go on: the id of the cluster whose quorum is lost. Without it, the survivor is only shown, and on a terminal the
-    /// id is asked for.
+    /// Confirm the recovery with the ID of the cluster whose quorum is lost. Without it, the surviving node's state is
+    /// only shown, and on a terminal the ID is prompted for.
     #[arg(long, value_name = "CLUSTER-ID")]
     yes: Option<String>,
-    /// Leave tokens, sessions and refresh tokens as they are. Only where it is known that nothing was revoked, nobody
-    /// suspended and no refresh token used in the time that is lost.
+    /// Keep tokens, sessions and refresh tokens valid. Use this only if you know that nothing was revoked, no user was
+    /// suspended and no refresh token was used during the lost period.
     #[arg(long)]
     keep_tokens: bool,
-    /// Write the new recovery bundle to this new file, mode 0600. Default: to standard output.
+    /// Write the new recovery bundle to this new file, with mode 0600. Default: standard output.
     #[arg(long, value_name = "FILE")]
     bundle: Option<PathBuf>,
 }
 
-/// Why nothing was recovered.
+/// An error of `woad recover`.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
-    /// See [`RecoverError`].
+    /// The store could not be inspected or recovered.
     #[error(transparent)]
     Recover(#[from] RecoverError),
     /// A file, standard input or standard output could not be read or written.
@@ -46,7 +46,7 @@ pub enum Failure {
     Bundle(#[from] raft_store::trust::bundle::BundleError),
 }
 
-/// Prints what the survivor holds, and what recovery would lose, before anything is changed.
+/// Prints the surviving node's state and what recovery would lose, before anything is changed.
 fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Result<()> {
     let votes = if found.votes { "votes" } else { "does not vote" };
     writeln!(out, "cluster         {}", found.cluster)?;
@@ -62,28 +62,30 @@ fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Re
         writeln!(out, "other voter     node {} at {}: {at}", voter.node, voter.address)?;
     }
     if found.quorum {
-        return writeln!(out, "\nThat is a quorum. Start this node: there is nothing to recover from.");
+        return writeln!(out, "\nA quorum is available. Start this node: there is nothing to recover from.");
     }
     writeln!(
         out,
-        "\nTo recover makes a new cluster of this one node. What is lost for ever: every write after this node's last log \
-         entry that the others acknowledged. Among it may be suspensions, revocations, changed passwords and secrets, new \
-         people and clients. The other nodes can't come back as they are: they join again as new ones.\n\n\
-         Of several survivors the one with the highest (term, index) has lost least: run this on each of them first."
+        "\nRecovery creates a new cluster from this one node. Every write that the other nodes acknowledged \
+         after this node's last log entry is permanently lost. This may include suspensions, revocations, \
+         changed passwords and secrets, and new users and clients. The other nodes cannot return with their \
+         data: they must join again as new nodes.\n\nIf several nodes survive, the one with the highest (term, \
+         index) has lost the least: run this command on each of them first."
     )?;
     if let Some(other) = found.outdone_by() {
-        writeln!(out, "NODE {} HAS MORE than this one: recover that one instead.", other.node)?;
+        writeln!(out, "NODE {} HAS MORE DATA than this one: recover that node instead.", other.node)?;
     }
     let tokens = if keep_tokens {
-        "Tokens and sessions stay as they are, also those whose revocation is lost (--keep-tokens)."
+        "Tokens and sessions stay valid, including those whose revocation is lost (--keep-tokens)."
     } else {
-        "All tokens, sessions and refresh tokens given so far end, in every realm: their revocation may be among what is \
-         lost. People sign in again; --keep-tokens leaves them."
+        "All tokens, sessions and refresh tokens issued so far are revoked, in every realm, because earlier \
+         revocations may be among the lost writes. Users must sign in again; --keep-tokens keeps them valid."
     };
     writeln!(out, "{tokens}")
 }
 
-/// The steps that tag the new incarnation and, unless `keep_tokens` is set, revoke each realm's tokens and sessions.
+/// Returns the steps that tag the new incarnation and, unless `keep_tokens` is set, revoke each realm's tokens and
+/// sessions.
 fn steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<Step<'a>>, Abort> {
     let incarnation = restore::life_of(view.position().applied);
     let tag = restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes));
@@ -101,17 +103,18 @@ fn ask() -> io::Result<Option<String>> {
         return Ok(None);
     }
     let mut err = io::stderr().lock();
-    write!(err, "\nType the cluster's id to go on: ")?;
+    write!(err, "\nType the cluster ID to continue: ")?;
     err.flush()?;
     let mut line = String::new();
     io::stdin().lock().read_line(&mut line)?;
     Ok(Some(line.trim().to_owned()).filter(|line| !line.is_empty()))
 }
 
-/// Shows the survivor, and makes it a new cluster if the operator says so.
+/// Shows the surviving node's state, and creates a new cluster from it if the operator confirms.
 ///
 /// # Errors
-/// See [`Failure`]. The data folder is unchanged then, unless the error came after the recovery was written.
+/// When the recovery or its input or output fails. The data directory is then unchanged, unless the error occurred
+/// after the recovery was written.
 pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failure> {
     let options: raft_store::Options = Options::from(config).into();
     let found = recovery::survey(options.clone()).await?;
@@ -125,7 +128,7 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failur
         None => ask()?,
     };
     let Some(typed) = typed else {
-        writeln!(out, "\nNothing was changed. To go on, say --yes {}", found.cluster)?;
+        writeln!(out, "\nNothing was changed. To continue, pass --yes {}", found.cluster)?;
         return Ok(ExitCode::FAILURE);
     };
     // Created before the recovery: the new bundle is given out only once, so its file must be writable.
@@ -151,16 +154,16 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failur
     )?;
     match &mut file {
         Some(file) => match writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all()) {
-            Ok(()) => writeln!(out, "Its recovery bundle is in the file; the old one opens it no more.")?,
-            // It can't be made again.
-            Err(error) => writeln!(out, "The file took no recovery bundle ({error}). Here it is:\n{}", text.as_str())?,
+            Ok(()) => writeln!(out, "The new recovery bundle was written to the file; the old bundle no longer opens this cluster.")?,
+            // The bundle cannot be generated again, so print it.
+            Err(error) => writeln!(out, "The recovery bundle could not be written to the file ({error}). Here it is:\n{}", text.as_str())?,
         },
-        None => writeln!(out, "Its recovery bundle, shown this once:\n{}", text.as_str())?,
+        None => writeln!(out, "The new recovery bundle, shown only once:\n{}", text.as_str())?,
     }
     writeln!(
         out,
-        "Start the node, then let new nodes join by token. If the lost machines are not known to be destroyed, rotate the \
-         cluster key: woadctl cluster rotate-key"
+        "Start the node, then add new nodes with join tokens. Unless you know that the lost machines were \
+         destroyed, rotate the cluster key: woadctl cluster rotate-key"
     )?;
     Ok(ExitCode::SUCCESS)
 }

@@ -1,4 +1,5 @@
-//! Writes what this node has refused into the audit chains, one event a chain and interval (store.md 24).
+//! Records the operations that this node has rejected in the audit chains, as one event per chain and interval
+//! (store.md 24).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,12 +15,14 @@ use woad_identity::refusal::{self, RefusalKind, Run};
 use crate::foreign_callers::ForeignCallers;
 use crate::store::Member;
 
-/// Between two batches: what a crash can lose of this node's refusals, and at most so many entries of each realm.
+/// The interval between batches. It bounds what a crash can lose of this node's rejections, and the rate of log entries
+/// per realm.
 pub(crate) const EVERY: Duration = Duration::from_secs(10);
-/// How long a stop waits for the last batches, and for a write before them: without a quorum that would take its whole deadline.
+/// How long shutdown waits for the last batches, and for a write that precedes them. Without a quorum, they would take
+/// their whole deadline.
 const AT_STOP: Duration = Duration::from_millis(300);
 
-/// Metrics of refusals.
+/// The metrics of rejected operations.
 #[derive(Clone, Debug)]
 pub struct RefusalMetrics {
     events: IntCounterVec,
@@ -27,14 +30,14 @@ pub struct RefusalMetrics {
 }
 
 impl RefusalMetrics {
-    /// Nothing was refused yet.
+    /// Creates the metrics with zero values.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
         let events = Opts::new(
             "woad_refusals_total",
-            "Refused operations: noted for the audit chains, recorded in them, or dropped for want of room.",
+            "Rejected operations: noted for the audit chains, recorded in them, or dropped for lack of room.",
         );
         let events = IntCounterVec::new(events, &["fate"])?;
         for fate in ["noted", "recorded", "dropped"] {
@@ -42,12 +45,12 @@ impl RefusalMetrics {
         }
         let batches = IntCounter::new(
             "woad_refusal_batches_total",
-            "Events by which this node has recorded refused operations.",
+            "Audit events in which this node has recorded rejected operations.",
         )?;
         Ok(Self { events, batches })
     }
 
-    /// The collectors to register.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![Box::new(self.events.clone()), Box::new(self.batches.clone())]
@@ -59,7 +62,7 @@ impl RefusalMetrics {
     }
 }
 
-/// The task that writes them.
+/// The background task that records rejected operations.
 pub(crate) struct Recording {
     stop: CancellationToken,
     task: JoinHandle<()>,
@@ -74,7 +77,7 @@ struct Recorder {
 }
 
 impl Recording {
-    /// Starts it.
+    /// Starts the task.
     pub(crate) fn start(
         services: Services,
         member: Arc<dyn Member>,
@@ -95,7 +98,7 @@ impl Recording {
         let node = member.control().status().node.0;
         let stopped = stop.clone();
         let task = tokio::spawn(async move {
-            let Ok(id) = services.random() else { return tracing::error!("no randomness to name this run by") };
+            let Ok(id) = services.random() else { return tracing::error!("cannot generate an ID for recording rejected operations: no randomness is available") };
             let recorder = Recorder { services, member, callers, metrics, run: Run { node, id } };
             while tokio::time::timeout(every, stopped.cancelled()).await.is_err() {
                 recorder.write(false).await;
@@ -106,15 +109,15 @@ impl Recording {
         Self { stop, task }
     }
 
-    /// Writes what is left, and that it is the last.
+    /// Writes the remaining batches, marked as the last ones, and stops the task.
     pub(crate) async fn finished(mut self) {
         self.stop.cancel();
         match tokio::time::timeout(AT_STOP, &mut self.task).await {
             Ok(Ok(())) => {}
-            Ok(Err(_)) => tracing::error!("the recording of refused operations ended by a panic"),
+            Ok(Err(_)) => tracing::error!("the task that records rejected operations panicked"),
             Err(_) => {
                 self.task.abort();
-                tracing::warn!("the last refused operations could not be recorded in time");
+                tracing::warn!("the last rejected operations could not be recorded in time");
             }
         }
     }
@@ -138,11 +141,11 @@ impl Recorder {
                     self.metrics.batches.inc();
                 }
                 Err(StoreError::TooLarge) => {
-                    tracing::error!(chain = chain.name(), "a batch of refused operations is too large");
+                    tracing::error!(chain = chain.name(), "a batch of rejected operations is too large");
                     refusals.give_up(&chain, &batch);
                 }
                 Err(error) => {
-                    tracing::warn!(%error, chain = chain.name(), "refused operations were not recorded yet");
+                    tracing::warn!(%error, chain = chain.name(), "rejected operations were not recorded yet");
                     break;
                 }
             }

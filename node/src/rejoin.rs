@@ -1,4 +1,4 @@
-//! `woad rejoin`: a node gives up data that must not be served, and joins as a new node (docs/runbook.md, "A damaged
+//! `woad rejoin`: discards a node's data that must not be served, and joins as a new node (docs/runbook.md, "A damaged
 //! node").
 
 use std::fmt::Write as _;
@@ -11,25 +11,26 @@ use anyhow::Context as _;
 use crate::config::{Config, SecretText, read_bounded};
 use crate::store::{Member, Opener, Options};
 
-/// How long the command waits for the new node to vote. It becomes a voter by itself in any case.
+/// How long the command waits for the new node to become a voter. If it takes longer, the node is still promoted
+/// automatically.
 const VOTES: Duration = Duration::from_secs(60);
-/// Time between two checks whether the node votes.
+/// The interval between checks of the node's role.
 const LOOK: Duration = Duration::from_millis(200);
-/// Largest join token that is read from standard input, in bytes.
+/// The maximum size of a join token that is read from standard input.
 const MAX_TOKEN: u64 = 4096;
 
 /// The result of a rejoin.
 #[derive(Debug)]
 pub struct Rejoined {
-    /// Where the old data are; `None`: there were none.
+    /// The directory that the old data was moved to, or `None` if there was no data.
     pub aside: Option<PathBuf>,
-    /// The new node's id.
+    /// The new node's ID.
     pub node: u64,
-    /// Its role there.
+    /// The new node's role in the cluster.
     pub standing: Standing,
 }
 
-/// The join token: from the file, else from the configuration, else from standard input.
+/// Reads the join token from the given file, otherwise from the configuration, otherwise from standard input.
 ///
 /// # Errors
 /// When no valid token can be read.
@@ -48,16 +49,16 @@ pub fn token(config: &Config, file: Option<&Path>) -> anyhow::Result<SecretText>
             }
         }
     };
-    // Checked before any data are moved.
+    // Validated before any data is moved.
     text.reveal().parse::<raft_store::trust::JoinToken>().context("join token")?;
     Ok(text)
 }
 
-/// Moves the old data aside, joins, and waits until the new node votes.
+/// Moves the old data aside, joins the cluster, and waits until the new node is a voter.
 ///
 /// # Errors
-/// When another process uses the folder, or no member lets this node in. In the second case the old data have already
-/// been moved aside.
+/// When another process uses the data directory, or no member admits this node. In the second case the old data has
+/// already been moved aside.
 pub async fn run(config: &Config, opener: &dyn Opener, token: SecretText) -> anyhow::Result<Rejoined> {
     let options = Options::from(config);
     let when = humantime::format_rfc3339_seconds(SystemTime::now()).to_string().replace([':', '-'], "");
@@ -65,7 +66,7 @@ pub async fn run(config: &Config, opener: &dyn Opener, token: SecretText) -> any
         raft_store::move_damaged_data(&options.data_dir, &when).context("the old data cannot be moved aside")?;
     let joined = opener.join(options, token).await;
     let member = joined.with_context(|| match &aside {
-        Some(aside) => format!("the old data are in {}; run `woad rejoin` again with a new token", aside.display()),
+        Some(aside) => format!("the old data is in {}; run `woad rejoin` again with a new token", aside.display()),
         None => "run `woad rejoin` again with a new token".to_owned(),
     })?;
     let standing = tokio::time::timeout(VOTES, settled(&*member)).await.unwrap_or(Standing::CatchesUp);
@@ -77,15 +78,15 @@ pub async fn run(config: &Config, opener: &dyn Opener, token: SecretText) -> any
 /// The role of a node in its cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// It votes.
+    /// The node is a voter.
     Votes,
-    /// It is a read replica, and is not to vote.
+    /// The node is a read replica and will not vote.
     Reads,
-    /// It does not vote yet.
+    /// The node is not a voter yet.
     CatchesUp,
 }
 
-/// Waits until the node is what it is to be.
+/// Waits until the node is a voter or a read replica.
 async fn settled(member: &dyn Member) -> Standing {
     loop {
         let status = member.control().status();
@@ -98,13 +99,13 @@ async fn settled(member: &dyn Member) -> Standing {
 }
 
 impl Rejoined {
-    /// The message for the operator.
+    /// Returns the message for the operator.
     #[must_use]
     pub fn text(&self) -> String {
-        let mut out = format!("this is node {} now", self.node);
+        let mut out = format!("this is now node {}", self.node);
         out.push_str(match self.standing {
-            Standing::Votes => ", and it votes",
-            Standing::Reads => ", a reader as before",
+            Standing::Votes => ", a voter",
+            Standing::Reads => ", a read replica as before",
             Standing::CatchesUp => ", and will vote once it has caught up",
         });
         out.push_str("; start the service (systemctl start woad)\n");
@@ -112,7 +113,7 @@ impl Rejoined {
             // Writing to a string cannot fail.
             let _ = writeln!(
                 out,
-                "the old data are in {}: they hold the state and keys, destroy them when nobody needs them any more",
+                "the old data is in {}: it contains the state and keys, so destroy it when it is no longer needed",
                 aside.display()
             );
         }

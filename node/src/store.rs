@@ -1,4 +1,4 @@
-//! What the node asks of a replicated store: the one place that knows which store stands behind the listeners.
+//! The node's interface to a replicated store. This is the only module that knows which store is behind the listeners.
 
 pub mod memory;
 mod replicated;
@@ -18,29 +18,29 @@ use zeroize::Zeroizing;
 
 use crate::config::{Config, SecretText};
 
-/// The advertised peer address of a node that stays alone. It is unreachable, so that no node can join.
+/// The advertised peer address of a standalone node. It is unreachable, so that no other node can join.
 pub(crate) const NO_PEERS: &str = "127.0.0.1:1";
 
 /// The options of a store.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Folder that holds everything.
+    /// The directory that holds all data.
     pub data_dir: PathBuf,
-    /// Where to listen for the other nodes.
+    /// The address to listen on for the other nodes.
     pub peer_listen: SocketAddr,
-    /// What the other nodes connect to.
+    /// The address that the other nodes connect to.
     pub peer_advertise: String,
-    /// Where other members are as well, by their ids.
+    /// Additional addresses of other members, by node ID.
     pub peer_addresses: BTreeMap<u64, String>,
-    /// Where the cluster key is, when not in the folder.
+    /// The path of the cluster key, if it is not in the data directory.
     pub cluster_key_file: Option<PathBuf>,
-    /// Added to every flush.
+    /// A delay added to every flush.
     pub debug_fsync_delay: Option<Duration>,
-    /// How long peer certificates are valid, when not as long as usual.
+    /// Overrides the lifetime of peer certificates.
     pub debug_certificate_life: Option<Duration>,
-    /// Bytes of log after which a snapshot is built, when not the store's own choice.
+    /// Overrides the number of log bytes after which a snapshot is built.
     pub debug_snapshot_bytes: Option<u64>,
-    /// Where the disk counts as nearly full, and as full.
+    /// The thresholds at which the disk is considered nearly full and full.
     pub watermarks: raft_store::Watermarks,
 }
 
@@ -60,85 +60,85 @@ impl From<&Config> for Options {
     }
 }
 
-/// What a data folder holds.
+/// The contents of a data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presence {
-    /// Nothing.
+    /// The directory holds no cluster data.
     Fresh,
-    /// A member of a cluster.
+    /// The directory holds the data of a cluster member.
     Member,
 }
 
-/// Why a store could not be made, joined or opened.
+/// An error in creating, joining or opening a store.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// The folder can't be looked at.
-    #[error("data folder: {0}")]
+    /// The data directory cannot be inspected.
+    #[error("data directory: {0}")]
     Folder(#[source] Source),
-    /// No cluster was made.
-    #[error("cluster not made: {0}")]
+    /// The cluster could not be created.
+    #[error("cannot create the cluster: {0}")]
     Init(#[source] Source),
-    /// The cluster was not joined.
-    #[error("cluster not joined: {0}")]
+    /// The cluster could not be joined.
+    #[error("cannot join the cluster: {0}")]
     Join(#[source] Source),
-    /// The member did not start.
-    #[error("store not opened: {0}")]
+    /// The member could not be started.
+    #[error("cannot open the store: {0}")]
     Start(#[source] Source),
 }
 
-/// The store's own error.
+/// An error from the store implementation.
 pub type Source = Box<dyn std::error::Error + Send + Sync>;
 
-/// The printable recovery bundle of a new cluster. Shown once.
+/// The printable recovery bundle of a new cluster. It is shown only once.
 pub type Bundle = Zeroizing<String>;
 
-/// A store that is being opened.
+/// The future of a store that is being opened.
 pub type Opening<T> = BoxFuture<'static, Result<T, OpenError>>;
 
-/// Makes, joins and opens stores.
+/// Creates, joins and opens stores.
 pub trait Opener: Send + Sync {
-    /// What the folder holds.
+    /// Inspects the data directory.
     ///
     /// # Errors
-    /// [`OpenError::Folder`].
+    /// [`OpenError::Folder`] when the directory cannot be inspected.
     fn presence(&self, options: &Options) -> Result<Presence, OpenError>;
-    /// Makes a cluster of this one node.
+    /// Creates a cluster that consists of this node.
     fn init(&self, options: Options) -> Opening<(Arc<dyn Member>, Bundle)>;
-    /// Joins the cluster that a token names.
+    /// Joins the cluster that issued the token.
     fn join(&self, options: Options, token: SecretText) -> Opening<Arc<dyn Member>>;
-    /// Opens a member.
+    /// Opens the store of an existing member.
     fn start(&self, options: Options) -> Opening<Arc<dyn Member>>;
 }
 
-/// A store that is open.
+/// An open store, as a member of its cluster.
 pub trait Member: Send + Sync {
-    /// The handle that protocols hold.
+    /// Returns the store handle that protocols use.
     fn store(&self) -> Store;
-    /// The cluster itself.
+    /// Returns the handle for cluster administration.
     fn control(&self) -> Arc<dyn ClusterControl>;
-    /// What it knows of its own fitness. Never waits, never touches the disk.
+    /// Returns the member's own view of its health. Never blocks and never touches the disk.
     fn health(&self) -> Health;
-    /// Where copies for backups are read; `None` for a store that has none.
+    /// Returns the source of state copies for backups, or `None` if the store does not support them.
     fn backup(&self) -> Option<BackupSource> {
         None
     }
-    /// What it measures.
+    /// Returns the store's metric collectors.
     fn collectors(&self) -> Vec<Box<dyn Collector>>;
-    /// Waits until something has ended its service for good.
+    /// Waits until the store has failed permanently.
     fn failed(&self) -> BoxFuture<'_, raft_store::Fault> {
         Box::pin(std::future::pending())
     }
-    /// Stops it in order (store.md 18). Nothing may be asked of it afterwards.
+    /// Stops the store gracefully (store.md 18). It must not be used afterwards.
     fn shutdown(&self) -> BoxFuture<'_, ()>;
 }
 
-/// Opens the store of this binary.
+/// Returns the opener for this binary's store.
 #[must_use]
 pub fn opener() -> Box<dyn Opener> {
     Box::new(replicated::ReplicatedOpener)
 }
 
-/// What an open store measures, without one, for the reference.
+/// Returns the store's metric collectors without opening a store, for the metrics reference.
 #[must_use]
 pub fn collectors() -> Vec<Box<dyn Collector>> {
     raft_store::described().unwrap_or_default()

@@ -1,4 +1,5 @@
-//! Tells systemd how this process is (`Type=notify` and `WatchdogSec=` in its unit). Elsewhere it does nothing.
+//! Reports this process's state to systemd (`Type=notify` and `WatchdogSec=` in its unit). Does nothing outside
+//! systemd.
 
 use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
@@ -10,67 +11,69 @@ use tokio::task::AbortHandle;
 
 use crate::status::Status;
 
-/// How often a node that still loads its data asks for more time, and for how much.
+/// The interval at which a node that is still loading its data extends its startup timeout. The next constant is the
+/// length of each extension.
 const EVERY: Duration = Duration::from_secs(5);
 const MORE: u32 = 30_000_000;
 
 fn tell(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
-        tracing::warn!(%error, "systemd can't be told how this node is");
+        tracing::warn!(%error, "failed to notify systemd of this node's state");
     }
 }
 
-/// The listeners are open, whether or not there is a quorum: whoever starts three nodes waits for none of them.
+/// Reports that the listeners are open, whether or not there is a quorum, so that starting three nodes in turn does not
+/// block on any of them.
 pub(crate) fn ready(text: &str) {
     tell(&[NotifyState::Ready, NotifyState::Status(text)]);
 }
 
-/// The process will end.
+/// Reports that the process is about to exit.
 pub(crate) fn stopping() {
     tell(&[NotifyState::Stopping]);
 }
 
-/// The process goes on as another program, and says that it is ready again.
+/// Reports that the process is about to execute a new binary, which will report readiness again.
 pub(crate) fn restarting() {
     match NotifyState::monotonic_usec_now() {
         Ok(now) => tell(&[NotifyState::Reloading, now, NotifyState::Status("restarts")]),
-        Err(error) => tracing::warn!(%error, "systemd can't be told of the restart"),
+        Err(error) => tracing::warn!(%error, "failed to notify systemd of the restart"),
     }
 }
 
-/// Asks systemd for more time until it is dropped.
-pub(crate) struct MoreTime(#[expect(dead_code, reason = "the thread ends when this is dropped")] Option<Sender<()>>);
+/// Keeps extending systemd's startup timeout until it is dropped.
+pub(crate) struct MoreTime(#[expect(dead_code, reason = "the thread exits when this is dropped")] Option<Sender<()>>);
 
 impl MoreTime {
-    /// Its thread is one of the system's own: the runtime's threads may all be busy with loading.
+    /// Starts extending the timeout on an OS thread, because the runtime's threads may all be busy loading.
     pub(crate) fn ask() -> Self {
         if std::env::var_os("NOTIFY_SOCKET").is_none() {
             return Self(None);
         }
         let (over, ended) = channel();
         let ask = move || {
-            tell(&[NotifyState::Status("loads its data"), NotifyState::ExtendTimeoutUsec(MORE)]);
+            tell(&[NotifyState::Status("loading its data"), NotifyState::ExtendTimeoutUsec(MORE)]);
             while ended.recv_timeout(EVERY) == Err(RecvTimeoutError::Timeout) {
                 tell(&[NotifyState::ExtendTimeoutUsec(MORE)]);
             }
         };
         let started = thread::Builder::new().name("more-time".to_owned()).spawn(ask);
         if let Err(error) = started {
-            tracing::warn!(%error, "systemd is not asked for more time");
+            tracing::warn!(%error, "cannot spawn the thread that extends systemd's startup timeout");
         }
         Self(Some(over))
     }
 }
 
-/// Shows the watchdog that this process still gets to its work. A process that hangs shows nothing, and is started again.
+/// Pings systemd's watchdog while this process is responsive. A hung process stops pinging and is restarted.
 pub(crate) fn watchdog(status: Arc<Status>) -> Option<AbortHandle> {
     let limit = sd_notify::watchdog_enabled()?;
     let task = tokio::spawn(async move {
         let mut ticks = tokio::time::interval(limit / 4);
         loop {
             ticks.tick().await;
-            // A deadlock would show here: this takes the locks that every request takes. A node that is merely not ready
-            // is no reason for a restart, so the verdict does not count.
+            // A deadlock would block here, because this takes the locks that every request takes. The result is
+            // ignored, because being unready is no reason for a restart.
             let _ = status.assess();
             tell(&[NotifyState::Watchdog]);
         }

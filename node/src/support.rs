@@ -1,4 +1,4 @@
-//! This node's part of a support bundle. Never a secret: the configuration hides its own.
+//! This node's part of a support bundle. It never contains secrets: the configuration hides its own.
 
 use std::fs;
 use std::path::Path;
@@ -10,11 +10,11 @@ use crate::config::Config;
 use crate::metrics::Metrics;
 use crate::{VERSION, log, resources};
 
-/// Bytes of failed requests, and of a piece of the metrics: an answer holds 64 KiB in all.
+/// The size limits for failed requests and for one chunk of metrics. A response to another node holds 64 KiB in total.
 const FAILED_BYTES: usize = 32 * 1024;
 const PIECE_BYTES: usize = 60 * 1024;
 
-/// The configuration and the data folder, which are known when the node starts.
+/// Builds this node's support report from the configuration and data directory that it started with.
 #[derive(Debug)]
 pub struct Support {
     configuration: String,
@@ -22,14 +22,14 @@ pub struct Support {
 }
 
 impl Support {
-    /// Of a node with this configuration.
+    /// Creates the reporter for a node with this configuration.
     #[must_use]
     pub fn new(config: &Config) -> Self {
-        let configuration = toml::to_string(config).unwrap_or_else(|error| format!("# can't be written: {error}\n"));
+        let configuration = toml::to_string(config).unwrap_or_else(|error| format!("# cannot be serialised: {error}\n"));
         Self { configuration, data: config.node.data_dir.clone() }
     }
 
-    /// What it is, without its metrics.
+    /// Returns the node's report as JSON, without its metrics.
     #[must_use]
     pub fn report(&self) -> Option<String> {
         let report = NodeReport {
@@ -42,14 +42,14 @@ impl Support {
     }
 }
 
-/// A piece of the metrics; `None` behind the last one.
+/// Returns one chunk of the metrics, or `None` after the last chunk.
 #[must_use]
 pub fn reported_metrics(metrics: &Metrics, piece: usize) -> Option<String> {
     let text = String::from_utf8(metrics.text().ok()?).ok()?;
     pieces(&text).into_iter().nth(piece)
 }
 
-/// The last that fit, the newest first.
+/// Returns as many recent failed requests as fit, newest first.
 fn failed_requests() -> Vec<Value> {
     let mut bytes = 0;
     let fits = |request: &Value| {
@@ -59,7 +59,7 @@ fn failed_requests() -> Vec<Value> {
     log::failed_requests().into_iter().take_while(fits).collect()
 }
 
-/// The metrics that are not zero, without their descriptions, in pieces that an answer holds.
+/// Splits the non-zero metrics, without their descriptions, into chunks that each fit in a response.
 fn pieces(text: &str) -> Vec<String> {
     let mut pieces = vec![String::new()];
     for line in text.lines().filter(|line| !line.starts_with('#') && !line.ends_with(" 0")) {
@@ -73,7 +73,7 @@ fn pieces(text: &str) -> Vec<String> {
     pieces
 }
 
-/// The machine, as far as it says.
+/// Describes the machine, as far as the information is available.
 fn machine(data: &Path) -> Machine {
     let read = |path: &str| fs::read_to_string(path).unwrap_or_default().trim().to_owned();
     let release = read("/etc/os-release");

@@ -1,4 +1,4 @@
-//! What an operator writes, and what the node makes of it.
+//! Tests of loading and validating the node configuration.
 
 #![expect(clippy::unwrap_used, reason = "a test may stop at the first surprise")]
 
@@ -11,7 +11,7 @@ use proptest::prelude::*;
 use tempfile::TempDir;
 use woad::config::{Config, Severity, load};
 
-/// A folder with a certificate, its key and a configuration that can be used.
+/// A directory with a certificate, its key and a valid configuration.
 struct World {
     folder: TempDir,
 }
@@ -37,7 +37,7 @@ impl World {
         path
     }
 
-    /// The usable configuration with further lines; `{}` in them is the folder.
+    /// Writes the valid configuration with additional settings. `{}` in a value is replaced by the directory.
     fn file(&self, more: &[(&str, &str)]) -> PathBuf {
         let mut table: toml::Table = format!(
             "node.data_dir = '{0}/data'\n\
@@ -78,7 +78,7 @@ fn a_good_file_has_no_errors() {
     assert_eq!(config.peer.advertised(), "127.0.0.1:17443");
 }
 
-/// How a text may be saved.
+/// Converts text to the bytes that an editor might save.
 type Way<'a> = &'a dyn Fn(&str) -> Vec<u8>;
 
 #[test]
@@ -99,7 +99,7 @@ fn files_are_the_same_however_they_were_saved() {
             fs::write(path, before).unwrap();
         }
     }
-    // An older Windows: the place is told.
+    // A legacy Windows encoding: the error reports the line.
     fs::write(&file, b"[node]\ndata_dir = 'Z\xfcrich'\n").unwrap();
     let error = from_env(Some(&file), &[]).unwrap_err();
     assert_eq!(error, format!("{}: is not UTF-8 (line 2); save it as UTF-8", file.display()));
@@ -120,7 +120,7 @@ fn a_variable_is_read_whole() {
     assert_eq!(config.https.listen, ["127.0.0.1:1".parse().unwrap(), "[::1]:2".parse().unwrap()]);
     assert_eq!(config.https.trusted_proxies.len(), 2);
     assert_eq!(config.node.data_dir, Path::new("/var/lib/woad"));
-    // What follows on another line would be lost.
+    // A second line is rejected, because it would be lost.
     assert!(from_env(None, &[("WOAD_LIMITS_CONNECTIONS", "512\nrequests = 64")]).is_err());
 }
 
@@ -327,7 +327,7 @@ fn a_pipe_in_a_files_place_is_refused_and_not_waited_for() {
     assert!(found.iter().any(|error| error.contains("is not a regular file")), "{found:?}");
 }
 
-/// Text around the shape of a configuration: sections and keys that exist and that do not, values of every type.
+/// Generates text that resembles a configuration: known and unknown sections and keys, and values of every type.
 fn written() -> impl Strategy<Value = String> {
     let name = "(node|https|peer|operations|cluster|log|limits|listen|certificate|key|plain|trusted_proxies|advertise\
                 |socket|token_file|join_token|level|format|connections|data_dir|debug_fsync_delay|[a-z_.\"]{0,8})";
@@ -344,7 +344,7 @@ fn written() -> impl Strategy<Value = String> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 400, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Whatever stands in the file, the node starts with it, or says in one line why not.
+    /// For any file content, the configuration either loads or fails with a one-line error.
     #[test]
     fn any_file_is_a_configuration_or_refused_in_one_line(text in written()) {
         let folder = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! A whole node on a store in memory: its life, its listeners, its probes.
+//! Tests of a complete node on an in-memory store: lifecycle, listeners and probes.
 
 #![expect(
     clippy::unwrap_used,
@@ -26,7 +26,7 @@ use woad::runtime::{Controls, RunError, run};
 use woad::store::Presence;
 use woad::store::memory::{MemoryMember, MemoryOpener};
 
-/// A node that runs, with plain HTTP on loopback.
+/// A running node with plain HTTP on loopback.
 struct Node {
     folder: TempDir,
     config: Config,
@@ -63,7 +63,7 @@ impl Node {
         self.config.https.listen[0]
     }
 
-    /// Asks by the operations socket until the answer's status is this one.
+    /// Polls `path` on the operations socket until the response has the given status.
     async fn becomes(&self, path: &str, status: u16) -> Answer {
         for _ in 0..200 {
             match ask_socket(&self.socket(), "GET", path).await {
@@ -91,7 +91,7 @@ struct Answer {
     body: String,
 }
 
-/// An address nobody listens at.
+/// Returns an address with no listener.
 fn free() -> SocketAddr {
     ports::free().unwrap()
 }
@@ -140,7 +140,7 @@ async fn https_tells_whether_to_come_and_nothing_else() {
     }
     let health = ask_tcp(node.https(), "/actuator/health").await.unwrap();
     assert_eq!((health.status, health.body.as_str()), (200, "{\"status\":\"UP\"}"));
-    // As HAProxy asks unless it is told a method.
+    // HAProxy probes with OPTIONS unless a method is configured.
     let options = ask(TcpStream::connect(node.https()).await.unwrap(), "OPTIONS", "/readyz").await.unwrap();
     assert_eq!(options.status, 200);
     assert_eq!(ask_tcp(node.https(), "/metrics").await.unwrap().status, 404);

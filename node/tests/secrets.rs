@@ -1,4 +1,4 @@
-//! No secret reaches the log, at the most talkative level, whatever is done with it.
+//! Tests that no secret reaches the log, even at the most verbose level, however the secret is used.
 
 #![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
@@ -58,7 +58,7 @@ async fn no_secret_is_logged_at_any_level() {
     let subscriber = tracing_subscriber::fmt().with_env_filter(woad::log::filter("trace").unwrap());
     let subscriber =
         subscriber.with_writer(move || writer.clone()).fmt_fields(json::Fields).event_format(json::Lines).finish();
-    // The test's runtime has one thread, on which the whole node runs.
+    // The test runtime is single-threaded, so the whole node runs on this thread.
     let guard = tracing::subscriber::set_default(subscriber);
 
     let folder = tempfile::tempdir().unwrap();
@@ -84,7 +84,7 @@ async fn no_secret_is_logged_at_any_level() {
         tokio::time::sleep(Duration::from_millis(25)).await;
     }
 
-    // The operations socket and the operator token lead to the same place.
+    // The operations socket and the operator token give access to the same API.
     let json = "host: woad\r\ncontent-type: application/json\r\n";
     let realm = format!(r#"{{"id":"vo","issuer":"http://{https}"}}"#);
     let local = UnixStream::connect(&socket).await.unwrap();
@@ -118,7 +118,7 @@ async fn no_secret_is_logged_at_any_level() {
     for (line, authorization, body, status) in [
         ("POST /token", basic(&old), grant.to_owned(), 401),
         ("POST /token", format!("Bearer {token}"), grant.to_owned(), 401),
-        // The secret in the wrong field, place or form.
+        // The secret in the wrong field, position or format.
         ("POST /token", basic_of(&secret, "robot"), grant.to_owned(), 401),
         ("POST /token", String::new(), format!("{grant}&client_id={secret}&client_secret=robot"), 401),
         ("POST /token", basic(&secret), format!("{grant}&client_secret={secret}x"), 400),
@@ -154,7 +154,7 @@ async fn no_secret_is_logged_at_any_level() {
 
 fn basic_of(id: &str, secret: &str) -> String {
     use std::fmt::Write as _;
-    // Base64, by hand: three bytes, four characters.
+    // Hand-written Base64: three bytes become four characters.
     const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut out = "Basic ".to_owned();
     for three in format!("{id}:{secret}").as_bytes().chunks(3) {

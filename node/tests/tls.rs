@@ -1,4 +1,4 @@
-//! The certificate is replaced while the node serves.
+//! Tests of replacing the TLS certificate while the node is running.
 
 #![expect(
     clippy::unwrap_used,
@@ -21,7 +21,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use woad::metrics::Metrics;
 use woad::tls::{CertificateFiles, Reloader, provider, server_config};
 
-/// Writes a new certificate for `localhost` and gives it back.
+/// Writes a new certificate for `localhost` and returns it.
 fn renew(folder: &Path) -> CertificateDer<'static> {
     let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
     fs::write(folder.join("key.pem"), made.signing_key.serialize_pem()).unwrap();
@@ -42,7 +42,7 @@ async fn server(reloader: &Arc<Reloader>) -> SocketAddr {
     address
 }
 
-/// The certificate that a client which trusts `root` sees, and the protocol it gets.
+/// Returns the certificate and the ALPN protocol that a client trusting `root` receives.
 async fn handshake(address: SocketAddr, root: &CertificateDer<'static>) -> Result<(Vec<u8>, Vec<u8>), String> {
     let mut roots = RootCertStore::empty();
     roots.add(root.clone()).unwrap();
@@ -56,7 +56,7 @@ async fn handshake(address: SocketAddr, root: &CertificateDer<'static>) -> Resul
     Ok((session.peer_certificates().unwrap()[0].to_vec(), session.alpn_protocol().unwrap().to_vec()))
 }
 
-/// Waits until the metric has the value.
+/// Waits until the reload counter for `outcome` reaches `count`.
 async fn until(metrics: &Metrics, outcome: &str, count: u64) {
     for _ in 0..200 {
         if metrics.tls.reloads.with_label_values(&[outcome]).get() >= count {
@@ -81,7 +81,7 @@ async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
     assert_eq!(seen, first.to_vec());
     assert_eq!(protocol, b"h2", "the server prefers HTTP/2");
 
-    // Noticed without being told.
+    // The change is detected without a signal.
     let second = renew(folder.path());
     for _ in 0..200 {
         if handshake(address, &second).await.is_ok() {
@@ -92,7 +92,7 @@ async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
     assert_eq!(handshake(address, &second).await.unwrap().0, second.to_vec());
     assert!(handshake(address, &first).await.is_err());
 
-    // A broken one changes nothing but the metric.
+    // An invalid certificate changes only the metric.
     let failed = metrics.tls.reloads.with_label_values(&["failed"]).get();
     fs::write(folder.path().join("cert.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")
         .unwrap();
@@ -100,7 +100,7 @@ async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
     until(&metrics, "failed", failed + 1).await;
     assert_eq!(handshake(address, &second).await.unwrap().0, second.to_vec());
 
-    // And a good one after it is taken again.
+    // A valid certificate is loaded again afterwards.
     let third = renew(folder.path());
     let good = metrics.tls.reloads.with_label_values(&["ok"]).get();
     now.notify_one();
@@ -108,7 +108,7 @@ async fn a_new_certificate_is_served_and_a_broken_one_is_not() {
     assert_eq!(handshake(address, &third).await.unwrap().0, third.to_vec());
 }
 
-/// A handshake's first message without any extension but the ones TLS 1.2 needs.
+/// Builds a `ClientHello` with only the extensions that TLS 1.2 needs.
 fn hello(version: u16, suites: &[u16]) -> Vec<u8> {
     let extensions: &[u8] = &[0, 10, 0, 4, 0, 2, 0, 23, 0, 13, 0, 6, 0, 4, 4, 3, 4, 1, 0, 11, 0, 2, 1, 0];
     let suites: Vec<u8> = suites.iter().flat_map(|suite| suite.to_be_bytes()).collect();
@@ -130,7 +130,7 @@ fn hello(version: u16, suites: &[u16]) -> Vec<u8> {
     record
 }
 
-/// TLS 1.2 with authenticated encryption at least.
+/// The minimum is TLS 1.2 with authenticated encryption.
 #[tokio::test]
 async fn old_versions_and_ciphers_are_refused() {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -145,7 +145,7 @@ async fn old_versions_and_ciphers_are_refused() {
         (0x0302, &[GOOD][..], false),
         (0x0301, &[GOOD][..], false),
         (0x0300, &[GOOD][..], false),
-        // CBC, RC4, 3DES, static RSA, anonymous, none at all.
+        // CBC, RC4, 3DES, static RSA, anonymous and null cipher suites.
         (0x0303, &[0xc009, 0xc013, 0xc023, 0x0005, 0x000a, 0x002f, 0x009c, 0x0034, 0x0000], false),
     ] {
         let mut stream = TcpStream::connect(address).await.unwrap();

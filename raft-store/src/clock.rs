@@ -7,36 +7,37 @@ use raft_store_core::{Mutant, Timestamp};
 
 use crate::env::SharedEnv;
 
-/// How far this clock may be ahead of a leader's that goes on before it is put back, ms.
+/// How far this clock may run ahead of an advancing leader's clock before it is set back, in ms.
 pub(crate) const TOLERATED_MS: u64 = 1_000;
-/// The same of a time that is held back: more than two answers within one millisecond of the leader's can be apart.
+/// The same limit while the leader's time is held back. It exceeds the possible gap between two responses sent within
+/// one millisecond of the leader's time.
 const TOLERATED_HELD_MS: u64 = 5;
 
 struct Reading {
     seen: Timestamp,
     at: Duration,
-    /// The highest stamp of an entry that was observed.
+    /// The highest entry timestamp observed.
     applied: Timestamp,
-    /// The highest that a leader said it would stamp, unless another contradicted it since.
+    /// The highest timestamp that a leader said it would assign, unless another leader has contradicted it since.
     told: Timestamp,
 }
 
 impl Reading {
-    /// A lower bound of cluster time, as far as this node knows.
+    /// Returns a lower bound on cluster time, as far as this node knows.
     fn floor(&self) -> Timestamp {
         self.applied.max(self.told)
     }
 }
 
-/// A reading, and when it was taken.
+/// A clock reading, with the boot time at which it was taken.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Moment {
     pub(crate) time: Timestamp,
     at: Duration,
 }
 
-/// The highest cluster time seen plus this node's own elapsed boot time, unless a leader knows better. Never a wall
-/// clock.
+/// The cluster clock: the highest cluster time seen plus this node's elapsed boot time, unless a leader corrects it. It
+/// never reads a wall clock.
 pub(crate) struct ClusterClock {
     env: SharedEnv,
     reading: Mutex<Reading>,
@@ -52,7 +53,7 @@ impl ClusterClock {
         later(reading.seen, self.env.boot().saturating_sub(reading.at))
     }
 
-    /// Cluster time now.
+    /// Returns the current cluster time.
     pub(crate) fn now(&self) -> Timestamp {
         if Mutant::LocalClock.lives() {
             return Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
@@ -60,7 +61,7 @@ impl ClusterClock {
         self.elapsed(&self.reading.lock())
     }
 
-    /// Takes in the stamp of an entry; an earlier one changes nothing.
+    /// Advances the clock to an entry's timestamp. An earlier timestamp changes nothing.
     pub(crate) fn observe(&self, stamp: Timestamp) {
         let mut reading = self.reading.lock();
         reading.applied = reading.applied.max(stamp);
@@ -69,27 +70,27 @@ impl ClusterClock {
         }
     }
 
-    /// Starts again from a stamp that contradicted this clock, even if it is lower.
+    /// Resets the clock to a timestamp that contradicted it, even if that is lower.
     pub(crate) fn restart(&self, stamp: Timestamp) {
         let mut reading = self.reading.lock();
         reading.told = reading.told.min(stamp);
         (reading.seen, reading.at) = (stamp.max(reading.applied), self.env.boot());
     }
 
-    /// The highest stamp that was observed or told: what a leader stamps or tells is never less.
+    /// Returns the highest timestamp observed or reported by a leader. A leader never assigns or reports a lower one.
     pub(crate) fn floor(&self) -> Timestamp {
         self.reading.lock().floor()
     }
 
-    /// To be taken before the leader is asked what it would stamp.
+    /// Samples the clock. Call this before asking the leader for its time.
     pub(crate) fn moment(&self) -> Moment {
         Moment { time: self.now(), at: self.env.boot() }
     }
 
-    /// Takes in what the leader would stamp now, by its answer to a question asked at `asked`; what it says counts as
-    /// seen. A clock that is behind goes on from there; so does one that is further ahead than is tolerated, which while
-    /// the leader's time is held back is next to nothing: a clock would run away from it, and call things ended that
-    /// others call good.
+    /// Corrects the clock with the timestamp that the leader would assign now, from its response to a request sent at
+    /// `asked`. That timestamp counts as seen. A clock that is behind continues from it, and so does one that is
+    /// further ahead than tolerated. While the leader's time is held back, the tolerance is close to zero: otherwise
+    /// this clock would run ahead, and treat as expired what other nodes consider valid.
     pub(crate) fn put_right(&self, stamp: Timestamp, asked: Moment) {
         let mut reading = self.reading.lock();
         let held = stamp <= reading.floor();
@@ -105,8 +106,8 @@ impl ClusterClock {
         }
     }
 
-    /// Whether this clock was put back since that moment, or on by more than is tolerated: what was judged by its time
-    /// is to be judged again.
+    /// Returns whether this clock was set back since the sample, or advanced by more than the tolerance. Decisions
+    /// based on its time must then be re-evaluated.
     pub(crate) fn was_put_right_since(&self, moment: Moment) -> bool {
         let (now, expected) = (self.now(), later(moment.time, self.env.boot().saturating_sub(moment.at)));
         now.plus_ms(TOLERATED_HELD_MS) < expected || now > expected.plus_ms(TOLERATED_MS)
@@ -125,7 +126,7 @@ mod tests {
     use super::*;
     use crate::env::Env;
 
-    /// A boot clock that a test moves.
+    /// A boot clock that the test advances manually.
     #[derive(Default)]
     struct Moved(AtomicU64);
 
@@ -174,7 +175,7 @@ mod tests {
             assert!(clock.now().0 <= 5_003 + TOLERATED_HELD_MS, "{:?}", clock.now());
             pass(97);
         }
-        // Nobody asked for an hour.
+        // The leader is not asked for an hour.
         let judged = clock.moment();
         pass(3_600_000);
         assert!(!clock.was_put_right_since(judged), "time that passes is no correction");

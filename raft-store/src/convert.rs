@@ -1,4 +1,4 @@
-//! Between openraft's types and our own messages.
+//! Conversions between openraft's types and our protobuf messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -9,7 +9,7 @@ use openraft::vote::RaftLeaderId;
 use crate::proto;
 use crate::types::{Entry, LeaderId, LogId, Membership, PeerNode, Proposal, StoredMembership, Vote};
 
-/// A message that lacks a part or has one too many.
+/// Returns the error for a message with a missing or superfluous part.
 pub(crate) fn malformed(what: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("malformed {what}"))
 }

@@ -1,4 +1,5 @@
-//! The bytes of log, votes, snapshots and proposals. A change here is a change of format: it needs a cluster level.
+//! The exact bytes of log records, votes, snapshots and proposals. A change here is a format change and needs a new
+//! cluster level.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +25,7 @@ fn membership() -> Membership {
     Membership::new(vec![BTreeSet::from([1, 2]), BTreeSet::from([2, 3])], nodes).unwrap()
 }
 
-/// Encodes as golden, and reads back as the same.
+/// Asserts that the record encodes to the golden bytes and decodes to the same entry.
 fn record(payload: EntryPayload<Proposal, Membership>, golden: &str) {
     let entry = Entry { log_id: id(), payload };
     let record = record_to(&entry);

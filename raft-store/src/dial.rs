@@ -1,25 +1,25 @@
-//! How a node reaches another, and is reached (store.md 16): the seam at which a simulator takes over.
+//! Traits for outgoing and incoming peer connections (store.md 16), which the simulator replaces.
 
 use std::io;
 
 use raft_store_core::store::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-/// A connection.
+/// A connection to a peer.
 pub trait Io: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Io for T {}
 
-/// A connection whose kind does not matter.
+/// A type-erased connection to a peer.
 pub type BoxedIo = Box<dyn Io>;
 
-/// Makes authenticated connections to members.
+/// Opens authenticated connections to members.
 pub trait Net: Send + Sync {
-    /// Connects to the member `node` at `address` and proves that it is that member.
+    /// Connects to the member `node` at `address` and verifies that the peer is that member.
     fn dial<'a>(&'a self, node: u64, address: &'a str) -> BoxFuture<'a, io::Result<BoxedIo>>;
 }
 
-/// Takes connections of members in.
+/// Accepts connections from members.
 pub trait Incoming: Send {
-    /// The next connection, and the node that has proved to be at its other end.
+    /// Returns the next connection and the authenticated ID of the node at its other end.
     fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedIo, u64)>>;
 }

@@ -1,5 +1,5 @@
-//! A node's background tasks: greeting peers, probing the leader, snapshots, certificate renewal; and, when it leads,
-//! membership changes and the sweep.
+//! A node's background tasks: hellos to peers, leader probes, snapshots and certificate renewal; on the leader, also
+//! membership changes and the expiry sweep.
 
 use openraft::async_runtime::WatchReceiver;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -19,44 +19,45 @@ use crate::node::Compaction;
 use crate::origin::{Freshness, Origin};
 use crate::types::PeerNode;
 
-/// Time between two hellos to the peers.
+/// Interval between hellos to the peers.
 const GREET: Duration = Duration::from_secs(1);
-/// The same until the clocks of a majority of the voters are known: before that a leader gives no time, and nobody can
-/// read.
+/// Interval between hellos until the clocks of a majority of the voters are known. Until then, a leader provides no
+/// time and no node can read.
 const GREET_SOON: Duration = Duration::from_millis(100);
-/// Time between two freshness probes.
+/// Interval between freshness probes.
 const PROBE: Duration = Duration::from_millis(100);
-/// Time between two checks whether to stand for election.
+/// Interval between checks whether to stand for election.
 const CAMPAIGN: Duration = Duration::from_millis(100);
-/// A leader's lease: before it is over no voter votes for another node (the longest election time-out).
+/// The leader lease, equal to the longest election timeout. No voter votes for another node before it expires.
 const LEASE: Duration = Duration::from_millis(800);
-/// How much later each next voter stands for election: by then the one before it has won, so they don't split the vote.
+/// The delay between successive voters standing for election. By then the previous one has won, so they do not split
+/// the vote.
 const IN_TURN: Duration = Duration::from_millis(300);
-/// A probe is given up after this long.
+/// The timeout of a freshness probe.
 const PROBE_WAIT: Duration = Duration::from_millis(450);
-/// Time between two checks of the membership.
+/// Interval between membership checks.
 const MEMBERSHIP: Duration = Duration::from_millis(200);
-/// Time between two sweeps for expired records. Within a sweep, a full step is followed by the next after a pause.
+/// Interval between sweeps for expired records. Within a sweep, a full step is followed by the next after a pause.
 const SWEEP: Duration = Duration::from_secs(1);
-/// Shortest and longest such pause. Within these bounds it is as long as the step took, which leaves about half of the
-/// time to other transactions, however many records expire at once.
+/// The shortest and longest pause between sweep steps. Within these bounds the pause is as long as the step took, which
+/// leaves about half of the time to other transactions, however many records expire at once.
 const SWEEP_PAUSE: (Duration, Duration) = (Duration::from_millis(5), Duration::from_millis(100));
-/// Time between two checks of the log's size.
+/// Interval between checks of the log size.
 const COMPACT: Duration = Duration::from_millis(500);
 /// Bytes of log after which a snapshot is built while the disk is nearly full.
 const SHORT_LOG: u64 = 8 * 1024 * 1024;
-/// Time between two notes in the sentinel of how far the log is flushed (store.md 15).
+/// Interval between updates of the synced log position in the sentinel (store.md 15).
 const NOTE: Duration = Duration::from_secs(1);
-/// Time between two checks of the disk's free space.
+/// Interval between checks of free disk space.
 const LOOK: Duration = Duration::from_millis(250);
-/// Time between two checks of the certificate.
+/// Interval between checks of the peer certificate.
 const RENEW: Duration = Duration::from_secs(1);
-/// Time between two checks of rotations.
+/// Interval between checks for key and CA rotations.
 const TRUST: Duration = Duration::from_millis(250);
 /// A learner at most this many entries behind the leader becomes a voter.
 const CAUGHT_UP: u64 = 100;
 
-/// What the background tasks use.
+/// The state shared by a node's background tasks.
 pub(crate) struct Duties {
     pub(crate) cluster: Arc<Cluster>,
     pub(crate) origin: Arc<Origin>,
@@ -132,9 +133,9 @@ impl Duties {
         }
     }
 
-    /// When the leader's process is found to be gone, stands for election as soon as the leader's lease is over.
-    /// Otherwise the election would wait for another random time-out, and now and then two candidates would split the
-    /// vote. A voter that still hears the leader refuses, as it does any pre-vote.
+    /// Stands for election as soon as the leader lease expires, if the leader's process is known to be gone. Otherwise
+    /// the election would wait for another random timeout, and two candidates would occasionally split the vote. A
+    /// voter that still hears from the leader rejects the request, as it does any pre-vote.
     async fn campaign(&self) {
         let Some(leader) = self.cluster.raft.server_metrics().borrow_watched().current_leader else { return };
         let out = self.cluster.quarantine.has_left();
@@ -162,12 +163,12 @@ impl Duties {
         if !self.leads() {
             return;
         }
-        // A probe can take seconds and must not delay a handover: it ends when this leader becomes unfit, and it does not
-        // hold the lock, which a stopping leader needs.
+        // A disk probe can take seconds and must not delay a leadership transfer. It is cancelled when this leader
+        // becomes unfit, and it does not hold the lock, which a stopping leader needs.
         let checked = tokio::select! {
             biased;
             (why, to) = self.wait_until_unfit() => {
-                tracing::error!(why, "leadership is given away");
+                tracing::error!(why, "transferring leadership");
                 drop(self.cluster.transfer_as_leader(to).await);
                 return;
             }
@@ -182,11 +183,11 @@ impl Duties {
         } else if let Some(step) = step
             && let Err(error) = self.take(step).await
         {
-            tracing::warn!(%error, "a step of membership failed; it will be tried again");
+            tracing::warn!(%error, "a membership step failed and will be retried");
         }
     }
 
-    /// Waits until this node leads although it should not. Returns the result of [`Cluster::unfit_to_lead`].
+    /// Waits until this node is the leader but should step down. Returns the result of [`Cluster::unfit_to_lead`].
     async fn wait_until_unfit(&self) -> (&'static str, u64) {
         loop {
             if self.leads()
@@ -198,7 +199,8 @@ impl Duties {
         }
     }
 
-    /// The next step, unless another change is in progress or the step promotes a node that fails the disk probe.
+    /// Returns the next step, unless another change is in progress or the step promotes a node that fails the disk
+    /// probe.
     async fn next_checked_step(&self) -> Option<Step> {
         // While another change holds the lock, every round would repeat the probe in vain.
         drop(self.cluster.change.try_lock().ok()?);
@@ -208,9 +210,9 @@ impl Duties {
         }
     }
 
-    /// The next step that brings Raft's membership in line with the node records. `None` until this leader has applied
-    /// an entry of its own term, because it may not know earlier decisions yet, and while the present membership is not
-    /// committed, because it may still be undone.
+    /// Returns the next step that brings Raft's membership in line with the node records. Returns `None` until this
+    /// leader has applied an entry of its own term, because it may not know earlier decisions yet, and while the
+    /// current membership is uncommitted, because it may still be reverted.
     fn next_step(&self) -> Option<Step> {
         let metrics = self.cluster.raft.metrics().borrow_watched().clone();
         let own = metrics.last_applied.is_some_and(|id| id.leader_id.term == metrics.current_term);
@@ -238,7 +240,7 @@ impl Duties {
                 }
                 _ if !member => return Some(Step::Learn(node.id, node.address)),
                 NodeState::Joining if votes => return Some(Step::Settle(node.id)),
-                // A leader that has ended a joint membership may have removed its own vote.
+                // A leader that has completed a joint membership may have removed its own vote.
                 NodeState::Reader if node.id == self.cluster.node => return Some(Step::HandOver),
                 NodeState::Reader if votes => return Some(Step::Demote(node.id)),
                 NodeState::Joining | NodeState::Active if !votes && !self.cluster.is_promotion_postponed(node.id) => {
@@ -276,7 +278,7 @@ impl Duties {
                 self.cluster.change_members(ChangeMembers::RemoveVoters(BTreeSet::from([id])), true).await
             }
             Step::Flatten => self.cluster.change_members(ChangeMembers::AddVoterIds(BTreeSet::new()), true).await,
-            // Done by the caller, since it takes the lock that is held here.
+            // The caller does this, because a transfer takes the lock that is held here.
             Step::HandOver => Ok(()),
             Step::Settle(id) => {
                 let request = Request::new("membership");
@@ -321,7 +323,7 @@ impl Duties {
         }
     }
 
-    #[expect(clippy::unused_async, reason = "duties are called alike")]
+    #[expect(clippy::unused_async, reason = "all background tasks are called the same way")]
     async fn renew_certificate(&self) {
         if let Some(credentials) = &self.cluster.credentials {
             // Reads and writes files, which must not block the async runtime.
@@ -338,8 +340,8 @@ impl Duties {
         }
     }
 
-    /// Builds snapshots after so many bytes or so much time, and purges log entries that followers no longer need
-    /// (store.md 17).
+    /// Builds a snapshot when the log size or time threshold is reached, and purges log entries that followers no
+    /// longer need (store.md 17).
     async fn compact(&self, mut ticks: tokio::time::Interval) {
         let mut marks: VecDeque<(Instant, u64, u64)> = VecDeque::new();
         let mut snapshot_bytes = 0;
@@ -380,7 +382,8 @@ impl Duties {
             while let Some((at, index, at_bytes)) = marks.front().copied() {
                 let grown = bytes.saturating_sub(at_bytes);
                 let needless = short || grown >= self.compaction.keep_bytes || at.elapsed() >= self.compaction.keep_for;
-                // A full disk would end more than the backups.
+                // On a nearly full disk, entries are not retained for backups: a full disk would break more than the
+                // backups.
                 let archived = short || self.cluster.keep_log.lock().is_none_or(|keep| keep.lets_go(index, grown));
                 let awaited = !short && index > spare && grown < MOST_BYTES;
                 if !needless || !archived || awaited || index > snapshot {
@@ -396,19 +399,20 @@ impl Duties {
     }
 }
 
-/// A step of membership.
+/// One step in reconciling Raft's membership with the node records.
 #[derive(PartialEq, Eq)]
 enum Step {
     Expel(u64),
     Learn(u64, String),
-    /// The member has another address.
+    /// The member's address has changed.
     Move(u64, String),
     Promote(u64),
-    /// The voter becomes a learner for good.
+    /// The voter becomes a permanent learner.
     Demote(u64),
-    /// This leader is demoted or removed, so another has to lead.
+    /// This leader is being demoted or removed, so another node must lead.
     HandOver,
-    /// Ends a joint membership whose leader was lost between its two entries. Only leaders up to release 0.3 write one.
+    /// Completes a joint membership whose leader was lost between its two entries. Only leaders up to release 0.3 write
+    /// one.
     Flatten,
     Settle(u64),
 }

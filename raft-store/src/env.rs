@@ -1,4 +1,5 @@
-//! Clocks and randomness of the store as one trait, so that the simulation can replace them (docs/store.md, rule 16).
+//! The store's clocks and randomness behind one trait, so that the simulation can replace them (docs/store.md, rule
+//! 16).
 
 use std::fmt;
 use std::io;
@@ -8,23 +9,23 @@ use std::time::{Duration, SystemTime};
 use rustix::time::{ClockId, clock_gettime};
 use tokio::sync::oneshot;
 
-/// Clocks, randomness and a place for work that blocks.
+/// Provides clocks, randomness and a way to run blocking work.
 pub trait Env: Send + Sync {
-    /// Wall clock, ms since the Unix epoch. Only for the leader's stamps and for alarms.
+    /// Returns the wall-clock time in ms since the Unix epoch. Used only for the leader's timestamps and for alarms.
     fn wall_ms(&self) -> i64;
-    /// Time since boot, suspended time included.
+    /// Returns the time since boot, including time spent suspended.
     fn boot(&self) -> Duration;
     /// Fills the buffer with cryptographic randomness.
     fn fill_random(&self, buffer: &mut [u8]);
-    /// Runs work that blocks off the runtime's threads.
+    /// Runs blocking work off the async runtime's threads.
     fn run_blocking(&self, work: Box<dyn FnOnce() + Send>);
-    /// Whether there are threads to do something beside. A simulation has none.
+    /// Returns whether background threads are available. A simulation has none.
     fn has_threads(&self) -> bool {
         true
     }
 }
 
-/// The machine's own.
+/// The real system environment.
 pub struct SystemEnv;
 
 impl Env for SystemEnv {
@@ -40,9 +41,9 @@ impl Env for SystemEnv {
         Duration::new(seconds, u32::try_from(now.tv_nsec).unwrap_or_default())
     }
 
-    #[expect(clippy::expect_used, reason = "without randomness nothing here is safe to go on")]
+    #[expect(clippy::expect_used, reason = "it is unsafe to continue without randomness")]
     fn fill_random(&self, buffer: &mut [u8]) {
-        aws_lc_rs::rand::fill(buffer).expect("the operating system gives randomness");
+        aws_lc_rs::rand::fill(buffer).expect("the operating system provides randomness");
     }
 
     fn run_blocking(&self, work: Box<dyn FnOnce() + Send>) {
@@ -55,13 +56,13 @@ impl Env for SystemEnv {
 pub struct SharedEnv(pub Arc<dyn Env>);
 
 impl SharedEnv {
-    /// The machine's own.
+    /// Returns the real system environment.
     #[must_use]
     pub fn system() -> Self {
         Self(Arc::new(SystemEnv))
     }
 
-    /// 16 random bytes.
+    /// Generates 16 random bytes.
     #[must_use]
     pub fn random_id(&self) -> [u8; 16] {
         let mut id = [0; 16];
@@ -69,14 +70,14 @@ impl SharedEnv {
         id
     }
 
-    /// Runs work that blocks where the environment lets it, and waits for what it returns.
+    /// Runs blocking work through the environment and waits for its result.
     ///
     /// # Errors
-    /// When the work ended without returning.
+    /// When the work ends without returning a result.
     pub(crate) async fn blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
         let (sender, receiver) = oneshot::channel();
         self.run_blocking(Box::new(move || drop(sender.send(work()))));
-        receiver.await.map_err(|_| io::Error::other("work that blocks was interrupted"))
+        receiver.await.map_err(|_| io::Error::other("blocking work was interrupted"))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Faults that end a node's service for good. The first one counts.
+//! Fatal errors, which take a node out of service until it restarts. Only the first one is kept.
 
 use std::fmt::Display;
 use std::sync::{Arc, OnceLock};
@@ -8,24 +8,23 @@ use tokio::sync::watch;
 
 use crate::disk::Sentinel;
 
-/// How long a fault waits for its note in the sentinel.
+/// How long to wait for a fatal error to be recorded in the sentinel.
 const NOTING: Duration = Duration::from_secs(1);
 
-/// Why this process serves no more. Nothing it had not acknowledged before is acknowledged after.
+/// The reason this process no longer serves requests. After it, the node acknowledges nothing new.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
-    /// A file does not have the contents that were written. Noted in the sentinel, so that these data are never served
-    /// again.
+    /// A file is corrupt. This is recorded in the sentinel, so that the data is never served again.
     #[error("{0}")]
     Damaged(String),
-    /// The cluster knows that this node once had more than it has. Kept in the sentinel, too.
+    /// The cluster knows that this node has lost data that it once had. This is also recorded in the sentinel.
     #[error("{0}")]
     Behind(String),
-    /// The disk fails, is full, read-only, or does not answer. The data may be whole: a restart may help.
-    #[error("the disk fails: {0}")]
+    /// The disk is failing, full, read-only or unresponsive. The data may be intact, so a restart may help.
+    #[error("disk failure: {0}")]
     Disk(String),
-    /// A committed entry cannot be applied. A restart comes to the same entry.
-    #[error("apply cannot go on: {0}")]
+    /// A committed entry cannot be applied. A restart would reach the same entry.
+    #[error("cannot apply a committed entry: {0}")]
     Apply(String),
     /// Raft has stopped by itself.
     #[error("raft has stopped: {0}")]
@@ -33,29 +32,29 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// A fault from what RocksDB says of a failed read or write.
+    /// Classifies RocksDB's error from a failed read or write.
     pub(crate) fn of_storage(error: &impl Display) -> Self {
         let text = error.to_string();
         if text.contains("Corruption") { Self::Damaged(text) } else { Self::Disk(text) }
     }
 
-    /// Whether the node must join again as a new one.
+    /// Returns whether the node must rejoin the cluster as a new node.
     #[must_use]
     pub const fn asks_to_rejoin(&self) -> bool {
         matches!(self, Self::Damaged(_) | Self::Behind(_))
     }
 
-    /// Whether the process stays, unready, to be asked what is wrong.
+    /// Returns whether the process keeps running, not ready, so that it can report the problem.
     #[must_use]
     pub const fn leaves_process(&self) -> bool {
         matches!(self, Self::Behind(_))
     }
 }
 
-/// Where faults are reported, and who waits for one.
+/// Receives fatal errors and notifies the tasks that wait for one.
 pub(crate) struct Faults {
     first: watch::Sender<Option<Fault>>,
-    /// Whether what must survive a restart is noted, or nothing needs to be.
+    /// Whether the error has been recorded in the sentinel, or does not need to be.
     noted: watch::Sender<bool>,
     sentinel: OnceLock<Arc<Sentinel>>,
 }
@@ -67,13 +66,13 @@ impl Default for Faults {
 }
 
 impl Faults {
-    /// Where what must survive a restart is noted.
+    /// Sets the sentinel that records the errors that must survive a restart.
     pub(crate) fn keep_in(&self, sentinel: Arc<Sentinel>) {
-        // Set once, when the member is put together.
+        // Set once, when the node is assembled.
         let _ = self.sentinel.set(sentinel);
     }
 
-    /// Reports a fault. The first one ends the service; later ones follow from it.
+    /// Reports a fatal error. The first one takes the node out of service; later ones are its consequences.
     pub(crate) fn report(&self, fault: Fault) {
         let news = self.first.send_if_modified(|first| {
             let news = first.is_none();
@@ -85,30 +84,31 @@ impl Faults {
         if !news {
             return;
         }
-        tracing::error!(%fault, "this node serves no more");
+        tracing::error!(%fault, "this node has stopped serving requests");
         let noted = self.noted.clone();
         let Some(sentinel) = self.sentinel.get().filter(|_| fault.asks_to_rejoin()).cloned() else {
             noted.send_replace(true);
             return;
         };
-        // On a thread of its own: the disk may hang, and the caller may be anywhere.
+        // Uses a dedicated thread, because the disk may hang and the caller can be on any thread.
         let noting = std::thread::Builder::new().name("fault".to_owned()).spawn(move || {
             if let Err(error) = sentinel.faulted(&fault.to_string()) {
-                tracing::error!(%error, "the fault could not be noted");
+                tracing::error!(%error, "failed to record the fatal error in the sentinel");
             }
             noted.send_replace(true);
         });
         if let Err(error) = noting {
-            tracing::error!(%error, "the fault could not be noted");
+            tracing::error!(%error, "failed to record the fatal error in the sentinel");
         }
     }
 
-    /// Reports what RocksDB said.
+    /// Reports a RocksDB error.
     pub(crate) fn storage(&self, error: &impl Display) {
         self.report(Fault::of_storage(error));
     }
 
-    /// Reports damage met in a checkpoint: its files are the database's own. Other failures are of the transfer.
+    /// Reports corruption found in a checkpoint, which shares its files with the database. Other errors affect only the
+    /// transfer.
     pub(crate) fn checkpoint(&self, error: &impl Display) {
         let fault = Fault::of_storage(error);
         if matches!(fault, Fault::Damaged(_)) {
@@ -116,16 +116,16 @@ impl Faults {
         }
     }
 
-    /// The first fault, if there was one.
+    /// Returns the first fatal error, if any.
     pub(crate) fn first(&self) -> Option<Fault> {
         self.first.borrow().clone()
     }
 
-    /// Waits for a fault, and a moment for its note in the sentinel.
+    /// Waits for a fatal error, and then briefly for it to be recorded in the sentinel.
     pub(crate) async fn wait(&self) -> Fault {
         let fault = self.wait_for_first().await;
         let mut noted = self.noted.subscribe();
-        // The disk may hang: then there is no note, and the same fault is found again.
+        // If the disk hangs, nothing is recorded, and the same error is detected again later.
         let _ = tokio::time::timeout(NOTING, noted.wait_for(|noted| *noted)).await;
         fault
     }
@@ -136,7 +136,7 @@ impl Faults {
             if let Some(fault) = seen.borrow_and_update().clone() {
                 return fault;
             }
-            // Its sender is `self`, which outlives this call.
+            // The sender belongs to `self`, which outlives this call.
             let _ = seen.changed().await;
         }
     }

@@ -1,4 +1,4 @@
-//! As the leader, enters existing records into late indexes (see [`raft_store_core::fill`]).
+//! Backfills late indexes with existing records, on the leader (see [`raft_store_core::fill`]).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,12 +9,12 @@ use tokio_util::sync::CancellationToken;
 
 use crate::cluster::Cluster;
 
-/// Time between two checks whether an index must be filled.
+/// Interval between checks whether an index needs a backfill.
 const LOOK: Duration = Duration::from_secs(1);
 /// Pause after each step, which leaves time for other transactions.
 const REST: Duration = Duration::from_millis(5);
 
-/// See the module's documentation.
+/// The background task that backfills late indexes while this node is the leader.
 pub(crate) struct IndexFilling {
     pub(crate) cluster: Arc<Cluster>,
     pub(crate) late: Vec<Fillable>,
@@ -22,7 +22,7 @@ pub(crate) struct IndexFilling {
 }
 
 impl IndexFilling {
-    /// Starts the task; it ends when cancelled, or once all indexes are filled.
+    /// Starts the task. It ends when cancelled, or once all indexes are complete.
     pub(crate) fn start(mut self) {
         tokio::spawn(async move {
             while !self.late.is_empty() {
@@ -50,7 +50,8 @@ impl IndexFilling {
         view.and_then(|view| fill::is_filled(&view, late)).unwrap_or(false)
     }
 
-    /// Fills an index while this node leads and the level allows it. Returns whether the index is complete.
+    /// Backfills an index while this node is the leader and the cluster level allows it. Returns whether the index is
+    /// complete.
     async fn fill(&self, late: &Fillable) -> bool {
         let request = Request::new("index");
         loop {
@@ -61,12 +62,12 @@ impl IndexFilling {
             match step.await.map(|done| done.answer) {
                 Ok(Filled::Some) => tokio::time::sleep(REST).await,
                 Ok(Filled::All) => {
-                    tracing::info!(name = late.name, "an index was filled");
+                    tracing::info!(name = late.name, "an index backfill has completed");
                     return true;
                 }
                 Ok(Filled::Before) => return false,
                 Err(error) => {
-                    tracing::warn!(%error, name = late.name, "filling an index is tried again");
+                    tracing::warn!(%error, name = late.name, "an index backfill failed and will be retried");
                     return false;
                 }
             }

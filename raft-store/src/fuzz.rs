@@ -1,4 +1,4 @@
-//! Entry points for the fuzz targets of `tests/fuzz`. No part of the crate's interface.
+//! Entry points for the fuzz targets in `tests/fuzz`. Not part of the crate's public API.
 
 use std::io;
 use std::path::Path;
@@ -14,14 +14,15 @@ use crate::net::heartbeat;
 use crate::proto::{self, SnapshotChunk, SnapshotRun, snapshot_chunk::Part};
 use crate::trust;
 
-/// Calls of the peer service, by their request; answers are parsed by the node that asked.
+/// The number of kinds of peer message: the requests of the peer service, and the responses that the requesting node
+/// parses.
 pub const PEER_MESSAGES: u8 = 10;
 
 fn decoded<M: Message + Default>(bytes: &[u8]) -> Option<M> {
     M::decode(bytes).ok()
 }
 
-/// A message taken in as its receiver does, and written again; `None` when it is refused. `kind` is below
+/// Decodes a message as its receiver does and re-encodes it. Returns `None` if it is rejected. `kind` must be below
 /// [`PEER_MESSAGES`].
 #[must_use]
 pub fn peer_message(kind: u8, bytes: &[u8]) -> Option<Vec<u8>> {
@@ -74,31 +75,31 @@ fn append(sent: proto::AppendRequest) -> Option<Vec<u8>> {
     Some(again.encode_to_vec())
 }
 
-/// A log record taken off the disk and written again; `None` when it is refused.
+/// Decodes a log record as read from disk and re-encodes it. Returns `None` if it is rejected.
 #[must_use]
 pub fn log_record(bytes: &[u8]) -> Option<Vec<u8>> {
     let entry = convert::record_from(decoded(bytes)?).ok()?;
     Some(convert::record_to(&entry).encode_to_vec())
 }
 
-/// Reads a state as a node does when it opens it.
+/// Loads a state as a node does at startup.
 ///
 /// # Errors
-/// When the state is damaged.
+/// When the state is corrupt.
 pub fn open_state(kv: &dyn ReadKv) -> io::Result<()> {
     load_progress(kv).map(drop)
 }
 
-/// The checksum of a run.
+/// Computes the checksum of a snapshot run.
 #[must_use]
 pub fn run_checksum(run: &SnapshotRun) -> u32 {
     crate::machine::run_checksum(run)
 }
 
-/// Takes a snapshot's parts in under `folder`, as from another node, and verifies them.
+/// Receives a snapshot's parts into `folder`, as if from another node, and verifies them.
 ///
 /// # Errors
-/// When it is refused.
+/// When the snapshot is rejected.
 pub fn snapshot(folder: &Path, parts: impl IntoIterator<Item = SnapshotChunk>) -> io::Result<()> {
     let ended = || io::Error::other("ended early");
     let mut parts = parts.into_iter();
@@ -118,7 +119,7 @@ pub fn snapshot(folder: &Path, parts: impl IntoIterator<Item = SnapshotChunk>) -
     }
 }
 
-/// Whether a certificate request proves its key.
+/// Returns whether a certificate signing request proves possession of its key.
 #[must_use]
 pub fn csr(der: &[u8]) -> bool {
     trust::csr::ProvenKey::of(der).is_some()

@@ -1,7 +1,7 @@
-//! The replicated, transactional store: raft-store-core on RocksDB and openraft, spoken between nodes over gRPC with
-//! mutual TLS. Knows nothing of identity.
+//! The replicated, transactional store: raft-store-core on RocksDB and openraft, with nodes communicating over gRPC
+//! with mutual TLS. It contains no identity logic.
 //!
-//! `docs/store.md` says what it promises; documentation of modules names its rules by number.
+//! `docs/store.md` lists its guarantees; module documentation cites those rules by number.
 
 mod agreement;
 pub mod backup;

@@ -9,12 +9,12 @@ pub use described::{StoreMetrics, described};
 
 use prometheus::{IntCounterVec, Opts};
 
-/// Failed calls by peer and kind.
+/// Counts failed RPCs by peer and kind.
 pub struct PeerFailures(IntCounterVec);
 
 impl PeerFailures {
     pub(crate) fn new() -> prometheus::Result<Self> {
-        let opts = Opts::new("woad_rpc_failures_total", "Calls to peers that failed, by peer and kind.");
+        let opts = Opts::new("woad_rpc_failures_total", "Failed RPCs to peers, by peer and kind.");
         IntCounterVec::new(opts, &["peer", "kind"]).map(Self)
     }
 

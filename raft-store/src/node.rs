@@ -1,4 +1,4 @@
-//! A running member: made, joined or started again, and stopped in order.
+//! A running node: how it is initialised, joined to a cluster or restarted, and shut down in order.
 
 mod assemble;
 mod follower;
@@ -34,10 +34,10 @@ use crate::machine::Raft;
 use crate::metrics::{PeerFailures, StoreCollector, StoreMetrics};
 use crate::origin::Freshness;
 
-/// How old a quorum's last sign may be for the node to count as ready.
+/// Maximum age of the last contact with a quorum for the node to count as ready.
 const QUORUM_FRESH: std::time::Duration = std::time::Duration::from_millis(1_500);
 
-/// A member that runs.
+/// A running member of a cluster.
 pub struct Node {
     pub(crate) raft: Raft,
     pub(crate) cluster: Arc<Cluster>,
@@ -50,11 +50,11 @@ pub struct Node {
     stop: tokio_util::sync::CancellationToken,
     #[cfg(feature = "simulation")]
     pub(crate) log: crate::disk::LogStore,
-    /// Taken by the shutdown, which closes its parts in order.
+    /// Taken by the shutdown, which closes the resources in order.
     held: parking_lot::Mutex<Option<Held>>,
 }
 
-/// The parts that the shutdown closes last.
+/// The resources that the shutdown closes last.
 struct Held {
     database: Arc<Database>,
     runtime: PeerRuntime,
@@ -62,28 +62,29 @@ struct Held {
 }
 
 impl Node {
-    /// The handle that protocols hold.
+    /// Returns the store handle that the protocol handlers use.
     #[must_use]
     pub fn store(&self) -> Store {
         self.cluster.store.clone()
     }
 
-    /// The interface for operators.
+    /// Returns the cluster administration interface.
     #[must_use]
     pub fn control(&self) -> Arc<dyn ClusterControl> {
         Arc::clone(&self.cluster) as Arc<dyn ClusterControl>
     }
 
-    /// Where copies for backups are read.
+    /// Returns the source from which backups are read.
     #[must_use]
     pub fn backup(&self) -> crate::backup::BackupSource {
         crate::backup::BackupSource::new(Arc::clone(&self.cluster))
     }
 
-    /// This node's health, as far as it knows. Never waits, never touches the disk.
+    /// Returns this node's health from local knowledge. Never waits or touches the disk.
     #[must_use]
     pub fn health(&self) -> Health {
-        // Read before the leader: a deposed leader must not pair its old role with an age that it got as a follower.
+        // Read before the leader, so that a deposed leader does not pair its old role with an age that it obtained as a
+        // follower.
         let quorum_age = self.freshness.age().map(|age| age.max(std::time::Duration::from_millis(1)));
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
@@ -105,20 +106,21 @@ impl Node {
         }
     }
 
-    /// Waits until something has ended this node's service for good.
+    /// Waits until a fatal error has taken this node out of service.
     pub async fn failed(&self) -> Fault {
         self.cluster.shared.database.faults.wait().await
     }
 
-    /// How old the quorum's last sign may be, and how many ms the clock may be off, for a node to count as ready.
+    /// Returns the limits for a node to count as ready: the maximum age of the last contact with a quorum, and the
+    /// maximum clock offset in ms.
     #[must_use]
     pub const fn readiness_limits() -> (std::time::Duration, i64) {
         (QUORUM_FRESH, raft_store_core::health::CLOCK_OFF_MS)
     }
 
-    /// The index that this replica's state is at, and a SHA-256 over all of it, remembered outcomes included. If two
-    /// replicas have different digests at the same index, one of them is damaged. Reads the whole state: slow, and only
-    /// for threads that may block.
+    /// Returns this replica's applied index and a SHA-256 digest of its whole state, including retained outcomes. If
+    /// two replicas have different digests at the same index, one of them is corrupt. This reads the whole state, so it
+    /// is slow and must run on a thread that may block.
     ///
     /// # Errors
     /// When the state cannot be read.
@@ -126,7 +128,7 @@ impl Node {
         crate::machine::digest(&self.cluster.shared)
     }
 
-    /// This node's metrics.
+    /// Returns this node's metrics collectors.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         let mut out = self.metrics.collectors();
@@ -139,7 +141,7 @@ impl Node {
             crate::metrics::Source { cluster: Arc::clone(&self.cluster), freshness: Arc::clone(&self.freshness) };
         match StoreCollector::of(source) {
             Ok(collector) => out.push(Box::new(collector)),
-            Err(error) => tracing::error!(%error, "store metrics"),
+            Err(error) => tracing::error!(%error, "failed to create the store's metrics"),
         }
         out
     }

@@ -1,8 +1,8 @@
-//! A node renews its own peer certificate, from its own copy of the authority (store.md 22).
+//! A node renews its own peer certificate, using its own copy of the CA (store.md 22).
 //!
-//! At start it does so before it listens or calls anyone, so that a node, or a whole cluster, that was off for longer
-//! than its certificates live comes back by itself. While it runs it looks once a second: an operator who mends what
-//! kept it from renewing waits no longer.
+//! At startup it does so before it listens or calls any peer, so that a node, or a whole cluster, that was down for
+//! longer than the certificate lifetime recovers without help. While running it checks once a second, so that renewal
+//! succeeds as soon as an operator has fixed the cause of a failure.
 
 use std::sync::Arc;
 
@@ -15,19 +15,19 @@ use crate::machine::Shared;
 use crate::trust::{CaPin, KeyringSealer, NodeIdentity, NodeKey, PeerAddress, PeerIdentity, PeerTls, ca, rotation};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// Time left at which an operator is told that a certificate was not renewed, each time louder.
+/// The remaining lifetimes at which a failed renewal is logged, with increasing severity.
 const TOLD_AT: [u64; 4] = [30 * DAY_MS, 14 * DAY_MS, 3 * DAY_MS, 0];
 
-/// Why a node's certificate was not renewed.
+/// The reason a node's certificate could not be renewed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotRenewed {
-    /// The state has no authority yet, or it can't be read.
-    #[error("the authority in this node's state is not one that it trusts")]
+    /// The state has no trusted CA yet, or it cannot be read.
+    #[error("the CA in this node's state is not one that it trusts")]
     NoAuthority,
-    /// The authority's key is sealed, and this node has no cluster key, or a wrong one.
-    #[error("this node is sealed: it can't open the authority's key")]
+    /// The CA's key is sealed, and this node has no cluster key or the wrong one.
+    #[error("this node is sealed: it cannot decrypt the CA's key")]
     Sealed,
-    /// The key or certificate could not be made or kept.
+    /// The key or certificate could not be generated or stored.
     #[error("{0}")]
     Failed(String),
 }
@@ -48,18 +48,19 @@ pub(crate) struct Renewal {
 }
 
 impl Renewal {
-    /// This node's wall clock.
+    /// Returns this node's wall-clock time.
     pub(crate) fn wall(&self) -> Timestamp {
         Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default())
     }
 
-    /// A certificate to call others with once, where the one in the folder would not do. Nothing is kept.
+    /// Generates an identity for one-off calls if the stored certificate is due for renewal. Nothing is stored.
     pub(crate) fn for_a_moment(&self, held: &NodeIdentity) -> Option<NodeIdentity> {
         let now = self.wall();
         if held.renew_due(now) { self.make(now).ok() } else { None }
     }
 
-    /// A new key with a certificate from this node's own copy of the authority, kept in the folder.
+    /// Generates a new key, issues its certificate from this node's copy of the CA, and stores both in the data
+    /// directory.
     pub(crate) fn issue(&self, now: Timestamp) -> Result<NodeIdentity, NotRenewed> {
         let identity = self.make(now)?;
         self.files.store_identity(&identity).map_err(|error| failed(&error))?;
@@ -75,7 +76,7 @@ impl Renewal {
             }
             rotation::issuing(&view).map_err(|_| NotRenewed::Sealed)?.ok_or(NotRenewed::NoAuthority)?
         };
-        // A replica that catches up passes authorities that nobody trusts any more.
+        // A replica that is catching up passes through CAs that are no longer trusted.
         let trusted = self.files.load_cas().map_err(|error| failed(&error))?;
         if !trusted.iter().any(|known| CaPin::of(known) == Some(authority.pin())) {
             return Err(NotRenewed::NoAuthority);
@@ -96,16 +97,17 @@ impl Renewal {
     }
 }
 
-/// A node's certificate and key, renewed in time.
+/// A node's certificate and key, which are renewed before they expire.
 pub(crate) struct Credentials {
     pub(crate) tls: Arc<PeerTls>,
     pub(crate) renewal: Renewal,
-    /// How many of [`TOLD_AT`] were told of the present certificate.
+    /// How many of the thresholds in [`TOLD_AT`] have been logged for the current certificate.
     pub(crate) told: Mutex<usize>,
 }
 
 impl Credentials {
-    /// Looks once. A certificate that was put into the folder by hand is presented, too.
+    /// Checks the certificate once, and renews it if due. A certificate that was placed in the data directory by hand
+    /// is also picked up.
     pub(crate) fn look(&self, now: Timestamp) {
         let held = match self.renewal.files.load_identity() {
             Ok(held) => held,
@@ -117,7 +119,7 @@ impl Credentials {
                 if held.not_after() != self.tls.presented_until()
                     && let Err(error) = self.tls.replace(&held)
                 {
-                    tracing::error!(%error, "the peer certificate in the folder is not usable");
+                    tracing::error!(%error, "the peer certificate in the data directory is not usable");
                 }
             }
             _ => match self.renew(now) {
@@ -131,13 +133,13 @@ impl Credentials {
         }
     }
 
-    /// Makes a new certificate and presents it.
+    /// Issues a new certificate and starts presenting it.
     pub(crate) fn renew(&self, now: Timestamp) -> Result<(), NotRenewed> {
         let renewed = self.renewal.issue(now)?;
         self.tls.replace(&renewed).map_err(|error| failed(&error))
     }
 
-    /// Says that a renewal failed: once at each of the times in [`TOLD_AT`], not at every look.
+    /// Logs a failed renewal, once per threshold in [`TOLD_AT`] rather than on every check.
     fn tell(&self, now: Timestamp, error: &NotRenewed) {
         let left = self.tls.presented_until().0.saturating_sub(now.0);
         let stage = TOLD_AT.iter().filter(|at| left <= **at).count();

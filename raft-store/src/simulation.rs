@@ -1,7 +1,7 @@
-//! A member inside a simulation: the store's own logic on a disk that forgets, a network without certificates, clocks
-//! and randomness that the simulator gives, and no thread.
+//! Runs a member inside a simulation: the store's real logic, with a disk that loses unsynced writes, a network without
+//! certificates, clocks and randomness provided by the simulator, and no threads.
 //!
-//! Everything runs on the runtime that opens the member. Nothing here is compiled into what people run.
+//! Everything runs on the runtime that opens the member. None of this is compiled into production builds.
 
 mod damage;
 mod look;

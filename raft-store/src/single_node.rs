@@ -1,9 +1,9 @@
-//! A cluster of one for unit tests.
+//! A single-node cluster for unit tests.
 
 use crate::disk::Watermarks;
 use crate::node::{Compaction, Node, Options};
 
-/// A single running node, and its data folder.
+/// Starts a single-node cluster, and returns its data directory and node.
 pub(crate) async fn one_node() -> (tempfile::TempDir, Node) {
     let folder = tempfile::tempdir().unwrap();
     let listen = crate::ports::free().unwrap();

@@ -7,7 +7,7 @@
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-/// The work that a node's shutdown waits for.
+/// Tracks the work that a node's shutdown waits for.
 pub(crate) struct TrackedTasks {
     tracker: TaskTracker,
     stop: CancellationToken,

@@ -1,4 +1,5 @@
-//! The type configuration for openraft. Its types never leave this crate, nor reach disk or wire by derived serde.
+//! The type configuration for openraft. These types never leave this crate, and are never written to disk or the
+//! network with derived serde.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -6,7 +7,7 @@ use std::fmt;
 use bytes::Bytes;
 use openraft::raft::responder::Responder;
 
-/// An encoded, stamped transaction.
+/// An encoded, timestamped transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Proposal(pub Bytes);
 
@@ -16,10 +17,10 @@ impl fmt::Display for Proposal {
     }
 }
 
-/// Where a member's peer listener is: `host:port`.
+/// A member's peer address, as `host:port`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct PeerNode {
-    /// Host and port.
+    /// The host and port.
     pub address: String,
 }
 
@@ -29,7 +30,7 @@ impl fmt::Display for PeerNode {
     }
 }
 
-/// The answer of apply to openraft: nothing. Outcomes come from the origin's own apply.
+/// The state machine's response to openraft, which is empty. The origin learns an outcome by applying the entry itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Applied;
 
@@ -39,11 +40,11 @@ impl fmt::Display for Applied {
     }
 }
 
-/// Tells one party how its proposal ended, without a task that waits for it.
+/// Reports the result of a proposal through a callback, so that no task has to wait for it.
 pub(crate) struct Callback<T>(Box<dyn FnOnce(T) + Send>);
 
 impl<T> Callback<T> {
-    /// Calls `f` once, from openraft's own task: it must not block.
+    /// Creates a responder that calls `f` once. It runs on openraft's own task, so it must not block.
     pub(crate) fn new(f: impl FnOnce(T) + Send + 'static) -> Self {
         Self(Box::new(f))
     }
@@ -60,7 +61,7 @@ pub(crate) type Runtime = openraft::impls::TokioRuntime;
 #[cfg(feature = "simulation")]
 pub(crate) type Runtime = crate::simulation::SeededRuntime;
 
-/// The type configuration.
+/// The store's type configuration for openraft.
 #[derive(Debug, Clone, Copy, Default, Eq, PartialEq, Ord, PartialOrd)]
 pub(crate) struct TypeConfig {}
 
@@ -98,7 +99,7 @@ pub(crate) type Membership = openraft::Membership<u64, PeerNode>;
 pub(crate) type Entry = <TypeConfig as openraft::RaftTypeConfig>::Entry;
 pub(crate) type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
 
-/// All members, including those whose removal is not committed yet and can still be undone.
+/// Returns all members, including those whose removal is not committed yet and can still be undone.
 pub(crate) fn members_until_removal(metrics: &openraft::RaftMetrics<TypeConfig>) -> BTreeMap<u64, &PeerNode> {
     let nodes = metrics.committed_membership_config.nodes().chain(metrics.membership_config.nodes());
     nodes.map(|(id, node)| (*id, node)).collect()

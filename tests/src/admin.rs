@@ -1,4 +1,4 @@
-//! An operator at a node's operations socket.
+//! A client for the admin API on a node's operations socket.
 
 use std::convert::Infallible;
 use std::path::PathBuf;
@@ -19,23 +19,24 @@ use tokio::net::UnixStream;
 use crate::answer::Answer;
 use crate::endpoint::PASSWORD_TIMEOUT;
 
-/// Longer than any operation without a password may take: the store gives up after 5 s.
+/// Longer than any operation without a password may take: the store times out after 5 s.
 const PATIENCE: Duration = Duration::from_secs(15);
 
-/// The operations socket of a node.
+/// A client for a node's operations socket.
 #[derive(Clone, Debug)]
 pub struct Admin {
     socket: PathBuf,
     patience: Duration,
 }
 
-/// Bytes of a body that are sent before it is looked whether there is an answer.
+/// The number of body bytes that are sent before pausing for an early response.
 const FIRST: usize = 64 * 1024;
-/// How long it is looked.
+/// How long to pause for an early response.
 const LOOK: Duration = Duration::from_millis(100);
 
-/// A body too large is refused by its announced length, and the connection closed. Who goes on writing finds it broken,
-/// now and then before the answer is read.
+/// Splits a large body in two, with a pause between the parts. The server rejects an oversized body by its
+/// `Content-Length` and closes the connection. A client that keeps writing gets a broken pipe, sometimes before it has
+/// read the response.
 fn in_pieces(mut body: Bytes) -> UnsyncBoxBody<Bytes, Infallible> {
     if body.len() <= FIRST {
         return Full::new(body).boxed_unsync();
@@ -50,22 +51,22 @@ fn in_pieces(mut body: Bytes) -> UnsyncBoxBody<Bytes, Infallible> {
 }
 
 impl Admin {
-    /// At this socket.
+    /// Creates a client for the socket at this path.
     #[must_use]
     pub const fn new(socket: PathBuf) -> Self {
         Self { socket, patience: PATIENCE }
     }
 
-    /// One who waits for a report over everybody.
+    /// Returns a client whose timeout is long enough for a report that covers all users.
     #[must_use]
     pub fn patient(&self) -> Self {
         Self { patience: 4 * PATIENCE, ..self.clone() }
     }
 
-    /// Sends bytes as the body, announced as that media type; an empty type sends no header.
+    /// Sends `body` with the content type `media`. If that is empty, no `Content-Type` header is sent.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn send(&self, method: &str, path: &str, media: &str, body: Bytes) -> Result<Answer> {
         let has_password = std::str::from_utf8(&body).is_ok_and(|text| text.contains("\"password\":"));
         let time_limit = if has_password { self.patience.max(PASSWORD_TIMEOUT) } else { self.patience };
@@ -85,7 +86,8 @@ impl Admin {
         if body.len() > FIRST {
             request = request.header(CONTENT_LENGTH, body.len());
         }
-        // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+        // The request is queued before the connection task starts: a request that is queued while the connection closes
+        // can wait forever (hyper issue 4122).
         let response = sender.send_request(request.body(in_pieces(body))?);
         let driver = tokio::spawn(connection);
         let (parts, body) = response.await?.into_parts();
@@ -95,18 +97,18 @@ impl Admin {
         Ok(Answer { status: parts.status.as_u16(), headers: parts.headers, body })
     }
 
-    /// Asks.
+    /// Sends a GET request.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn get(&self, path: &str) -> Result<Answer> {
         self.send("GET", path, "", Bytes::new()).await
     }
 
-    /// Asks, and expects 200 and JSON.
+    /// Sends a GET request, expects status 200 and returns the JSON body.
     ///
     /// # Errors
-    /// When the answer is another one.
+    /// When the response has another status or is not JSON.
     pub async fn show(&self, path: &str) -> Result<Value> {
         self.get(path).await?.expect(200)?.json()
     }
@@ -114,15 +116,15 @@ impl Admin {
     /// Posts a JSON body.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn post(&self, path: &str, body: &Value) -> Result<Answer> {
         self.send("POST", path, "application/json", Bytes::from(body.to_string())).await
     }
 
-    /// Posts nothing.
+    /// Sends a POST request without a body.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn order(&self, path: &str) -> Result<Answer> {
         self.send("POST", path, "", Bytes::new()).await
     }

@@ -1,52 +1,52 @@
-//! An HTTP answer, read whole.
+//! A fully buffered HTTP response.
 
 use anyhow::{Context as _, Result, ensure};
 use http::HeaderMap;
 use serde_json::Value;
 
-/// Status, headers and body.
+/// The status, headers and body of a response.
 #[derive(Clone, Debug)]
 pub struct Answer {
     /// The status code.
     pub status: u16,
-    /// Its headers.
+    /// The response headers.
     pub headers: HeaderMap,
-    /// The body, as far as it is UTF-8.
+    /// The body, decoded as UTF-8 with invalid bytes replaced.
     pub body: String,
 }
 
 impl Answer {
-    /// The body as JSON.
+    /// Parses the body as JSON.
     ///
     /// # Errors
-    /// When it is none.
+    /// When the body is not JSON.
     pub fn json(&self) -> Result<Value> {
         serde_json::from_str(&self.body).with_context(|| format!("not JSON: {} {}", self.status, self.body))
     }
 
-    /// This answer, if it has that status.
+    /// Checks the status code and returns the response.
     ///
     /// # Errors
-    /// When it has another one.
+    /// When the response has a different status.
     pub fn expect(self, status: u16) -> Result<Self> {
         ensure!(self.status == status, "{status} expected: {} {}", self.status, self.body);
         Ok(self)
     }
 
-    /// A header's value, empty where there is none.
+    /// Returns the value of a header, or an empty string if it is missing.
     #[must_use]
     pub fn header(&self, name: &str) -> &str {
         self.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
     }
 
-    /// The `error` member of an OAuth error.
+    /// Returns the `error` member of an OAuth error response.
     #[must_use]
     pub fn error(&self) -> String {
         let body: Value = serde_json::from_str(&self.body).unwrap_or_default();
         body.get("error").and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 
-    /// What introspection says; `None` when it says nothing.
+    /// Returns the `active` member of an introspection response, or `None` if this is not a successful one.
     #[must_use]
     pub fn active(&self) -> Option<bool> {
         let body: Value = serde_json::from_str(&self.body).ok()?;

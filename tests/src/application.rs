@@ -1,4 +1,4 @@
-//! A web application at which people sign in: the code flow with PKCE, step by step.
+//! A web application that users sign in to: the authorization code flow with PKCE, step by step.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -10,38 +10,38 @@ use crate::endpoint::Endpoint;
 use crate::person::Person;
 use crate::realm::{Client, Realm};
 
-/// A verifier and its challenge (RFC 7636, appendix B).
+/// A PKCE code verifier (RFC 7636, appendix B).
 pub const VERIFIER: &str = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
-/// The challenge of [`VERIFIER`].
+/// The code challenge for [`VERIFIER`].
 pub const CHALLENGE: &str = "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM";
-/// What an application may ask for.
+/// The scopes that a test application may request.
 const SCOPE: &str = "openid profile email offline_access wlcg.groups";
 
-/// What kind of client an application is.
+/// The OAuth client type of an application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// It has a secret, and its refresh tokens are rotated with a grace.
+    /// A client with a secret. Its refresh tokens are rotated with a grace period.
     Confidential,
-    /// It has none, and its refresh tokens are rotated strictly.
+    /// A client without a secret. Its refresh tokens are rotated strictly.
     Public,
 }
 
-/// What a grant gave.
+/// The tokens of a successful token response.
 #[derive(Clone, Debug)]
 pub struct Tokens {
     /// The access token.
     pub access: String,
-    /// The refresh token, empty where there is none.
+    /// The refresh token, or an empty string if none was issued.
     pub refresh: String,
-    /// The ID token, empty where there is none.
+    /// The ID token, or an empty string if none was issued.
     pub id: String,
 }
 
 impl Tokens {
-    /// The tokens of an answer of `/token`.
+    /// Extracts the tokens from a `/token` response.
     ///
     /// # Errors
-    /// When it is a refusal.
+    /// When the response is an error.
     pub fn of(answer: Answer) -> Result<Self> {
         let body = answer.expect(200)?.json()?;
         let text = |name: &str| body.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
@@ -50,12 +50,12 @@ impl Tokens {
     }
 }
 
-/// An application with its registration.
+/// A web application that is registered as an OAuth client.
 #[derive(Clone, Debug)]
 pub struct Application {
-    /// Its client.
+    /// The client's credentials.
     pub client: Client,
-    /// Where people come back to.
+    /// The registered redirect URI.
     pub redirect_uri: String,
     kind: Kind,
 }
@@ -68,7 +68,7 @@ fn encoded(pairs: &[(&str, &str)]) -> String {
 }
 
 impl Application {
-    /// The body that makes such a client.
+    /// Builds the admin API request body that creates the application's client.
     #[must_use]
     pub fn body(id: &str, kind: Kind, redirect_uri: &str) -> Value {
         let method = if kind == Kind::Public { "none" } else { "client_secret_basic" };
@@ -83,23 +83,24 @@ impl Application {
         }})
     }
 
-    /// Registers one.
+    /// Registers a new application.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn register(admin: &Admin, realm: &Realm, id: &str, kind: Kind) -> Result<Self> {
         let redirect_uri = format!("https://{id}.test/callback");
         let client = realm.client_of(admin, &Self::body(id, kind, &redirect_uri)).await?;
         Ok(Self::of(client, &redirect_uri, kind))
     }
 
-    /// One that is registered.
+    /// Creates an application for a client that is already registered.
     #[must_use]
     pub fn of(client: Client, redirect_uri: &str, kind: Kind) -> Self {
         Self { client, redirect_uri: redirect_uri.to_owned(), kind }
     }
 
-    /// The address that starts a sign-in, with further or other parameters.
+    /// Builds the path and query of an authorization request. `further` adds or replaces parameters; an empty value
+    /// removes one.
     #[must_use]
     pub fn authorize(&self, scope: &str, further: &[(&str, &str)]) -> String {
         let mut all = vec![
@@ -117,10 +118,10 @@ impl Application {
         format!("/authorize?{}", encoded(&all))
     }
 
-    /// Pushes the same request as a public client; returns the address for the browser.
+    /// Pushes the authorization request (PAR) as a public client, and returns the URL for the browser to open.
     ///
     /// # Errors
-    /// When it is not taken.
+    /// When the request is rejected.
     pub async fn push(&self, at: &Endpoint, scope: &str, further: &[(&str, &str)]) -> Result<String> {
         let url = reqwest::Url::parse(&format!("http://x{}", self.authorize(scope, further)))?;
         let form: Vec<_> = url.query_pairs().collect();
@@ -129,28 +130,29 @@ impl Application {
         Ok(format!("/authorize?{}", encoded(&[("client_id", &self.client.id), ("request_uri", uri)])))
     }
 
-    /// Signs a person in, with consent where it is asked; the address to which the browser is sent back.
+    /// Signs a user in and gives consent if prompted. Returns the resulting page, normally the redirect back to the
+    /// application.
     ///
     /// # Errors
-    /// When a page stands in the way.
+    /// When a step of the flow fails.
     pub async fn visit(&self, browser: &mut Browser, person: &Person, scope: &str) -> Result<Page> {
         let page = browser.open(&self.authorize(scope, &[])).await?;
         let page = browser.log_in(page, &person.user_name, &person.password).await?;
         browser.approve(page).await
     }
 
-    /// A code for that person.
+    /// Signs a user in and returns the authorization code.
     ///
     /// # Errors
-    /// When the browser does not come back with one.
+    /// When the browser is not redirected back with a code.
     pub async fn code(&self, browser: &mut Browser, person: &Person, scope: &str) -> Result<String> {
         self.code_in(&self.visit(browser, person, scope).await?)
     }
 
-    /// The code in the address at which a browser comes back.
+    /// Extracts the authorization code from the redirect back to the application.
     ///
     /// # Errors
-    /// When it is elsewhere, or comes with none.
+    /// When the redirect goes elsewhere, or has the wrong `state` or no code.
     pub fn code_in(&self, page: &Page) -> Result<String> {
         ensure!(page.left()?.starts_with(&self.redirect_uri), "sent to {}", page.left()?);
         ensure!(page.parameter("state") == "s t&ate", "another state: {}", page.left()?);
@@ -160,7 +162,7 @@ impl Application {
     /// Posts to `/token` as this client.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn token(&self, at: &Endpoint, form: &[(&str, &str)]) -> Result<Answer> {
         match self.kind {
             Kind::Confidential => at.post("/token", &self.client, form).await,
@@ -168,7 +170,7 @@ impl Application {
         }
     }
 
-    /// The form that redeems a code.
+    /// Builds the token request form that redeems an authorization code.
     #[must_use]
     pub fn redemption<'a>(&'a self, code: &'a str) -> [(&'a str, &'a str); 4] {
         [
@@ -179,26 +181,26 @@ impl Application {
         ]
     }
 
-    /// Redeems a code.
+    /// Redeems an authorization code.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn redeem(&self, at: &Endpoint, code: &str) -> Result<Answer> {
         self.token(at, &self.redemption(code)).await
     }
 
-    /// Presents a refresh token.
+    /// Sends a refresh token request.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn refresh(&self, at: &Endpoint, token: &str) -> Result<Answer> {
         self.token(at, &[("grant_type", "refresh_token"), ("refresh_token", token)]).await
     }
 
-    /// Signs a person in and redeems the code at that node.
+    /// Signs a user in and redeems the code at the given node.
     ///
     /// # Errors
-    /// When the flow ends elsewhere.
+    /// When the flow does not result in tokens.
     pub async fn sign_in(&self, browser: &mut Browser, at: &Endpoint, person: &Person, scope: &str) -> Result<Tokens> {
         let code = self.code(browser, person, scope).await?;
         Tokens::of(self.redeem(at, &code).await?)

@@ -1,4 +1,4 @@
-//! The certificate authority of the https listeners: the users', not the cluster's own.
+//! The certificate authority for the HTTPS listeners. Users trust it; it is not the cluster's internal CA.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,14 +12,14 @@ use rustls::ServerConfig;
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::TlsAcceptor;
 
-/// Signs certificates for servers.
+/// A CA that issues server certificates.
 pub struct Authority {
     issuer: Issuer<'static, KeyPair>,
     pem: String,
 }
 
 impl Authority {
-    /// A new one.
+    /// Creates a CA with the default name.
     ///
     /// # Errors
     /// When the crypto provider fails.
@@ -27,38 +27,38 @@ impl Authority {
         Self::named("Authority of a test")
     }
 
-    /// One that can be trusted beside another: OpenSSL tells them apart by name.
+    /// Creates a CA with its own name, so that it can be trusted alongside another: OpenSSL distinguishes CAs by name.
     ///
     /// # Errors
     /// When the crypto provider fails.
     pub fn named(name: &str) -> Result<Self> {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        // OpenSSL takes a certificate for self-signed when its authority has its name.
+        // OpenSSL treats a certificate as self-signed if its issuer has the same name.
         params.distinguished_name.push(DnType::CommonName, name);
         let key = KeyPair::generate()?;
         let pem = params.self_signed(&key)?.pem();
         Ok(Self { issuer: Issuer::new(params, key), pem })
     }
 
-    /// Its certificate.
+    /// Returns the CA certificate in PEM format.
     #[must_use]
     pub fn pem(&self) -> &str {
         &self.pem
     }
 
-    /// Writes `server.pem` and `server.key` for these names into a folder.
+    /// Issues a certificate for these names and writes `server.pem` and `server.key` to a directory.
     ///
     /// # Errors
-    /// When they can't be made or written.
+    /// When the files can't be generated or written.
     pub fn issue(&self, names: &[&str], folder: &Path) -> Result<()> {
         self.issue_until(names, folder, None)
     }
 
-    /// The same; with a year, the certificate ended when that began.
+    /// Like [`Self::issue`], but if `year` is given, the certificate expires on 1 January of that year.
     ///
     /// # Errors
-    /// When they can't be made or written.
+    /// When the files can't be generated or written.
     pub fn issue_until(&self, names: &[&str], folder: &Path, year: Option<i32>) -> Result<()> {
         self.write(names, folder, |params| {
             if let Some(year) = year {
@@ -67,16 +67,16 @@ impl Authority {
         })
     }
 
-    /// The same; the certificate ends after this time.
+    /// Like [`Self::issue`], but the certificate expires after `life`.
     ///
     /// # Errors
-    /// When they can't be made or written.
+    /// When the files can't be generated or written.
     pub fn issue_for(&self, names: &[&str], folder: &Path, life: Duration) -> Result<()> {
         let until = SystemTime::now().duration_since(UNIX_EPOCH)? + life;
         self.write(names, folder, |params| params.not_after = rcgen::date_time_ymd(1970, 1, 1) + until)
     }
 
-    /// TLS for a server of the test's own at `127.0.0.1`.
+    /// Builds a TLS acceptor for a test server at `127.0.0.1`.
     ///
     /// # Errors
     /// When the crypto provider fails.

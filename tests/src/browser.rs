@@ -1,5 +1,5 @@
-//! A browser without JavaScript: keeps cookies, follows redirects, submits forms, and goes to another node with each
-//! request.
+//! A browser without JavaScript. It keeps cookies, follows redirects, submits forms, and sends each request to the next
+//! node.
 
 use std::collections::BTreeMap;
 use std::slice;
@@ -13,28 +13,28 @@ use crate::endpoint::Endpoint;
 use crate::html::{Form, forms};
 use crate::transport::{RoundRobin, Transport};
 
-/// Redirects from one click; a real flow has four.
+/// The maximum number of redirects in one navigation. A real flow has four.
 const REDIRECTS: usize = 12;
 
-/// Where a click led to.
+/// The result of a navigation.
 #[derive(Clone, Debug)]
 pub enum Page {
-    /// To a page of the provider.
+    /// A page rendered by the provider.
     Shown {
-        /// Path and query.
+        /// The path and query of the page.
         path: String,
-        /// The page.
+        /// The response that contains the page.
         answer: Answer,
     },
-    /// Away, to this address.
+    /// A redirect away from the provider, to this URL.
     Left(String),
 }
 
 impl Page {
-    /// The page that is shown.
+    /// Returns the response of a rendered page.
     ///
     /// # Errors
-    /// When the browser was sent away.
+    /// When the browser was redirected away from the provider.
     pub fn answer(&self) -> Result<&Answer> {
         match self {
             Self::Shown { answer, .. } => Ok(answer),
@@ -42,10 +42,10 @@ impl Page {
         }
     }
 
-    /// The address at which the browser was sent away.
+    /// Returns the external URL that the browser was redirected to.
     ///
     /// # Errors
-    /// When a page is shown instead.
+    /// When a page was rendered instead.
     pub fn left(&self) -> Result<&str> {
         match self {
             Self::Left(url) => Ok(url),
@@ -53,7 +53,7 @@ impl Page {
         }
     }
 
-    /// A parameter of the address at which the browser was sent away; empty where there is none.
+    /// Returns a query parameter of the external redirect URL, or an empty string if there is none.
     #[must_use]
     pub fn parameter(&self, name: &str) -> String {
         let Self::Left(url) = self else { return String::new() };
@@ -62,10 +62,10 @@ impl Page {
         value.unwrap_or_default()
     }
 
-    /// The posting form that has such an input, its action made complete.
+    /// Finds the POST form that has the given input. An empty action is replaced by the page's path.
     ///
     /// # Errors
-    /// When the page has none.
+    /// When the page has no such form.
     pub fn form(&self, input: &str) -> Result<Form> {
         let Self::Shown { path, answer } = self else { bail!("sent away: {self:?}") };
         let mut form = forms(&answer.body)
@@ -78,7 +78,7 @@ impl Page {
         Ok(form)
     }
 
-    /// Whether it shows a form with such an input.
+    /// Returns whether this is a rendered page whose form has the given input.
     #[must_use]
     pub fn asks_for(&self, input: &str) -> bool {
         matches!(self, Self::Shown { .. }) && self.form(input).is_ok()
@@ -88,26 +88,26 @@ impl Page {
 /// A browser with its cookies.
 #[derive(Clone, Debug)]
 pub struct Browser<T = RoundRobin> {
-    /// What brings its requests to the provider.
+    /// The transport that carries requests to the provider.
     pub transport: T,
     issuer: String,
     cookies: BTreeMap<String, String>,
 }
 
 impl Browser {
-    /// One that takes these nodes in turn for `issuer` (an origin).
+    /// Creates a browser that sends its requests for `issuer` (an origin) to these nodes in round-robin order.
     #[must_use]
     pub fn new(nodes: &[Endpoint], issuer: &str) -> Self {
         Self::over(RoundRobin::new(nodes), issuer)
     }
 
-    /// The same, with its cookies, in front of other nodes.
+    /// Returns a copy of this browser, including its cookies, that uses other nodes.
     #[must_use]
     pub fn among(&self, nodes: &[Endpoint]) -> Self {
         Self { transport: self.transport.among(nodes), ..self.clone() }
     }
 
-    /// One that stays at one node.
+    /// Creates a browser that sends all requests to one node.
     #[must_use]
     pub fn at(node: &Endpoint, issuer: &str) -> Self {
         Self::new(slice::from_ref(node), issuer)
@@ -115,26 +115,26 @@ impl Browser {
 }
 
 impl<T: Transport> Browser<T> {
-    /// One that reaches `issuer` (an origin) in another way.
+    /// Creates a browser that reaches `issuer` (an origin) through a custom transport.
     #[must_use]
     pub fn over(transport: T, issuer: &str) -> Self {
         Self { transport, issuer: issuer.to_owned(), cookies: BTreeMap::new() }
     }
 
-    /// A cookie's value, empty where there is none.
+    /// Returns the value of a cookie, or an empty string if it is not set.
     #[must_use]
     pub fn cookie(&self, name: &str) -> &str {
         self.cookies.get(name).map_or("", String::as_str)
     }
 
-    /// All cookies, as a request sends them.
+    /// Returns all cookies as the value of a `Cookie` header.
     #[must_use]
     pub fn cookies(&self) -> String {
         let all: Vec<String> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
         all.join("; ")
     }
 
-    /// Sets or, with an empty value, forgets a cookie.
+    /// Sets a cookie, or removes it if the value is empty.
     pub fn set_cookie(&mut self, name: &str, value: &str) {
         if value.is_empty() {
             self.cookies.remove(name);
@@ -143,10 +143,10 @@ impl<T: Transport> Browser<T> {
         }
     }
 
-    /// One request, no redirect followed; cookies are sent and kept.
+    /// Sends one request without following redirects. Cookies are sent and stored.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn fetch(&mut self, method: Method, path: &str, form: Option<&[(String, String)]>) -> Result<Answer> {
         let answer = self.transport.exchange(method, path, &self.cookies(), form).await?;
         let set: Vec<String> =
@@ -181,27 +181,27 @@ impl<T: Transport> Browser<T> {
         bail!("more than {REDIRECTS} redirects, the last to {path}")
     }
 
-    /// Opens an address of the provider.
+    /// Opens a path at the provider and follows redirects.
     ///
     /// # Errors
-    /// When there is no answer, or redirects without end.
+    /// When no response arrives, or there are too many redirects.
     pub async fn open(&mut self, path: &str) -> Result<Page> {
         self.follow(Method::GET, path, None).await
     }
 
-    /// Submits a form as it is.
+    /// Submits a form unchanged and follows redirects.
     ///
     /// # Errors
-    /// When there is no answer, or redirects without end.
+    /// When no response arrives, or there are too many redirects.
     pub async fn submit(&mut self, form: &Form) -> Result<Page> {
         let action = form.action.strip_prefix(&self.issuer).unwrap_or(&form.action);
         self.follow(Method::POST, action, Some(&form.fields)).await
     }
 
-    /// Fills a login page, if this is one, and submits it.
+    /// Fills in and submits the login form. Any other page is returned unchanged.
     ///
     /// # Errors
-    /// As [`Self::submit`].
+    /// Same as [`Self::submit`].
     pub async fn log_in(&mut self, page: Page, user_name: &str, password: &str) -> Result<Page> {
         if !page.asks_for("password") {
             return Ok(page);
@@ -211,10 +211,10 @@ impl<T: Transport> Browser<T> {
         self.submit(&form).await
     }
 
-    /// Approves a consent page, if this is one.
+    /// Approves the consent form. Any other page is returned unchanged.
     ///
     /// # Errors
-    /// As [`Self::submit`].
+    /// Same as [`Self::submit`].
     pub async fn approve(&mut self, page: Page) -> Result<Page> {
         if !page.asks_for("abort") {
             return Ok(page);

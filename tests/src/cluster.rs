@@ -1,4 +1,4 @@
-//! Clusters of processes.
+//! Test clusters of real `woad` processes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -21,21 +21,21 @@ use crate::state::state_of;
 use crate::turn;
 use crate::wait::eventually;
 
-/// Lines of each node's log that a failed test shows.
+/// The number of lines of each node's log that a failed test prints.
 const LOG_TAIL: usize = 60;
-/// An election takes less than a second; a busy machine may be slow.
+/// An election takes less than a second, but a busy machine may be slow.
 const SETTLE: Duration = Duration::from_secs(20);
-/// How long reading everything at every node may take, a few times over.
+/// The time limit for reading the whole state of every node, including a few retries.
 const READS: Duration = Duration::from_secs(90);
 
-/// What a cluster is made of.
+/// The size and settings of a test cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Setup {
-    /// Nodes that run and vote.
+    /// The number of nodes that are started as voters.
     pub nodes: usize,
-    /// Nodes that are prepared and not started.
+    /// The number of nodes that are prepared but not started.
     pub spare: usize,
-    /// Bytes of log after which a snapshot is built; `None`: as in production.
+    /// The log size in bytes that triggers a snapshot. `None` uses the production default.
     pub snapshot_bytes: Option<u64>,
 }
 
@@ -45,23 +45,23 @@ impl Default for Setup {
     }
 }
 
-/// Processes that form a cluster, with a folder that goes when they go.
+/// A cluster of node processes, with a temporary directory that is removed when it is dropped.
 pub struct Cluster {
-    /// The nodes by place, spare ones last.
+    /// The nodes by index, spare nodes last.
     pub nodes: Vec<Node>,
-    /// Signs the https listeners' certificates.
+    /// The CA that issues the certificates of the HTTPS listeners.
     pub authority: Authority,
-    /// The recovery bundle that was shown when the cluster was made, as `woadctl cluster init` writes it.
+    /// The recovery bundle returned when the cluster was initialised, in the format that `woadctl cluster init` writes.
     pub bundle: String,
     secrets: Mutex<BTreeSet<String>>,
     finished: bool,
-    /// What of a failed test's logs is shown: everything, or complaints alone.
+    /// Whether a failed test omits `INFO` lines from the logs that it prints.
     complaints: bool,
     _turn: Option<OwnedSemaphorePermit>,
     folder: TempDir,
 }
 
-/// The first thing that two nodes read otherwise.
+/// Describes the first path at which the states of two nodes differ.
 fn difference(states: &[(usize, BTreeMap<String, Value>)]) -> Option<String> {
     let (_, first) = states.first()?;
     states.iter().find_map(|(place, state)| {
@@ -72,15 +72,15 @@ fn difference(states: &[(usize, BTreeMap<String, Value>)]) -> Option<String> {
 }
 
 impl Cluster {
-    /// Three nodes.
+    /// Starts a cluster of three nodes.
     ///
     /// # Errors
-    /// When they don't form a cluster.
+    /// When the nodes don't form a cluster.
     pub async fn three() -> Result<Self> {
         Self::start(Setup::default()).await
     }
 
-    /// As described.
+    /// Starts a cluster as described by `setup`.
     ///
     /// # Errors
     /// When the nodes don't form a cluster.
@@ -88,7 +88,7 @@ impl Cluster {
         Self::configured(setup, "").await
     }
 
-    /// The same, with further sections in each node's configuration.
+    /// Like [`Self::start`], but appends `sections` to each node's configuration.
     ///
     /// # Errors
     /// When the nodes don't form a cluster.
@@ -97,18 +97,18 @@ impl Cluster {
         Self::assemble(setup, sections, Some(turn)).await
     }
 
-    /// A cluster of one beside another.
+    /// Starts a single-node cluster alongside the test's main cluster, without taking the process-wide cluster lock.
     ///
     /// # Errors
-    /// When it does not start.
+    /// When the node does not start.
     pub async fn one_beside() -> Result<Self> {
         Self::configured_beside("").await
     }
 
-    /// The same, with further sections in its configuration.
+    /// Like [`Self::one_beside`], but appends `sections` to the node's configuration.
     ///
     /// # Errors
-    /// When it does not start.
+    /// When the node does not start.
     pub async fn configured_beside(sections: &str) -> Result<Self> {
         Self::assemble(Setup { nodes: 1, ..Setup::default() }, sections, None).await
     }
@@ -121,8 +121,9 @@ impl Cluster {
         Self::form(sites, setup.nodes, TempDir::with_prefix("woad-")?, turn).await
     }
 
-    /// At these sites, in no turn: the caller sees to it that clusters don't measure each other. The first `running`
-    /// nodes are started and vote; their folders are made in `folder`.
+    /// Starts a cluster from these node specifications without taking the process-wide cluster lock: the caller must
+    /// ensure that clusters don't distort each other's measurements. The first `running` nodes are started as voters.
+    /// Their directories are created in `folder`.
     ///
     /// # Errors
     /// When the nodes don't form a cluster.
@@ -130,7 +131,7 @@ impl Cluster {
         Self::form(sites, running, TempDir::with_prefix_in("cluster-", folder)?, None).await
     }
 
-    /// Makes the nodes' folders and configurations; starts nothing.
+    /// Creates the nodes' directories and configuration files without starting the nodes.
     fn prepare(sites: Vec<Site>, folder: TempDir, turn: Option<OwnedSemaphorePermit>) -> Result<Self> {
         Site::distinct(&sites)?;
         let authority = Authority::new()?;
@@ -162,10 +163,10 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// The node of a cluster of one that has lived before, in its data folder.
+    /// Starts a single-node cluster from an existing data directory.
     ///
     /// # Errors
-    /// When it does not serve.
+    /// When the node does not become ready.
     pub async fn reopened(data: PathBuf) -> Result<Self> {
         let mut cluster = Self::asleep(Site { data: Some(data), ..Site::loopback()? }).await?;
         cluster.node_mut(0)?.start(None)?;
@@ -173,42 +174,42 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// The same, whose node has yet to be started.
+    /// Prepares a single-node cluster without starting the node.
     ///
     /// # Errors
-    /// When its folder can't be made.
+    /// When its directory can't be created.
     pub async fn asleep(site: Site) -> Result<Self> {
         let turn = Some(turn::take().await?);
         Self::prepare(vec![site], TempDir::with_prefix("woad-")?, turn)
     }
 
-    /// A node.
+    /// Returns the node at an index.
     ///
     /// # Errors
-    /// When there is none at that place.
+    /// When there is no node at that index.
     pub fn node(&self, place: usize) -> Result<&Node> {
         self.nodes.get(place).with_context(|| format!("no node at place {place}"))
     }
 
-    /// A node, to start or stop it.
+    /// Returns the node at an index mutably, to start or stop it.
     ///
     /// # Errors
-    /// When there is none at that place.
+    /// When there is no node at that index.
     pub fn node_mut(&mut self, place: usize) -> Result<&mut Node> {
         self.nodes.get_mut(place).with_context(|| format!("no node at place {place}"))
     }
 
-    /// Remembers a secret that no log may hold; a public client's empty one is none.
+    /// Registers a secret that must not appear in any log. The empty secret of a public client is ignored.
     pub fn secret(&self, text: &str) {
         if !text.is_empty() {
             self.secrets.lock().unwrap_or_else(PoisonError::into_inner).insert(text.to_owned());
         }
     }
 
-    /// A join token, from the node at that place.
+    /// Creates a join token through the node at the given index.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn join_token(&self, place: usize) -> Result<String> {
         let made = self.node(place)?.admin.post("/v1/cluster/join-tokens", &json!({})).await?.expect(201)?.json()?;
         let token = made.get("token").and_then(Value::as_str).context("no token")?;
@@ -217,20 +218,20 @@ impl Cluster {
         Ok(token.to_owned())
     }
 
-    /// Prepares a further spare node; its place.
+    /// Prepares an additional spare node and returns its index.
     ///
     /// # Errors
-    /// When its folder can't be made.
+    /// When its directory can't be created.
     pub fn add(&mut self, site: Site) -> Result<usize> {
         let place = self.nodes.len();
         self.nodes.push(Node::prepare(self.folder.path(), place, &self.authority, site)?);
         Ok(place)
     }
 
-    /// Starts a spare node with a token and waits until it votes.
+    /// Starts a spare node with a join token and waits until it is a voter.
     ///
     /// # Errors
-    /// When it does not.
+    /// When the node does not become a voter.
     pub async fn join(&mut self, place: usize) -> Result<()> {
         let first = self.nodes.iter_mut().position(|node| node.runs().unwrap_or_default());
         let token = self.join_token(first.context("no node runs")?).await?;
@@ -248,15 +249,15 @@ impl Cluster {
         .map(drop)
     }
 
-    /// Places of the nodes that run.
+    /// Returns the indices of the running nodes.
     pub fn running(&mut self) -> Vec<usize> {
         self.nodes.iter_mut().filter_map(|node| node.runs().unwrap_or_default().then_some(node.place)).collect()
     }
 
-    /// The place of the leader that these nodes agree on; it is one of them.
+    /// Waits until the given nodes agree that one of them is the leader, and returns its index.
     ///
     /// # Errors
-    /// When there is none within 20 s.
+    /// When they don't agree within 20 s.
     pub async fn leader(&self, among: &[usize]) -> Result<usize> {
         let look = async || {
             let (mut named, mut leading) = (BTreeSet::new(), None);
@@ -273,15 +274,15 @@ impl Cluster {
         Ok(eventually("the nodes agree on a leader", SETTLE, look).await?.0)
     }
 
-    /// A realm that every node serves, made through the node at that place.
+    /// Creates a realm that every node serves, through the node at the given index.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn realm(&self, place: usize, settings: Value) -> Result<Realm> {
         Realm::create(&self.node(place)?.admin, "main", &self.hosts(HOST), settings).await
     }
 
-    /// One name in front of all nodes.
+    /// Starts a load balancer that puts all nodes behind one address.
     ///
     /// # Errors
     /// When there is no free port.
@@ -289,25 +290,25 @@ impl Cluster {
         Gate::open(self.nodes.iter().map(|node| node.https_address).collect()).await
     }
 
-    /// A realm whose issuer is the gate; the nodes serve it under their own names too.
+    /// Creates a realm whose issuer is the load balancer. The nodes also serve it under their own host names.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn realm_behind(&self, gate: &Gate, place: usize, settings: Value) -> Result<Realm> {
         let hosts: Vec<String> = std::iter::once(gate.authority()).chain(self.hosts(HOST)).collect();
         Realm::create(&self.node(place)?.admin, "main", &hosts, settings).await
     }
 
-    /// The https listeners of all nodes.
+    /// Returns the HTTPS endpoints of all nodes.
     #[must_use]
     pub fn endpoints(&self) -> Vec<Endpoint> {
         self.nodes.iter().map(|node| node.https.clone()).collect()
     }
 
-    /// A second realm under another host name.
+    /// Creates a second realm under another host name.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn other_realm(&self, place: usize) -> Result<Realm> {
         Realm::create(&self.node(place)?.admin, "other", &self.hosts(OTHER_HOST), json!({})).await
     }
@@ -318,26 +319,26 @@ impl Cluster {
         std::iter::once(name.to_owned()).chain(ports).filter(|host| seen.insert(host.clone())).collect()
     }
 
-    /// A client, made through the node at that place.
+    /// Creates a client through the node at the given index.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn client(&self, place: usize, realm: &Realm, id: &str) -> Result<Client> {
         let client = realm.client(&self.node(place)?.admin, id).await?;
         self.secret(&client.secret);
         Ok(client)
     }
 
-    /// Waits until the running nodes have applied the same entries, and checks that they then read the same in every
-    /// table that can be asked for.
+    /// Waits until the running nodes have applied the same entries, then checks that they return the same data for
+    /// every table that the admin API exposes.
     ///
     /// # Errors
-    /// When they don't.
+    /// When the nodes differ.
     pub async fn agree(&mut self) -> Result<()> {
         let running = self.running();
         let nodes: Vec<&Node> = self.nodes.iter().filter(|node| running.contains(&node.place)).collect();
-        // What nodes write by themselves, checkpoints and counted refusals, may come while they are read: then what differs
-        // may be that, and all is read again.
+        // Nodes also write on their own (checkpoints, counts of rejected attempts). If such a write happens while they
+        // are being read, it may explain a difference, so everything is read again.
         let found = eventually("the nodes stand at one entry while they are read", READS, async || {
             let before = applied(&nodes).await?;
             let mut states = Vec::new();
@@ -352,10 +353,11 @@ impl Cluster {
         found.await?.0.map_err(anyhow::Error::msg)
     }
 
-    /// Ends a test that passed: the nodes that should run do, they agree, and no log holds a panic, a secret or a field of two types.
+    /// Finishes a passing test. Checks that the running nodes are ready and have the same state, and that no log
+    /// contains a panic, a secret or a field with two types.
     ///
     /// # Errors
-    /// When that is not so.
+    /// When a check fails.
     pub async fn finish(mut self) -> Result<()> {
         for place in 0..self.nodes.len() {
             if self.node_mut(place)?.runs()? {
@@ -375,7 +377,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Stops the nodes and looks at nothing: for programs that measure, whose clusters hold too much to be compared.
+    /// Stops the nodes without any checks. This is for benchmarks, whose clusters hold too much data to compare.
     ///
     /// # Errors
     /// When a node does not stop.
@@ -387,10 +389,10 @@ impl Cluster {
         Ok(())
     }
 
-    /// Checks that no log holds a panic or a secret of this test, and that each field has one type.
+    /// Checks that no log contains a panic or a secret of this test, and that each log field has a single type.
     ///
     /// # Errors
-    /// When one does; says which node's, never the secret.
+    /// When a check fails. The error names the node, never the secret.
     pub fn logs_are_clean(&self) -> Result<()> {
         let secrets = self.secrets.lock().unwrap_or_else(PoisonError::into_inner);
         for node in &self.nodes {
@@ -398,19 +400,19 @@ impl Cluster {
             ensure!(!log.contains("panicked at"), "node {} panicked", node.place + 1);
             let leaked = secrets.iter().any(|secret| log.contains(secret.as_str()));
             ensure!(!leaked, "the log of node {} holds a secret", node.place + 1);
-            // Earlier releases had fields of two types.
+            // Earlier releases had fields with two types, so their output is skipped.
             let lives = log.split(LIFE).filter(|life| !life.starts_with(OTHER_PROGRAM));
             log_fields::have_one_type(&lives.collect::<String>())?;
         }
         Ok(())
     }
 
-    /// Has a failed test show what its nodes complained of, and not what they did.
+    /// Omits `INFO` lines from the node logs that a failed test prints.
     pub fn show_complaints_only(&mut self) {
         self.complaints = true;
     }
 
-    /// Every secret of this test so far.
+    /// Returns all secrets that this test has registered so far.
     #[must_use]
     pub fn secrets(&self) -> Vec<String> {
         self.secrets.lock().unwrap_or_else(PoisonError::into_inner).iter().cloned().collect()
@@ -425,7 +427,7 @@ impl Drop for Cluster {
         }
         for node in &self.nodes {
             let log = node.log();
-            // Raft's own complaints about a dead peer would fill it.
+            // Raft's own warnings about a dead peer would fill the output.
             let shown = |line: &&str| {
                 !(line.contains("\"target\":\"openraft") || self.complaints && line.contains("\"level\":\"INFO\""))
             };
@@ -438,7 +440,7 @@ impl Drop for Cluster {
     }
 }
 
-/// The entry that all of them have applied; `None` while they differ.
+/// Returns the log index that all these nodes have applied, or `None` while they differ.
 async fn applied(nodes: &[&Node]) -> Option<u64> {
     let mut applied = BTreeSet::new();
     for node in nodes {

@@ -1,4 +1,4 @@
-//! What lies in a folder.
+//! Recursive reading of a directory's contents.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-/// The files below a folder with their content, and the folders with none.
+/// Returns all files below a directory with their contents, and all subdirectories with empty contents.
 ///
 /// # Errors
-/// When something can't be read.
+/// When a file or directory can't be read.
 pub fn content_of(folder: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
     let mut found = BTreeMap::new();
     let mut folders = vec![folder.to_owned()];

@@ -1,4 +1,5 @@
-//! An application without a browser: it shows a code, which its user allows elsewhere (RFC 8628).
+//! The device authorization grant (RFC 8628): an application without a browser shows a code, which its user approves on
+//! another device.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
@@ -9,20 +10,20 @@ use crate::browser::{Browser, Page};
 use crate::endpoint::Endpoint;
 use crate::person::Person;
 
-/// The codes of a device.
+/// The codes of a device authorization response.
 #[derive(Clone, Debug)]
 pub struct DeviceCodes {
-    /// What it polls with.
+    /// The code that the device polls with.
     pub device: String,
-    /// What it shows.
+    /// The code that the device shows to the user.
     pub user: String,
 }
 
 impl Application {
-    /// Asks for a device's codes, as most programs do: without credentials.
+    /// Requests a device code and a user code without client credentials, as most clients do.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn device_codes(&self, at: &Endpoint, scope: &str) -> Result<DeviceCodes> {
         let form = [("client_id", self.client.id.as_str()), ("scope", scope)];
         let codes = at.post_form("/devicecode", &form).await?.expect(200)?.json()?;
@@ -30,10 +31,10 @@ impl Application {
         Ok(DeviceCodes { device: code("device_code")?, user: code("user_code")? })
     }
 
-    /// A person opens the link with the user code, signs in where that is needed, and allows the device access.
+    /// Opens the verification link with the user code, signs the user in if necessary, and approves the device.
     ///
     /// # Errors
-    /// When a page stands in the way.
+    /// When an unexpected page interrupts the flow.
     pub async fn allow(&self, browser: &mut Browser, person: &Person, codes: &DeviceCodes) -> Result<()> {
         let page = browser.open(&format!("/device?user_code={}", codes.user)).await?;
         let page = browser.log_in(page, &person.user_name, &person.password).await?;
@@ -44,10 +45,10 @@ impl Application {
         Ok(())
     }
 
-    /// Asks whether there are tokens for the device.
+    /// Polls the token endpoint with the device code.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn poll(&self, at: &Endpoint, codes: &DeviceCodes) -> Result<Answer> {
         let grant = "urn:ietf:params:oauth:grant-type:device_code";
         self.token(at, &[("grant_type", grant), ("device_code", &codes.device)]).await

@@ -1,4 +1,4 @@
-//! A web server on loopback that has whatever documents a test gives it.
+//! A web server on loopback that serves documents provided by the test.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,7 +14,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use crate::authority::Authority;
 
-/// It answers by https until it is dropped.
+/// An HTTPS server for static documents. It runs until it is dropped.
 pub struct Documents {
     origin: String,
     all: Arc<Mutex<BTreeMap<String, Bytes>>>,
@@ -22,10 +22,10 @@ pub struct Documents {
 }
 
 impl Documents {
-    /// One without documents, with a certificate of this authority.
+    /// Starts a server without documents, with a certificate from the given CA.
     ///
     /// # Errors
-    /// When it can't listen.
+    /// When the listener can't be bound.
     pub async fn start(authority: &Authority) -> Result<Self> {
         let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, authority.acceptor()?);
         let (origin, all) =
@@ -49,7 +49,7 @@ impl Documents {
         Ok(Self { origin, all, _serving: AbortOnDropHandle::new(serving) })
     }
 
-    /// Has this document at a path, with its query, from now on. Returns its address.
+    /// Serves a document at a path, which may include a query, and returns its URL.
     pub fn put(&self, path: &str, document: String) -> String {
         self.all.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());
         format!("{}{path}", self.origin)

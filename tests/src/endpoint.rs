@@ -1,4 +1,4 @@
-//! A program at a node's https listener.
+//! A client for a node's HTTPS listener.
 
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -10,15 +10,14 @@ use crate::answer::Answer;
 use crate::node::{HOST, OTHER_HOST};
 use crate::realm::Client;
 
-/// The request timeout.
 const PATIENCE: Duration = Duration::from_secs(8);
 /// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy machine.
 /// A sign-in may also wait up to 15 s in the queue before that.
 pub(crate) const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long to wait for a connection: on loopback it is there at once or never.
+/// The connect timeout. On loopback, a connection succeeds immediately or not at all.
 const CONNECT: Duration = Duration::from_secs(2);
 
-/// The https listener of a node, under a realm's host name.
+/// A client for a node's HTTPS listener, addressed by a realm's host name.
 #[derive(Clone, Debug)]
 pub struct Endpoint {
     base: String,
@@ -27,7 +26,7 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
-    /// Trusts that authority and nothing else.
+    /// Creates a client that trusts only the given CA.
     ///
     /// # Errors
     /// When the certificate is unusable.
@@ -35,7 +34,7 @@ impl Endpoint {
         Ok(Self { password_timeout: PASSWORD_TIMEOUT, ..Self::with_patience(address, authority, PATIENCE)? })
     }
 
-    /// One whose caller gives up after that long.
+    /// Creates a client with a custom request timeout.
     ///
     /// # Errors
     /// When the certificate is unusable.
@@ -53,7 +52,8 @@ impl Endpoint {
         Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: patience })
     }
 
-    /// One whose caller has this address, and this certificate with its key (PEM) if there is one.
+    /// Creates a client that connects from the given IP address, optionally with a client certificate and its key
+    /// (PEM).
     ///
     /// # Errors
     /// When a certificate is unusable.
@@ -76,7 +76,8 @@ impl Endpoint {
         })
     }
 
-    /// One that is asked for a realm whose issuer is another address, as a proxy in front of it would ask.
+    /// Creates a client that sends the host of `issuer` in the `Host` header, as a reverse proxy in front of the node
+    /// would.
     ///
     /// # Errors
     /// When the certificate is unusable.
@@ -89,31 +90,31 @@ impl Endpoint {
             .timeout(PATIENCE)
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
-            // HTTP/2 has the host in the address itself.
+            // HTTP/2 would take the host from the URL instead.
             .http1_only()
             .default_headers([(http::header::HOST, host.parse()?)].into_iter().collect())
             .build()?;
         Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: PASSWORD_TIMEOUT })
     }
 
-    /// The same listener under the other host name.
+    /// Returns a client for the same listener under the second realm's host name.
     #[must_use]
     pub fn elsewhere(&self) -> Self {
         Self { base: self.base.replace(HOST, OTHER_HOST), ..self.clone() }
     }
 
-    /// Scheme, host and port.
+    /// Returns the scheme, host and port.
     #[must_use]
     pub fn base(&self) -> &str {
         &self.base
     }
 
-    /// A request to be completed.
+    /// Returns a request builder for a path.
     pub fn request(&self, method: http::Method, path: &str) -> reqwest::RequestBuilder {
         self.client.request(method, format!("{}{path}", self.base))
     }
 
-    /// Gives a request with a password its longer timeout.
+    /// Applies the longer timeout to a request that contains a password.
     fn with_timeout(&self, request: reqwest::RequestBuilder) -> Result<reqwest::RequestBuilder> {
         let (client, request) = request.build_split();
         let mut request = request?;
@@ -124,10 +125,10 @@ impl Endpoint {
         Ok(reqwest::RequestBuilder::from_parts(client, request))
     }
 
-    /// Sends a request and reads the whole answer.
+    /// Sends a request and reads the whole response.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> Result<Answer> {
         let response = self.with_timeout(request)?.send();
         let response = response.await?;
@@ -136,61 +137,61 @@ impl Endpoint {
         Ok(Answer { status, headers, body })
     }
 
-    /// Asks.
+    /// Sends a GET request.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn get(&self, path: &str) -> Result<Answer> {
         self.send(self.request(http::Method::GET, path)).await
     }
 
-    /// Posts a form as a client (`client_secret_basic`).
+    /// Posts a form with client authentication (`client_secret_basic`).
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn post(&self, path: &str, client: &Client, form: &[(&str, &str)]) -> Result<Answer> {
         let request = self.request(http::Method::POST, path).basic_auth(&client.id, Some(&client.secret));
         self.send(request.form(form)).await
     }
 
-    /// Posts a form as nobody.
+    /// Posts a form without authentication.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn post_form(&self, path: &str, form: &[(&str, &str)]) -> Result<Answer> {
         self.send(self.request(http::Method::POST, path).form(form)).await
     }
 
-    /// Asks with a bearer token.
+    /// Sends a GET request with a bearer token.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn get_as(&self, path: &str, token: &str) -> Result<Answer> {
         self.send(self.request(http::Method::GET, path).bearer_auth(token)).await
     }
 
-    /// Asks for a token.
+    /// Sends a client credentials token request.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn ask_token(&self, client: &Client, scope: &str) -> Result<Answer> {
         self.post("/token", client, &[("grant_type", "client_credentials"), ("scope", scope)]).await
     }
 
-    /// A token.
+    /// Obtains an access token with the client credentials grant.
     ///
     /// # Errors
-    /// When there is none.
+    /// When no token is issued.
     pub async fn token(&self, client: &Client) -> Result<String> {
         let answer = self.ask_token(client, "storage.read:/").await?.expect(200)?.json()?;
         let token = answer.get("access_token").and_then(serde_json::Value::as_str);
         token.map(str::to_owned).context("no access_token")
     }
 
-    /// Asks what a token is worth.
+    /// Introspects a token.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn introspect(&self, client: &Client, token: &str) -> Result<Answer> {
         self.post("/introspect", client, &[("token", token)]).await
     }
@@ -198,7 +199,7 @@ impl Endpoint {
     /// Revokes a token.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn revoke(&self, client: &Client, token: &str) -> Result<Answer> {
         self.post("/revoke", client, &[("token", token)]).await
     }

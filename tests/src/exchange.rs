@@ -1,4 +1,4 @@
-//! Nodes that are started again one after the other with another program, as in an upgrade.
+//! Rolling upgrades: restarts the nodes one by one with another program.
 
 use std::path::Path;
 
@@ -6,19 +6,20 @@ use anyhow::{Context as _, Result};
 
 use crate::cluster::Cluster;
 
-/// When the leader has its turn.
+/// The leader's position in the restart order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Leader {
-    /// Before the others.
+    /// Before the followers.
     First,
-    /// After the others.
+    /// After the followers.
     Last,
 }
 
-/// Starts every node again with this program (`None`: the one under test), each when the one before is ready again.
+/// Restarts every node with `program` (`None`: the one under test). Each node is restarted once the previous one is
+/// ready again.
 ///
 /// # Errors
-/// When a node does not stop or start, or there is no leader in the end.
+/// When a node does not stop or start, or there is no leader afterwards.
 pub async fn exchange(cluster: &mut Cluster, program: Option<&Path>, turn: Leader) -> Result<()> {
     let all: Vec<usize> = (0..cluster.nodes.len()).collect();
     let mut left = all.clone();

@@ -1,4 +1,4 @@
-//! Debian's mail server, on loopback, with a folder for what it delivers.
+//! Exim, Debian's mail server, running on loopback and delivering to a directory.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -12,13 +12,14 @@ use tokio::process::{Child, Command};
 
 const PROGRAM: &str = "/usr/sbin/exim4";
 
-/// A running mail server, which ends with this value.
+/// A running Exim server, which is killed when this value is dropped.
 pub struct Exim {
     folder: TempDir,
     _process: Child,
 }
 
-/// Delivers everything to one folder. It gives up root's rights, because its configuration is not the system's.
+/// Renders a configuration that delivers everything to one directory. Exim drops root privileges because this is not
+/// the system's configuration.
 fn configuration(at: SocketAddr, folder: &Path) -> String {
     let (host, port, folder) = (at.ip(), at.port(), folder.display());
     format!(
@@ -50,10 +51,10 @@ begin retry
 }
 
 impl Exim {
-    /// Starts it at this address; `None`: it is not installed, or this is not root.
+    /// Starts Exim at the given address. Returns `None` if it is not installed or the test is not running as root.
     ///
     /// # Errors
-    /// When its folder can't be made, or it does not start.
+    /// When its directory can't be created, or it does not start.
     pub fn start(at: SocketAddr) -> Result<Option<Self>> {
         if !Path::new(PROGRAM).exists() || !rustix::process::getuid().is_root() {
             return Ok(None);
@@ -72,10 +73,10 @@ impl Exim {
         Ok(Some(Self { folder, _process: process }))
     }
 
-    /// The mails that it has delivered.
+    /// Returns the emails delivered so far.
     ///
     /// # Errors
-    /// When its folder can't be read.
+    /// When its directory can't be read.
     pub fn delivered(&self) -> Result<Vec<String>> {
         let new: PathBuf = self.folder.path().join("mails/new");
         if !new.exists() {

@@ -1,11 +1,11 @@
-//! Wall clocks that a test moves, by libfaketime in front of a node. Clocks that count from boot are left as they are.
+//! Fake wall clocks for nodes, using libfaketime. Monotonic clocks are not affected.
 
 use std::fs;
 use std::path::PathBuf;
 
 use crate::site::Site;
 
-/// Where Debian's multiarch folders have it.
+/// The library's path below Debian's multiarch directories.
 const LIBRARY: &str = "faketime/libfaketimeMT.so.1";
 
 fn library() -> Option<PathBuf> {
@@ -13,17 +13,18 @@ fn library() -> Option<PathBuf> {
     folders.map(|folder| folder.join(LIBRARY)).find(|path| path.exists())
 }
 
-/// What a false clock shows.
+/// The source of a node's fake wall clock time.
 #[derive(Clone, Debug)]
 pub enum FalseClock {
-    /// So many seconds beside the machine's.
+    /// A fixed offset from the machine's clock, in seconds.
     By(i64),
-    /// What a file says, read each time: `+90` is a minute and a half on.
+    /// An offset that is read from a file on every call: `+90` is 90 seconds ahead.
     OfFile(PathBuf),
 }
 
 impl Site {
-    /// From its next start on the node sees that wall clock. Without libfaketime it says no, and changes nothing.
+    /// Makes the node use this wall clock from its next start. Returns `false` and changes nothing if libfaketime is
+    /// not installed.
     #[must_use]
     pub fn behind_false_clock(&mut self, clock: &FalseClock) -> bool {
         let Some(library) = library() else { return false };
@@ -42,7 +43,7 @@ impl Site {
         true
     }
 
-    /// From its next start on it sees the machine's.
+    /// Makes the node use the machine's clock from its next start.
     pub fn behind_true_clock(&mut self) {
         self.environment.retain(|(name, _)| name != "LD_PRELOAD" && !name.starts_with("FAKETIME"));
     }

@@ -1,4 +1,4 @@
-//! Foreign programs that look at Woad: scripts in Python and Node, and what they need.
+//! External programs that test Woad: Python and Node.js scripts, and their dependencies.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -12,29 +12,29 @@ use tokio::process::Command;
 use crate::gate::Gate;
 use crate::size::sized;
 
-/// Variables with which a machine may override which authorities a program trusts.
+/// Environment variables that can override the CAs that a program trusts.
 const TRUST: [&str; 4] = ["SSL_CERT_FILE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"];
-/// The line by which a script asks for another node; the answer is a line too.
+/// The line with which a script requests a switch to another node. The test replies with a line too.
 const TURN: &str = "turn";
-/// The line that ends a script's output.
+/// The line that ends a script's output and precedes its result.
 const DONE: &str = "done";
 
-/// A Python with the packages of `requirements.txt`, if there is one.
+/// Returns the Python interpreter that has the packages of `requirements.txt`, if there is one.
 #[must_use]
 pub fn python() -> Option<PathBuf> {
     std::env::var_os("WOAD_PYTHON").map(PathBuf::from).filter(|path| path.exists())
 }
 
-/// The packages of `web/package.json`, if they are there.
+/// Returns the directory with the packages of `web/package.json`, if they are installed.
 #[must_use]
 pub fn node_modules() -> Option<PathBuf> {
     std::env::var_os("WOAD_NODE_MODULES").map(PathBuf::from).filter(|path| path.exists())
 }
 
-/// A folder for what a test leaves to be looked at.
+/// Creates a directory for files that a test leaves for later inspection.
 ///
 /// # Errors
-/// When it can't be made.
+/// When the directory can't be created.
 pub fn artifacts(name: &str) -> Result<PathBuf> {
     let root =
         std::env::var_os("WOAD_ARTIFACTS").map_or_else(|| std::env::temp_dir().join("woad-artifacts"), PathBuf::from);
@@ -43,14 +43,14 @@ pub fn artifacts(name: &str) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// A foreign program, not yet started.
+/// A builder for running an external program.
 pub struct Foreign {
     command: Command,
     name: String,
 }
 
 impl Foreign {
-    /// A program, with an environment that names no authorities to trust and no proxy for loopback.
+    /// Creates a builder whose environment has no CA overrides and no proxy for loopback.
     #[must_use]
     pub fn new(program: &Path) -> Self {
         let mut command = Command::new(program);
@@ -69,14 +69,14 @@ impl Foreign {
         foreign
     }
 
-    /// A script of `tests/python`.
+    /// Creates a builder for a script in `tests/python`.
     #[must_use]
     pub fn python(program: &Path, script: &str) -> Self {
-        // No compiled files in the checkout.
+        // Keeps bytecode files out of the checkout.
         Self::script(program, "python", script).env("PYTHONDONTWRITEBYTECODE", "1")
     }
 
-    /// A script of `tests/web`.
+    /// Creates a builder for a Node.js script in `tests/web`.
     #[must_use]
     pub fn node(modules: &Path, script: &str) -> Self {
         let script = Self::script(Path::new("node"), "web", script);
@@ -97,40 +97,40 @@ impl Foreign {
         self
     }
 
-    /// Sets the folder it runs in.
+    /// Sets the working directory.
     #[must_use]
     pub fn current_dir(mut self, folder: &Path) -> Self {
         self.command.current_dir(folder);
         self
     }
 
-    /// Sets a variable.
+    /// Sets an environment variable.
     #[must_use]
     pub fn env(mut self, name: &str, value: impl AsRef<std::ffi::OsStr>) -> Self {
         self.command.env(name, value);
         self
     }
 
-    /// Starts a server, which ends when it is dropped.
+    /// Starts a server, which is killed when the returned handle is dropped.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn spawn(mut self) -> Result<tokio::process::Child> {
         Ok(self.command.stdin(Stdio::null()).spawn()?)
     }
 
-    /// Starts a program that answers lines with lines, and ends when it is dropped.
+    /// Starts the program with piped standard input and output. It is killed when the returned handle is dropped.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn piped(mut self) -> Result<tokio::process::Child> {
         Ok(self.command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?)
     }
 
-    /// Runs it to its end; standard output, as far as it is UTF-8.
+    /// Runs the program to completion and returns its standard output, decoded as UTF-8 with invalid bytes replaced.
     ///
     /// # Errors
-    /// When it fails, with its output, or takes longer than `limit`.
+    /// When the program takes longer than `limit`, or fails. In that case the error includes its output.
     pub async fn output(mut self, limit: Duration) -> Result<String> {
         let run = self.command.stdin(Stdio::null()).output();
         let output =
@@ -141,11 +141,12 @@ impl Foreign {
         Ok(out)
     }
 
-    /// Runs a script that reads `asked` as the first line of standard input, may ask the gate for another node between
-    /// its steps, and ends with a line of JSON after the line `done`.
+    /// Runs a script interactively and returns its result. The script reads `asked` as the first line of standard
+    /// input, may have the load balancer switch to another node between its steps, and ends with the line `done`
+    /// followed by a line of JSON.
     ///
     /// # Errors
-    /// When it fails or takes longer than `limit`; what it wrote to standard error is the test's.
+    /// When the script fails or takes longer than `limit`. Its standard error goes to that of the test.
     pub async fn converse(mut self, asked: &Value, gate: &Gate, limit: Duration) -> Result<Value> {
         let conversation = async {
             let mut child = self.command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;

@@ -1,4 +1,4 @@
-//! One name for all nodes: TCP connections handed to them in turn, as a plain load balancer does.
+//! A plain TCP load balancer that puts all nodes behind one address and distributes connections in round-robin order.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use tokio::task::{JoinHandle, JoinSet};
 
 use crate::ports;
 
-/// A listener on loopback that carries each new connection to the next node.
+/// A listener on loopback that forwards each new connection to the next node.
 pub struct Gate {
     address: SocketAddr,
     carried: Arc<[AtomicUsize]>,
@@ -27,7 +27,7 @@ struct Nodes {
 }
 
 impl Nodes {
-    /// A connection to the next node that takes one.
+    /// Connects to the next node that accepts a connection.
     async fn connect(&self) -> Option<TcpStream> {
         for _ in &self.addresses {
             let place = self.next.fetch_add(1, Ordering::Relaxed) % self.addresses.len();
@@ -52,7 +52,7 @@ async fn carry(mut from: TcpStream, nodes: Arc<Nodes>, mut turn: watch::Receiver
 }
 
 impl Gate {
-    /// In front of these listeners.
+    /// Starts a load balancer in front of these listeners.
     ///
     /// # Errors
     /// When there is no free port.
@@ -72,30 +72,30 @@ impl Gate {
         Ok(Self { address, carried, turns, task })
     }
 
-    /// Where it listens.
+    /// Returns the listening address.
     #[must_use]
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// `localhost` with its port: programs that resolve names by the machine's means find it.
+    /// Returns `localhost` with the port, which programs can resolve with the system resolver.
     #[must_use]
     pub fn authority(&self) -> String {
         format!("localhost:{}", self.address.port())
     }
 
-    /// The origin that people and programs use.
+    /// Returns the origin that browsers and clients use.
     #[must_use]
     pub fn origin(&self) -> String {
         format!("https://{}", self.authority())
     }
 
-    /// Ends all connections, so that whoever kept one meets another node.
+    /// Closes all connections, so that a client that kept one open reaches another node.
     pub fn turn(&self) {
         self.turns.send_modify(|turn| *turn += 1);
     }
 
-    /// How many connections each node was given.
+    /// Returns the number of connections forwarded to each node.
     #[must_use]
     pub fn carried(&self) -> Vec<usize> {
         self.carried.iter().map(|count| count.load(Ordering::Relaxed)).collect()

@@ -16,19 +16,20 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::authority::Authority;
 
-/// Keeps each request as it came.
+/// An HTTPS server that records every request verbatim.
 #[derive(Clone, Default)]
 pub struct Hook {
     requests: Arc<Mutex<Vec<String>>>,
-    /// `None`: 204.
+    /// The raw response to send. `None` sends status 204.
     response: Arc<Mutex<Option<String>>>,
 }
 
 impl Hook {
-    /// Listens at this address with a certificate of this authority, and takes so long for an answer.
+    /// Starts listening at the given address, with a certificate from the given CA. Each response is delayed by
+    /// `pause`.
     ///
     /// # Errors
-    /// When the address is taken, or the certificate can't be made.
+    /// When the address is in use, or the certificate can't be issued.
     pub async fn start(at: SocketAddr, authority: &Authority, folder: &Path, pause: Duration) -> Result<Self> {
         authority.issue(&["localhost", "127.0.0.1"], folder)?;
         let chain = CertificateDer::pem_file_iter(folder.join("server.pem"))?.collect::<Result<Vec<_>, _>>()?;
@@ -47,23 +48,23 @@ impl Hook {
         Ok(hook)
     }
 
-    /// Answers every later request with this status and body.
+    /// Sets the status and body of all later responses.
     pub fn respond_with(&self, status: u16, body: &serde_json::Value) {
         let body = body.to_string();
         let head = format!("HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {}", body.len());
         *self.response.lock().unwrap_or_else(PoisonError::into_inner) = Some(format!("{head}\r\n\r\n{body}"));
     }
 
-    /// Each request that came, with its head.
+    /// Returns all requests received so far, including their request lines and headers.
     #[must_use]
     pub fn requests(&self) -> Vec<String> {
         self.requests.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// A header's values, one for each request that came.
+    /// Returns the value of a header in each request received so far.
     ///
     /// # Errors
-    /// When a request lacks it.
+    /// When a request lacks the header.
     pub fn values(&self, header: &str) -> Result<Vec<String>> {
         let requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
         let value = |request: &String| {

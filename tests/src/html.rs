@@ -1,32 +1,32 @@
-//! Forms of a page, read as far as a form-following client needs them.
+//! A minimal HTML form parser, sufficient for a client that fills in and submits forms.
 
 use std::sync::LazyLock;
 
 use regex::Regex;
 
-/// A form with what a browser would send when it is submitted untouched.
+/// A form, with the fields that a browser would send if it were submitted unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Form {
-    /// Where it goes; empty: to the page's own address.
+    /// The URL to post to. If empty, the page's own URL is used.
     pub action: String,
-    /// Names and values of its inputs, and of selects where an option is chosen; buttons that have a name are among them.
+    /// The names and values of inputs, of named buttons, and of selects that have a selected option.
     pub fields: Vec<(String, String)>,
 }
 
 impl Form {
-    /// Whether it has such an input or button.
+    /// Returns whether the form has an input or button with this name.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.fields.iter().any(|(field, _)| field == name)
     }
 
-    /// The value of an input, empty where there is none.
+    /// Returns the value of an input, or an empty string if there is none.
     #[must_use]
     pub fn value(&self, name: &str) -> &str {
         self.fields.iter().find(|(field, _)| field == name).map_or("", |(_, value)| value)
     }
 
-    /// Fills an input, and adds it where the form has none.
+    /// Sets the value of an input, adding the input if the form lacks it.
     #[must_use]
     pub fn with(mut self, name: &str, value: &str) -> Self {
         self = self.without(name);
@@ -34,7 +34,7 @@ impl Form {
         self
     }
 
-    /// Leaves an input or button out.
+    /// Removes an input or button.
     #[must_use]
     pub fn without(mut self, name: &str) -> Self {
         self.fields.retain(|(field, _)| field != name);
@@ -55,7 +55,7 @@ static ATTRIBUTES: LazyLock<Regex> =
     LazyLock::new(|| pattern(r#"(?is)([a-z-]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+)))?"#));
 static ENTITIES: LazyLock<Regex> = LazyLock::new(|| pattern(r"&(?:#(\d+)|#[xX]([0-9a-fA-F]+)|([a-z]+));"));
 
-/// Text with its character references replaced.
+/// Replaces the character references in HTML text.
 #[must_use]
 pub fn unescaped(text: &str) -> String {
     let character = |number: &str, radix| u32::from_str_radix(number, radix).ok().and_then(char::from_u32);
@@ -87,7 +87,7 @@ fn named<'a>(attributes: &'a [(String, String)], name: &str) -> Option<&'a str> 
     attributes.iter().find(|(attribute, _)| attribute == name).map(|(_, value)| value.as_str())
 }
 
-/// What an input sends; `None`: nothing.
+/// Returns the name and value that an input submits, if any.
 fn field(kind: &str, attributes: &[(String, String)]) -> Option<(String, String)> {
     let name = named(attributes, "name").filter(|name| !name.is_empty())?;
     let choice = kind == "input" && matches!(named(attributes, "type"), Some("checkbox" | "radio"));
@@ -98,14 +98,14 @@ fn field(kind: &str, attributes: &[(String, String)]) -> Option<(String, String)
     Some((name.to_owned(), named(attributes, "value").unwrap_or(default).to_owned()))
 }
 
-/// What a select sends whose options are these; `None`: nothing was chosen beforehand.
+/// Returns the name and value that a select submits, or `None` if no option is preselected.
 fn choice(select: &str, options: &str) -> Option<(String, String)> {
     let mut options = OPTIONS.captures_iter(options).filter_map(|option| Some(attributes(option.get(1)?.as_str())));
     let chosen = options.find(|option| named(option, "selected").is_some())?;
     Some((named(&attributes(select), "name")?.to_owned(), named(&chosen, "value")?.to_owned()))
 }
 
-/// The forms of a page that post.
+/// Parses all POST forms of a page.
 #[must_use]
 pub fn forms(page: &str) -> Vec<Form> {
     let mut all = Vec::new();

@@ -1,14 +1,16 @@
-//! Whole-system tests: real `woad` processes on loopback, spoken to as users, operators and attackers speak to them.
+//! The harness for system tests: real `woad` processes on loopback, accessed the way users, operators and attackers
+//! access them.
 //!
-//! A [`Cluster`] starts the processes; a [`Node`] can be killed, stopped, woken and started again; [`Admin`] asks its
-//! operations socket, [`Endpoint`] its https listener, [`raw`] sends bytes no client would send and [`peer`] calls its
-//! peer port. Tests wait for conditions, never for time, and end with [`Cluster::finish`], which looks at what every
-//! test must leave behind: nodes that run and agree, no panic, no internal error, and logs without secrets whose fields
-//! have one type each.
+//! A [`Cluster`] starts the processes. A [`Node`] can be killed, paused, resumed and restarted. [`Admin`] calls its
+//! operations socket, [`Endpoint`] calls its HTTPS listener, [`raw`] sends bytes that no client would send, and
+//! [`peer`] calls its peer port. Tests wait for conditions, never for a fixed time, and end with [`Cluster::finish`],
+//! which checks what must hold after every test: the nodes are running and have the same state, there was no panic and
+//! no internal error, the logs contain no secrets, and each log field has a single type.
 //!
-//! Environment: `WOAD_BIN_DIR`, folder of the programs under test (default: beside the test's own target folder);
-//! `WOAD_REQUIRE_ALL=1` makes a test fail that could not be exercised on this machine; `WOAD_PYTHON`, `WOAD_NODE_MODULES`
-//! and `WOAD_ARTIFACTS` as `scripts/test.sh` sets them.
+//! Environment variables:
+//! - `WOAD_BIN_DIR`: the directory of the programs under test (default: the target directory of the test itself).
+//! - `WOAD_REQUIRE_ALL=1`: fails a test that would otherwise be skipped on this machine.
+//! - `WOAD_PYTHON`, `WOAD_NODE_MODULES` and `WOAD_ARTIFACTS`: set by `scripts/test.sh`.
 
 mod admin;
 mod answer;

@@ -1,4 +1,4 @@
-//! Load that runs beside a fault, and what was promised to it.
+//! A background write load that runs during a fault, and the record of its acknowledged writes.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -12,19 +12,19 @@ use crate::endpoint::Endpoint;
 use crate::node::Node;
 use crate::realm::{Client, Realm};
 
-/// Pause after a write that failed: a node that is down refuses in no time.
+/// The pause after a failed write, since requests to a stopped node fail instantly.
 const AFTER_FAILURE: Duration = Duration::from_millis(20);
 
-/// What nodes said was done. What they did not say may have happened or not.
+/// The writes that nodes acknowledged. An unacknowledged write may or may not have been applied.
 #[derive(Debug, Default)]
 pub struct Acknowledged {
-    /// Ids of clients that were made.
+    /// The IDs of the clients that were created.
     pub clients: Vec<String>,
     /// Tokens that were revoked.
     pub revoked: Vec<String>,
-    /// When each of these was said, in order.
+    /// The time of each acknowledgement, in order.
     pub at: Vec<Instant>,
-    /// Writes without an answer, or with a refusal.
+    /// The number of writes that got no response or an error.
     pub others: usize,
 }
 
@@ -32,7 +32,7 @@ fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
     shared.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Tasks that make clients and revoke tokens at some nodes until they are told to stop.
+/// Tasks that create clients and revoke tokens on a set of nodes until they are stopped.
 pub struct Writers {
     tasks: JoinSet<()>,
     stop: CancellationToken,
@@ -83,7 +83,7 @@ impl Writer {
 }
 
 impl Writers {
-    /// Starts `each` writers at each of these nodes.
+    /// Starts `each` writers on each of these nodes.
     pub fn start<'a>(nodes: impl IntoIterator<Item = &'a Node>, realm: &Realm, client: &Client, each: usize) -> Self {
         let (mut tasks, stop, shared) = (JoinSet::new(), CancellationToken::new(), Arc::default());
         for node in nodes {
@@ -102,13 +102,13 @@ impl Writers {
         Self { tasks, stop, shared }
     }
 
-    /// How many writes were acknowledged so far.
+    /// Returns the number of writes acknowledged so far.
     #[must_use]
     pub fn count(&self) -> usize {
         locked(&self.shared).at.len()
     }
 
-    /// Stops, and tells what was acknowledged.
+    /// Stops the writers and returns the acknowledged writes.
     pub async fn stop(mut self) -> Acknowledged {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}

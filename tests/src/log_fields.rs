@@ -1,7 +1,7 @@
-//! A field of the log has one type in all lines. Log stores take it from the first line of a day that has the field, and
-//! drop every line where it has another.
+//! Checks that each log field has the same type in all lines. Log stores infer the type from the day's first line with
+//! that field, and drop every line in which it has a different type.
 //!
-//! Every node's lines are compared with those of all tests that ran the same program before, whichever run they were of.
+//! Each node's lines are compared with those of all earlier tests of the same program, including tests of earlier runs.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,12 +18,12 @@ use serde::{Deserialize, Serialize};
 use crate::foreign::artifacts;
 use crate::program::program;
 
-/// Lines of these targets come by the thousand, each target's from one place of the code.
+/// Log targets that produce thousands of lines, each from a single call site.
 const ALIKE: [&str; 2] = ["\"target\":\"woad::access\"", "\"target\":\"woad::issued\""];
-/// How many of them are looked at.
+/// The number of lines of high-volume targets that are checked.
 const SOME: usize = 200;
 
-/// What tests saw of one program.
+/// The log fields that tests have observed for one build of the program.
 #[derive(Default, Serialize, Deserialize)]
 struct Known {
     program: String,
@@ -37,7 +37,7 @@ struct Seen {
     line: String,
 }
 
-/// Notes the type of a value and of all that is in it.
+/// A visitor that records the type of a JSON value and of all values nested in it.
 struct Types<'a> {
     path: String,
     found: &'a mut Vec<(String, &'static str)>,
@@ -120,7 +120,7 @@ impl Known {
         let mut found = Vec::new();
         for line in lines {
             let types = Types { path: String::new(), found: &mut found };
-            // The last line of a node that was killed may be half of one.
+            // The last line of a killed node may be truncated.
             let read = types.deserialize(&mut serde_json::Deserializer::from_str(line));
             for (path, kind) in found.drain(..).filter(|_| read.is_ok()) {
                 match self.fields.entry(path) {
@@ -140,10 +140,10 @@ impl Known {
     }
 }
 
-/// Checks the lines of a node.
+/// Checks the field types in a node's log.
 ///
 /// # Errors
-/// When a field has another type than in another line; tells both lines.
+/// When a field has different types in two lines. The error includes both lines.
 pub(crate) fn have_one_type(log: &str) -> Result<()> {
     let under_test = program("woad")?.metadata().map(|about| format!("{} {}", about.ino(), about.ctime()))?;
     let path = artifacts("log")?.join("fields.json");

@@ -1,4 +1,4 @@
-//! A mail server on loopback that keeps what it gets.
+//! An SMTP server on loopback that records the emails it receives.
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -10,31 +10,31 @@ use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-/// A mail that arrived.
+/// A received email.
 #[derive(Clone, Debug, Default)]
 pub struct ReceivedMail {
-    /// The address that the server was told.
+    /// The envelope recipient.
     pub to: String,
-    /// Header and body, with dots as they were meant.
+    /// The header and body, with dot-stuffing removed.
     pub text: String,
 }
 
 impl ReceivedMail {
-    /// What stands before the `@` of its `Message-ID`.
+    /// Returns the part of the `Message-ID` before the `@`.
     #[must_use]
     pub fn id(&self) -> &str {
         let line = self.text.lines().find_map(|line| line.strip_prefix("Message-ID: <"));
         line.and_then(|id| id.split('@').next()).unwrap_or_default()
     }
 
-    /// Its subject, if it is ASCII.
+    /// Returns the subject. Only ASCII subjects are supported.
     #[must_use]
     pub fn subject(&self) -> String {
         let header = self.text.split("\n\n").next().unwrap_or_default().replace("\n ", " ");
         header.lines().find_map(|line| line.strip_prefix("Subject: ")).unwrap_or_default().to_owned()
     }
 
-    /// What it says.
+    /// Returns the decoded body.
     #[must_use]
     pub fn body(&self) -> String {
         let (header, body) = self.text.split_once("\n\n").unwrap_or_default();
@@ -46,7 +46,7 @@ impl ReceivedMail {
     }
 }
 
-/// RFC 2045 §6.7.
+/// Decodes quoted-printable text (RFC 2045 §6.7).
 fn quoted_printable(text: &str) -> String {
     let mut out = Vec::new();
     let mut parts = text.split('=');
@@ -57,17 +57,17 @@ fn quoted_printable(text: &str) -> String {
                 out.push(byte);
                 out.extend_from_slice(part.get(2..).unwrap_or_default().as_bytes());
             }
-            // The line goes on.
+            // A soft line break.
             None => out.extend_from_slice(part.strip_prefix('\n').unwrap_or(part).as_bytes()),
         }
     }
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// See the module.
+/// An SMTP server that records every email and can delay or withhold its responses.
 pub struct MailSink {
     kept: Arc<Mutex<Vec<ReceivedMail>>>,
-    /// Mails that are there, and about which the sender was told nothing yet.
+    /// The number of emails that were received but not yet acknowledged to their senders.
     unanswered: Arc<AtomicUsize>,
     /// Whether responses are held back.
     held: watch::Sender<bool>,
@@ -77,10 +77,10 @@ impl MailSink {
     /// The sink never responds to a recipient in this domain.
     pub const HANGING_DOMAIN: &str = "hangs.woad.test";
 
-    /// Listens at this address, and takes so long to say that it has a mail.
+    /// Starts listening at the given address. The acknowledgement of each email is delayed by `pause`.
     ///
     /// # Errors
-    /// When the address is taken.
+    /// When the address is in use.
     pub async fn start(at: SocketAddr, pause: Duration) -> Result<Self> {
         let listener = TcpListener::bind(at).await?;
         let sink = Self { kept: Arc::default(), unanswered: Arc::default(), held: watch::Sender::new(false) };
@@ -88,21 +88,21 @@ impl MailSink {
         let (kept, unanswered) = (Arc::clone(&sink.kept), Arc::clone(&sink.unanswered));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                // Whoever hangs up has said all.
+                // Errors are ignored: a client that disconnects has nothing more to send.
                 tokio::spawn(serve(stream, pause, Arc::clone(&kept), Arc::clone(&unanswered), held.clone()));
             }
         });
         Ok(sink)
     }
 
-    /// The section of a node's configuration that names a sink at this address.
+    /// Returns the section of a node's configuration that sends email to a sink at this address.
     #[must_use]
     pub fn section(at: SocketAddr) -> String {
         let (host, port) = (at.ip(), at.port());
         format!("[mail]\nhost = '{host}'\nport = {port}\nsecurity = 'none'\nfrom = 'Woad <iam@woad.test>'\n")
     }
 
-    /// All that came, in order.
+    /// Returns all emails received so far, in order.
     #[must_use]
     pub fn mails(&self) -> Vec<ReceivedMail> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner).clone()
@@ -113,7 +113,7 @@ impl MailSink {
         self.held.send_replace(on);
     }
 
-    /// How many mails it has whose senders don't know that yet.
+    /// Returns the number of emails that were received but not yet acknowledged to their senders.
     #[must_use]
     pub fn unanswered(&self) -> usize {
         self.unanswered.load(Ordering::SeqCst)

@@ -1,4 +1,4 @@
-//! The database of a server that a site moves away from: MariaDB in Rome's time zone, at a socket of its own.
+//! The database of a server that a site migrates from: MariaDB in the time zone `Europe/Rome`, on a private socket.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -20,16 +20,16 @@ pub struct MariaDb {
 }
 
 impl MariaDb {
-    /// Whether the programs are there.
+    /// Returns whether the MariaDB server and client programs are installed.
     #[must_use]
     pub fn is_installed() -> bool {
         Path::new(PROGRAM).exists() && tools::missing(&["mariadb", "mariadb-dump"]).is_empty()
     }
 
-    /// One that has run these files of `tests/import`.
+    /// Starts a server and loads these SQL files from `tests/import`.
     ///
     /// # Errors
-    /// When it does not start, or refuses a statement.
+    /// When the server does not start, or a statement fails.
     pub async fn start(files: &[&str]) -> Result<Self> {
         let folder = TempDir::with_prefix("woad-mariadb-")?;
         let (at, user) = (folder.path().display(), tools::line("id -un")?);
@@ -39,7 +39,7 @@ impl MariaDb {
             format!("[client]\nsocket = {at}/socket\ndefault-character-set = utf8mb4\n"),
         )?;
         let mut command = tokio::process::Command::new(PROGRAM);
-        // Without accounts and InnoDB it needs no installation, and starts at once.
+        // Without accounts and InnoDB, the server needs no installation and starts immediately.
         command.args(["--no-defaults", "--skip-networking", "--skip-grant-tables", "--skip-innodb", "--skip-sync-frm"]);
         command.args(["--default-storage-engine=MyISAM", "--character-set-server=latin1"]);
         command.args([
@@ -58,7 +58,7 @@ impl MariaDb {
         Ok(server)
     }
 
-    /// The settings by which its clients find it.
+    /// Returns the path of the option file with which clients find the server.
     #[must_use]
     pub fn settings(&self) -> PathBuf {
         self.folder.path().join("my.cnf")
@@ -71,27 +71,27 @@ impl MariaDb {
         Ok(output.stdout)
     }
 
-    /// Runs a file of `tests/import`.
+    /// Executes an SQL file from `tests/import`.
     ///
     /// # Errors
-    /// When a statement is refused.
+    /// When a statement fails.
     pub fn load(&self, file: &str) -> Result<()> {
         let file = File::open(Path::new(env!("CARGO_MANIFEST_DIR")).join("import").join(file))?;
         self.client("mariadb", &["old"], file.into()).map(drop)
     }
 
-    /// Runs statements.
+    /// Executes SQL statements.
     ///
     /// # Errors
-    /// When one is refused.
+    /// When a statement fails.
     pub fn run(&self, statements: &str) -> Result<()> {
         self.client("mariadb", &["old", "-e", statements], Stdio::null()).map(drop)
     }
 
-    /// What `mariadb-dump` writes with these options, between blanks.
+    /// Runs `mariadb-dump` with these space-separated options and returns its output.
     ///
     /// # Errors
-    /// When it fails.
+    /// When the dump fails.
     pub fn dump(&self, options: &str) -> Result<Vec<u8>> {
         let words: Vec<&str> = options.split_whitespace().chain(["old"]).collect();
         self.client("mariadb-dump", &words, Stdio::null())

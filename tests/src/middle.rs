@@ -1,5 +1,5 @@
-//! Somebody between the members who holds all their keys: TLS ends here and begins again, and what passes can be held
-//! back, swallowed or changed. What the members' own checks are worth beyond TLS is seen only so.
+//! A man-in-the-middle proxy between cluster members that has all their keys. It terminates and re-establishes TLS, and
+//! can delay, discard or corrupt the traffic. This is the only way to test the checks that members make beyond TLS.
 
 mod backlog;
 
@@ -24,16 +24,16 @@ use tokio_rustls::{TlsAcceptor, TlsConnector};
 use crate::peer::{Identity, client_config};
 use backlog::CallerFaults;
 
-/// HTTP/2's connection preface.
+/// The length of the HTTP/2 connection preface.
 const PREFACE: usize = 24;
-/// HTTP/2's frame header: 3 bytes of length, type, flags, 4 bytes of stream.
+/// The length of an HTTP/2 frame header: 3 bytes of length, the type, the flags and 4 bytes of stream ID.
 const HEADER: usize = 9;
 const DATA: u8 = 0;
 const PING: u8 = 6;
-/// Pieces held back on one connection.
+/// The maximum number of frames held back on one connection.
 const PIECES: usize = 1024;
 
-/// Takes whoever comes: it matters who they are, not whether they may.
+/// A verifier that accepts any client certificate: the proxy only needs to identify the caller, not authorize it.
 #[derive(Debug)]
 struct Anybody(Arc<rustls::crypto::CryptoProvider>);
 
@@ -78,15 +78,15 @@ impl ClientCertVerifier for Anybody {
     }
 }
 
-/// What is done to what passes.
+/// The faults that the proxy injects into the traffic.
 #[derive(Debug, Default)]
 struct Will {
-    /// The word that is corrupted in requests; empty for none.
+    /// The byte sequence that is corrupted in requests. If empty, nothing is corrupted.
     corrupted_word: Mutex<Vec<u8>>,
-    /// Answers are read and not passed on.
+    /// Whether responses are read but not forwarded.
     swallow: AtomicBool,
     swallowed: AtomicUsize,
-    /// Everything is held back for that many milliseconds, or half as much again.
+    /// The nominal delay of every frame in milliseconds. The actual delay is 0.5 to 1.5 times this value.
     hold: AtomicU64,
     callers: Mutex<BTreeMap<IpAddr, CallerFaults>>,
 }
@@ -111,7 +111,7 @@ impl Will {
         }
     }
 
-    /// When a piece of that length that came now may go on.
+    /// Returns the time at which to forward a frame of this length that has just arrived.
     fn due(&self, length: usize) -> Instant {
         let hold = self.hold.load(Ordering::Relaxed);
         let jitter = u64::try_from(length).unwrap_or_default().wrapping_mul(7_919) % (hold + 1);
@@ -119,10 +119,10 @@ impl Will {
     }
 }
 
-/// A piece, and when it may go on.
+/// The time at which to forward a frame, and its bytes.
 type Due = (Instant, Vec<u8>);
 
-/// Passes pieces on in their order, each when it is due.
+/// Forwards frames in order, each at its scheduled time.
 async fn pass(mut pieces: mpsc::Receiver<Due>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
     while let Some((due, piece)) = pieces.recv().await {
         tokio::time::sleep_until(due).await;
@@ -132,7 +132,7 @@ async fn pass(mut pieces: mpsc::Receiver<Due>, mut to: impl AsyncWrite + Unpin) 
     Ok(())
 }
 
-/// Reads an HTTP/2 frame: its type, its header and its payload.
+/// Reads an HTTP/2 frame and returns its type, header and payload.
 async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; HEADER], Vec<u8>)> {
     let mut header = [0; HEADER];
     from.read_exact(&mut header).await?;
@@ -142,7 +142,7 @@ async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; HEA
     Ok((kind, header, payload))
 }
 
-/// In front of one member's peer listener.
+/// A fault-injecting proxy in front of one member's peer listener.
 pub struct Middle {
     address: SocketAddr,
     will: Arc<Will>,
@@ -150,23 +150,24 @@ pub struct Middle {
     task: JoinHandle<()>,
 }
 
-/// Who is behind it, and whose keys it holds.
+/// The member behind the proxy, and the locations of all members' keys.
 struct Behind {
-    /// The member's listener.
+    /// The address of the member's peer listener.
     target: SocketAddr,
-    /// The member's data folder.
+    /// The member's data directory.
     own: PathBuf,
-    /// Those of all members.
+    /// The data directories of all members.
     members: Vec<PathBuf>,
     will: Arc<Will>,
 }
 
 impl Middle {
-    /// Listens at `address` for the member whose listener is `target` and whose data folder is `own`; `members` are the
-    /// folders of all. Keys are read when they are needed: a member has none before it joins.
+    /// Starts listening at `address` for the member whose peer listener is `target` and whose data directory is `own`.
+    /// `members` are the data directories of all members. Keys are read on demand, because a member has none until it
+    /// joins.
     ///
     /// # Errors
-    /// When the address is taken.
+    /// When the address is in use.
     pub async fn open(address: SocketAddr, target: SocketAddr, own: PathBuf, members: Vec<PathBuf>) -> Result<Self> {
         let listener = TcpListener::bind(address).await?;
         let (will, (cuts, cut)) = (Arc::<Will>::default(), watch::channel(0));
@@ -188,13 +189,13 @@ impl Middle {
         Ok(Self { address, will, cuts, task })
     }
 
-    /// Where it listens.
+    /// Returns the listening address.
     #[must_use]
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Changes one letter in the first occurrence of `word` in every request frame. The frame can still be parsed.
+    /// Changes one byte in the first occurrence of `word` in every request frame. The frame can still be parsed.
     pub fn corrupt(&self, word: &[u8]) {
         *self.will.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
     }
@@ -204,7 +205,7 @@ impl Middle {
         self.corrupt(&[]);
     }
 
-    /// Keeps answers to itself from now on, or no longer; what it kept is lost with the connections it came on.
+    /// Starts or stops discarding responses. Stopping also closes all connections, since the discarded frames are lost.
     pub fn swallow(&self, on: bool) {
         self.will.swallow.store(on, Ordering::Relaxed);
         if !on {
@@ -212,13 +213,13 @@ impl Middle {
         }
     }
 
-    /// How many pieces of answers were kept.
+    /// Returns the number of response frames that were discarded.
     #[must_use]
     pub fn swallowed(&self) -> usize {
         self.will.swallowed.load(Ordering::Relaxed)
     }
 
-    /// Holds everything back for half to one and a half times as long.
+    /// Delays every frame by 0.5 to 1.5 times the given duration.
     pub fn hold(&self, long: Duration) {
         self.will.hold.store(u64::try_from(long.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
@@ -240,13 +241,14 @@ impl Middle {
         self.will.callers().entry(caller).or_default().drops_requests = true;
     }
 
-    /// Undoes [`Self::hold_responses`] and [`Self::drop_requests`], and ends all connections: they may lack frames.
+    /// Undoes [`Self::hold_responses`] and [`Self::drop_requests`], and closes all connections, since they may have
+    /// lost frames.
     pub fn restore_callers(&self) {
         self.will.callers().clear();
         self.cut();
     }
 
-    /// Ends all connections.
+    /// Closes all connections.
     pub fn cut(&self) {
         self.cuts.send_modify(|cut| *cut += 1);
     }
@@ -270,7 +272,7 @@ impl Behind {
         Ok(TlsAcceptor::from(Arc::new(config)))
     }
 
-    /// The member with that certificate.
+    /// Finds the identity of the member that has this certificate.
     fn member(&self, certificate: &CertificateDer<'_>) -> Option<Identity> {
         let all = self.members.iter().filter_map(|folder| Identity::of_member(folder).ok());
         let mut all = all.filter(|identity| identity.chain.first() == Some(certificate));
@@ -300,7 +302,7 @@ impl Behind {
         }
     }
 
-    /// Requests, frame by frame.
+    /// Forwards requests frame by frame.
     async fn ask(
         &self,
         source: IpAddr,
@@ -326,7 +328,7 @@ impl Behind {
         }
     }
 
-    /// Responses, frame by frame.
+    /// Forwards responses frame by frame.
     async fn answer(
         &self,
         mut from: impl AsyncRead + Unpin,

@@ -19,40 +19,40 @@ use crate::endpoint::Endpoint;
 use crate::site::Site;
 use crate::wait::eventually;
 
-/// The host name of the realm that tests use.
+/// The host name of the main test realm.
 pub const HOST: &str = "iam.test";
 /// The host name of a second realm.
 pub const OTHER_HOST: &str = "other.test";
-/// Written to a node's log before each start.
+/// The marker written to a node's log before each start.
 pub(crate) const LIFE: &str = "---- start";
-/// Follows it where the program is not the one under test.
+/// Appended to the start marker if the program is not the one under test.
 pub(crate) const OTHER_PROGRAM: &str = " of another program";
-/// A start takes far less; a busy machine may be slow.
+/// Startup normally takes far less, but a busy machine may be slow.
 const START: Duration = Duration::from_secs(30);
-/// After this the process is taken to hang.
+/// A process that has not exited after this time is considered hung.
 const STOP: Duration = Duration::from_secs(15);
 
-/// A node: its folder, its process while there is one, and the ways to reach it.
+/// A cluster node: its directory, its process while it is running, and clients for its listeners.
 pub struct Node {
-    /// Its place in the cluster, from 0. (Its id is its own.)
+    /// The node's zero-based index in the cluster. This is not its node ID.
     pub place: usize,
-    /// Its operations socket.
+    /// The client for the node's operations socket.
     pub admin: Admin,
-    /// Its https listener.
+    /// The client for the node's HTTPS listener.
     pub https: Endpoint,
-    /// Where its https listener is.
+    /// The address of the HTTPS listener.
     pub https_address: SocketAddr,
-    /// Where its peer listener is.
+    /// The address of the peer listener.
     pub peer_address: SocketAddr,
-    /// Where it is and how it is started; a change counts from the next start, one of its configuration after
-    /// [`Self::configure`].
+    /// The node's addresses and launch settings. Changes take effect at the next start; changes to the configuration
+    /// also require [`Self::configure`].
     pub site: Site,
     folder: PathBuf,
     child: Option<Child>,
 }
 
 impl Node {
-    /// Makes folder and configuration; starts nothing.
+    /// Creates the node's directory and configuration file without starting it.
     pub(crate) fn prepare(root: &Path, place: usize, authority: &Authority, site: Site) -> Result<Self> {
         let folder = root.join(format!("node-{}", place + 1));
         fs::create_dir_all(&folder)?;
@@ -72,10 +72,10 @@ impl Node {
         Ok(node)
     }
 
-    /// Writes its configuration file as [`Self::site`] has it now.
+    /// Writes the configuration file from the current [`Self::site`].
     ///
     /// # Errors
-    /// When it can't be written.
+    /// When the file can't be written.
     pub fn configure(&self) -> Result<()> {
         let Site { https, plain, peer, advertise, node, sections, .. } = &self.site;
         let (certificate, key) = (self.folder.join("server.pem"), self.folder.join("server.key"));
@@ -93,13 +93,13 @@ impl Node {
         Ok(fs::write(self.config(), config)?)
     }
 
-    /// Its data folder.
+    /// Returns the path of the data directory.
     #[must_use]
     pub fn data(&self) -> PathBuf {
         self.site.data.clone().unwrap_or_else(|| self.folder.join("data"))
     }
 
-    /// Its configuration file.
+    /// Returns the path of the configuration file.
     #[must_use]
     pub fn config(&self) -> PathBuf {
         self.folder.join("woad.toml")
@@ -109,16 +109,16 @@ impl Node {
         self.folder.join("log")
     }
 
-    /// What it wrote to standard output and standard error, over all its lives.
+    /// Returns everything that the node wrote to standard output and standard error, across all restarts.
     #[must_use]
     pub fn log(&self) -> String {
         fs::read(self.log_path()).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default()
     }
 
-    /// Starts the process, with a join token or without; does not wait for it.
+    /// Starts the process, optionally with a join token, without waiting for it.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn start(&mut self, join_token: Option<&str>) -> Result<()> {
         ensure!(self.child.is_none(), "node {} runs already", self.place + 1);
         let mut log = File::options().create(true).append(true).open(self.log_path())?;
@@ -135,17 +135,18 @@ impl Node {
             command.env("WOAD_CLUSTER_JOIN_TOKEN_FILE", file);
         }
         command.env("RUST_BACKTRACE", "1");
-        // So `/proc/self/cwd` is another folder for each node, as a path may be on different machines.
+        // This makes `/proc/self/cwd` a different directory for each node, just as one path can be on different
+        // machines.
         command.current_dir(&self.folder);
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).kill_on_drop(true);
         self.child = Some(command.spawn()?);
         Ok(())
     }
 
-    /// Runs the node's program to its end with further words, `recover` for example, where the node lives.
+    /// Runs the node's program to completion with additional arguments, such as `recover`, in the node's environment.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn run(&self, words: &[&str]) -> Result<std::process::Output> {
         let mut command = self.site.command()?.into_std();
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
@@ -154,10 +155,10 @@ impl Node {
         Ok(command.arg("--config").arg(self.config()).args(words).stdin(Stdio::null()).output()?)
     }
 
-    /// The process id, while it runs.
+    /// Returns the process ID.
     ///
     /// # Errors
-    /// When it does not.
+    /// When the process is not running.
     pub fn process(&self) -> Result<u32> {
         self.child.as_ref().and_then(Child::id).context("the node does not run")
     }
@@ -166,10 +167,10 @@ impl Node {
         Pid::from_raw(i32::try_from(self.process()?)?).context("no process id")
     }
 
-    /// Whether the process runs.
+    /// Returns whether the process is running.
     ///
     /// # Errors
-    /// When the kernel does not say.
+    /// When the process status can't be queried.
     pub fn runs(&mut self) -> Result<bool> {
         Ok(match &mut self.child {
             Some(child) => child.try_wait()?.is_none(),
@@ -177,53 +178,53 @@ impl Node {
         })
     }
 
-    /// SIGKILL; returns when the process is gone.
+    /// Sends SIGKILL and waits for the process to exit.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub async fn kill(&mut self) -> Result<()> {
         self.kill_now()?;
         self.exited().await.map(drop)
     }
 
-    /// SIGKILL, without waiting.
+    /// Sends SIGKILL without waiting.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub fn kill_now(&self) -> Result<()> {
         Ok(kill_process(self.pid()?, Signal::KILL)?)
     }
 
-    /// SIGSTOP.
+    /// Pauses the process with SIGSTOP.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub fn pause(&self) -> Result<()> {
         Ok(kill_process(self.pid()?, Signal::STOP)?)
     }
 
-    /// SIGCONT.
+    /// Resumes the process with SIGCONT.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub fn wake(&self) -> Result<()> {
         Ok(kill_process(self.pid()?, Signal::CONT)?)
     }
 
-    /// SIGTERM; returns the exit status and how long the stop took.
+    /// Sends SIGTERM, and returns the exit status and the time that the shutdown took.
     ///
     /// # Errors
-    /// When it does not run, or does not stop.
+    /// When the process is not running, or does not exit.
     pub async fn terminate(&mut self) -> Result<(ExitStatus, Duration)> {
         let start = Instant::now();
         kill_process(self.pid()?, Signal::TERM)?;
         Ok((self.exited().await?, start.elapsed()))
     }
 
-    /// Waits for the process to end by itself.
+    /// Waits for the process to exit.
     ///
     /// # Errors
-    /// When it does not.
+    /// When it does not exit in time.
     pub async fn exited(&mut self) -> Result<ExitStatus> {
         let child = self.child.as_mut().context("the node does not run")?;
         let status = tokio::time::timeout(STOP, child.wait()).await.context("the process does not end")??;
@@ -231,10 +232,10 @@ impl Node {
         Ok(status)
     }
 
-    /// Waits until the node says it is ready; tells how long that took.
+    /// Waits until the node reports that it is ready, and returns the time that took.
     ///
     /// # Errors
-    /// When it does not within 30 s, or its process ends.
+    /// When the node is not ready within 30 s, or its process exits.
     pub async fn ready(&mut self) -> Result<Duration> {
         let what = format!("node {} is ready", self.place + 1);
         let start = Instant::now();
@@ -249,27 +250,27 @@ impl Node {
         }
     }
 
-    /// Waits until the operations socket answers.
+    /// Waits until the operations socket responds.
     ///
     /// # Errors
-    /// When it does not within 30 s.
+    /// When it does not respond within 30 s.
     pub async fn listens(&self) -> Result<()> {
         let look = async || self.admin.get("/livez").await.ok().map(drop);
         eventually("the operations socket answers", START, look).await.map(drop)
     }
 
-    /// The cluster as this node sees it.
+    /// Returns the cluster status as this node sees it.
     ///
     /// # Errors
-    /// When it does not say.
+    /// When the request fails.
     pub async fn status(&self) -> Result<Value> {
         self.admin.show("/v1/cluster").await
     }
 
-    /// A number of [`Self::status`].
+    /// Returns a numeric field of [`Self::status`].
     ///
     /// # Errors
-    /// When it is not there.
+    /// When the request fails or the field is missing.
     pub async fn figure(&self, name: &str) -> Result<u64> {
         self.status().await?.get(name).and_then(Value::as_u64).with_context(|| format!("no {name} in the status"))
     }

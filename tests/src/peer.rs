@@ -1,4 +1,5 @@
-//! A stranger, or a member gone astray, at a node's peer port: gRPC by hand, over TLS with any certificate or none.
+//! A hand-written gRPC client for a node's peer port, acting as an outsider or a misbehaving member. It connects over
+//! TLS with any client certificate or none.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -21,27 +22,27 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-/// Every call must be answered or cut off by then.
+/// Every call must get a response or be disconnected within this time.
 const PATIENCE: Duration = Duration::from_secs(8);
 
-/// Key and certificate chain.
+/// A private key and its certificate chain.
 pub struct Identity {
     pub(crate) key: PrivateKeyDer<'static>,
     pub(crate) chain: Vec<CertificateDer<'static>>,
 }
 
 impl Identity {
-    /// The one of a member, taken from its data folder.
+    /// Loads a member's identity from its data directory.
     ///
     /// # Errors
-    /// When it is not there.
+    /// When the identity can't be read.
     pub fn of_member(data: &Path) -> Result<Self> {
         let pem = fs::read(data.join("peer").join("peer.pem"))?;
         let chain = CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>()?;
         Ok(Self { key: PrivateKeyDer::from_pem_slice(&pem)?, chain })
     }
 
-    /// One that says what a member's would and is signed by nobody.
+    /// Generates a self-signed identity that claims to be the given member.
     ///
     /// # Errors
     /// When the crypto provider fails.
@@ -56,7 +57,7 @@ impl Identity {
     }
 }
 
-/// Believes every server: whoever attacks does.
+/// A verifier that accepts any server certificate, as an attacker would.
 #[derive(Debug)]
 struct Credulous(Arc<CryptoProvider>);
 
@@ -95,14 +96,14 @@ impl ServerCertVerifier for Credulous {
     }
 }
 
-/// How a call ended.
+/// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Called {
-    /// With this gRPC status.
+    /// The call returned this gRPC status.
     Status(u16),
-    /// With an HTTP status and no gRPC status.
+    /// The call returned this HTTP status and no gRPC status.
     Http(u16),
-    /// The connection was refused or cut.
+    /// The connection was refused or closed.
     CutOff,
 }
 
@@ -129,7 +130,7 @@ pub async fn call(at: SocketAddr, identity: Option<&Identity>, method: &str, mes
     Ok(outcome.with_context(|| format!("{method} hangs {phase}"))?.unwrap_or(Called::CutOff))
 }
 
-/// What a client of the peer port uses that believes every server.
+/// Builds a TLS client configuration for the peer port that accepts any server certificate.
 pub(crate) fn client_config(identity: Option<&Identity>) -> Result<ClientConfig> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let builder = ClientConfig::builder_with_provider(Arc::clone(&provider))
@@ -159,7 +160,8 @@ async fn exchange(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> R
         .header("content-type", "application/grpc")
         .header("te", "trailers")
         .body(Full::new(Bytes::from(framed)))?;
-    // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+    // The request is queued before the connection task starts: a request that is queued while the connection closes can
+    // wait forever (hyper issue 4122).
     let response = sender.send_request(request);
     tokio::spawn(connection);
     let (parts, body) = response.await?.into_parts();
@@ -169,7 +171,7 @@ async fn exchange(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> R
     Ok(status.map_or(Called::Http(parts.status.as_u16()), Called::Status))
 }
 
-/// `Hello` in the name of a node.
+/// Encodes a `Hello` message that claims to come from the given node.
 #[must_use]
 pub fn hello(cluster: &str, node: u8) -> Vec<u8> {
     let mut message = vec![0x0a, u8::try_from(cluster.len()).unwrap_or_default()];

@@ -1,4 +1,4 @@
-//! People, made as an operator makes them.
+//! Test users, created through the admin API.
 
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
@@ -6,25 +6,25 @@ use serde_json::{Value, json};
 use crate::admin::Admin;
 use crate::realm::Realm;
 
-/// The password of people whose test does not care.
+/// The default password of test users.
 pub const PASSWORD: &str = "gentle winter 47 harbour";
 
-/// Somebody who can sign in.
+/// A user who can sign in.
 #[derive(Clone, Debug)]
 pub struct Person {
-    /// The id, `sub` in tokens.
+    /// The user ID, which is `sub` in tokens.
     pub id: String,
-    /// What is typed at the login page.
+    /// The user name to enter on the login page.
     pub user_name: String,
     /// The password.
     pub password: String,
 }
 
 impl Person {
-    /// Makes one who can sign in with [`PASSWORD`].
+    /// Creates a user who can sign in with [`PASSWORD`].
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn create(admin: &Admin, realm: &Realm, user_name: &str) -> Result<Self> {
         let body = json!({
             "user_name": user_name,

@@ -1,4 +1,4 @@
-//! Bytes on a TLS connection to the https listener, for requests that no client library would send.
+//! Raw TLS connections to the HTTPS listener, for requests that no client library would send.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -15,27 +15,27 @@ use tokio_rustls::client::TlsStream;
 
 use crate::node::HOST;
 
-/// No answer may take longer (the catalogue of bad input says 2 s; a busy machine gets more).
+/// No response may take longer. The catalogue of bad input specifies 2 s; the rest is a margin for busy machines.
 const PATIENCE: Duration = Duration::from_secs(8);
 
-/// A connection.
+/// A TLS connection that sends raw bytes.
 pub struct Raw {
     stream: TlsStream<TcpStream>,
     seen: Vec<u8>,
 }
 
-/// A raw answer.
+/// A response read from a raw connection.
 #[derive(Clone, Debug)]
 pub struct RawAnswer {
-    /// The status code; 0 when the connection ended without an answer.
+    /// The status code, or 0 if the connection was closed without a response.
     pub status: u16,
-    /// Status line and headers, in lower case.
+    /// The status line and headers, in lower case.
     pub head: String,
-    /// The body, as far as it is UTF-8.
+    /// The body, decoded as UTF-8 with invalid bytes replaced.
     pub body: String,
 }
 
-/// TLS for a client that trusts that authority and speaks one protocol.
+/// Builds a TLS connector that trusts the given CA and offers a single ALPN protocol.
 ///
 /// # Errors
 /// When the certificate is unusable.
@@ -52,20 +52,21 @@ pub fn connector(authority: &str, alpn: &[u8]) -> Result<TlsConnector> {
 }
 
 impl Raw {
-    /// Connects and shakes hands.
+    /// Connects and completes the TLS handshake.
     ///
     /// # Errors
-    /// When that fails.
+    /// When the connection or the handshake fails.
     pub async fn connect(address: SocketAddr, authority: &str, alpn: &[u8]) -> Result<Self> {
         let tcp = TcpStream::connect(address).await?;
         let stream = connector(authority, alpn)?.connect(ServerName::try_from(HOST)?, tcp).await?;
         Ok(Self { stream, seen: Vec::new() })
     }
 
-    /// Sends bytes. That the other side has closed meanwhile is no error: what it said before counts.
+    /// Sends bytes. It is not an error if the server has closed the connection meanwhile: what matters is the response
+    /// that it sent before.
     ///
     /// # Errors
-    /// When they are not taken in time.
+    /// When the server does not read the bytes in time.
     pub async fn send(&mut self, bytes: &[u8]) -> Result<()> {
         let write = async {
             let _ = self.stream.write_all(bytes).await;
@@ -74,10 +75,10 @@ impl Raw {
         tokio::time::timeout(PATIENCE, write).await.context("the request is not read")
     }
 
-    /// Reads one answer.
+    /// Reads one response.
     ///
     /// # Errors
-    /// When none comes in time.
+    /// When no response arrives in time.
     pub async fn answer(&mut self) -> Result<RawAnswer> {
         tokio::time::timeout(PATIENCE, self.read_answer()).await.context("no answer")
     }
@@ -95,7 +96,7 @@ impl Raw {
         }
     }
 
-    /// An answer whose announced body has arrived.
+    /// Removes a response from the buffer, if its whole body has arrived.
     fn complete(&mut self) -> Option<RawAnswer> {
         let end = self.seen.windows(4).position(|four| four == b"\r\n\r\n")? + 4;
         let head = String::from_utf8_lossy(self.seen.get(..end)?).to_ascii_lowercase();
@@ -114,7 +115,7 @@ impl Raw {
         RawAnswer { status, head: text, body: String::new() }
     }
 
-    /// Whether the other side ends the connection now.
+    /// Waits for the server to close the connection, and returns whether it did so in time.
     pub async fn closes(&mut self) -> bool {
         let drained = async {
             let mut buffer = [0; 4096];

@@ -1,33 +1,33 @@
-//! A realm and its clients, made as an operator makes them.
+//! Test realms and their clients, created through the admin API.
 
 use anyhow::{Context as _, Result};
 use serde_json::{Value, json};
 
 use crate::admin::Admin;
 
-/// A client with its secret.
+/// The credentials of an OAuth client.
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// Its id.
+    /// The client ID.
     pub id: String,
-    /// Its secret.
+    /// The client secret.
     pub secret: String,
 }
 
-/// A realm in which tests make clients.
+/// A realm in which tests create clients.
 #[derive(Clone, Debug)]
 pub struct Realm {
-    /// Its id.
+    /// The realm ID.
     pub id: String,
-    /// Its issuer.
+    /// The issuer URL.
     pub issuer: String,
 }
 
 impl Realm {
-    /// Makes a realm that answers under these hosts; the first one is its issuer's.
+    /// Creates a realm that is served under these hosts. The first one is the issuer's host.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn create(admin: &Admin, id: &str, hosts: &[String], settings: Value) -> Result<Self> {
         let issuer = format!("https://{}", hosts.first().context("a realm needs a host")?);
         let body = json!({"id": id, "issuer": issuer, "hosts": hosts, "settings": settings});
@@ -35,19 +35,19 @@ impl Realm {
         Ok(Self { id: id.to_owned(), issuer })
     }
 
-    /// The host of its issuer.
+    /// Returns the issuer's host.
     #[must_use]
     pub fn host(&self) -> &str {
         self.issuer.trim_start_matches("https://")
     }
 
-    /// The path of a client, or of what is below it.
+    /// Returns the admin API path of a client, or of a resource below it.
     #[must_use]
     pub fn client_path(&self, id: &str) -> String {
         format!("/v1/realms/{}/clients/{id}", self.id)
     }
 
-    /// The body that makes a client which may do what tests ask for.
+    /// Builds the request body for a client with the grant type, scopes and permissions that most tests need.
     #[must_use]
     pub fn client_body(id: &str) -> Value {
         json!({"client_id": id, "client": {
@@ -58,19 +58,19 @@ impl Realm {
         }})
     }
 
-    /// Makes a client.
+    /// Creates a client with the default settings for tests.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn client(&self, admin: &Admin, id: &str) -> Result<Client> {
         self.client_of(admin, &Self::client_body(id)).await
     }
 
-    /// Makes the client that `body` describes, with an id of the node's choice if it names none; a public one has an
+    /// Creates the client that `body` describes. The node generates an ID if the body has none. A public client has an
     /// empty secret.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn client_of(&self, admin: &Admin, body: &Value) -> Result<Client> {
         let path = format!("/v1/realms/{}/clients", self.id);
         let made = admin.post(&path, body).await?.expect(201)?.json()?;

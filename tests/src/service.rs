@@ -1,4 +1,4 @@
-//! A service that holds a key instead of a secret.
+//! An OAuth client that authenticates with a private key instead of a secret.
 
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -14,23 +14,22 @@ use crate::answer::Answer;
 use crate::endpoint::Endpoint;
 use crate::realm::Realm;
 
-/// How long its assertions live, s.
 const LIFE: u64 = 600;
 
-/// A client that authenticates by `private_key_jwt`.
+/// A client that authenticates with `private_key_jwt`.
 #[derive(Clone, Debug)]
 pub struct Service {
-    /// Its id.
+    /// The client ID.
     pub id: String,
     issuer: String,
     key: Arc<KeyPair>,
 }
 
 impl Service {
-    /// Makes its key, and registers the public half.
+    /// Generates a key pair and registers a client with the public key.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn create(admin: &Admin, realm: &Realm, id: &str) -> Result<Self> {
         let key = KeyPair::generate_for(&PKCS_ED25519)?;
         let mut body = Realm::client_body(id);
@@ -41,10 +40,10 @@ impl Service {
         Ok(Self { id: id.to_owned(), issuer: realm.issuer.clone(), key: Arc::new(key) })
     }
 
-    /// Says who it is. `jti` makes that different from all it said before.
+    /// Signs a client assertion. `jti` distinguishes it from all earlier assertions.
     ///
     /// # Errors
-    /// When it can't be signed.
+    /// When signing fails.
     pub fn assertion(&self, jti: &str) -> Result<String> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
         let claims = json!({
@@ -53,10 +52,10 @@ impl Service {
         self.sign(&json!({"alg": "EdDSA"}), &claims)
     }
 
-    /// A proof for the token endpoint that its sender holds the key (RFC 9449).
+    /// Signs a DPoP proof for the token endpoint (RFC 9449).
     ///
     /// # Errors
-    /// When the clock or the key fails.
+    /// When reading the clock or signing fails.
     pub fn proof(&self, jti: &str) -> Result<String> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
         let jwk =
@@ -73,7 +72,7 @@ impl Service {
         Ok(format!("{signing}.{signature}"))
     }
 
-    /// What it posts for a token.
+    /// Builds the form of a token request with a client assertion.
     #[must_use]
     pub const fn token_form(assertion: &str) -> [(&str, &str); 3] {
         [
@@ -83,10 +82,10 @@ impl Service {
         ]
     }
 
-    /// Asks for a token.
+    /// Sends a token request with a client assertion.
     ///
     /// # Errors
-    /// When there is no answer.
+    /// When no response arrives.
     pub async fn ask_token(&self, at: &Endpoint, assertion: &str) -> Result<Answer> {
         at.post_form("/token", &Self::token_form(assertion)).await
     }

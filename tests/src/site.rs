@@ -1,4 +1,4 @@
-//! Where a node is, and how its process is started.
+//! The addresses and launch settings of a node.
 
 use std::ffi::OsString;
 use std::net::SocketAddr;
@@ -10,33 +10,33 @@ use tokio::process::Command;
 use crate::ports;
 use crate::program::program;
 
-/// A place for a node: loopback, or a network namespace and a disk that a test made.
+/// The specification of a node, which runs on loopback or in a network namespace and on a disk that the test created.
 #[derive(Clone, Debug)]
 pub struct Site {
-    /// Of its https listener.
+    /// The address of the HTTPS listener.
     pub https: SocketAddr,
-    /// Whether that listener speaks plain HTTP, which [`Node::https`](crate::Node::https) does not.
+    /// Whether that listener uses plain HTTP, which [`Node::https`](crate::Node::https) does not support.
     pub plain: bool,
-    /// Of its peer listener.
+    /// The address of the peer listener.
     pub peer: SocketAddr,
-    /// What the other nodes connect to, when that is not the listener itself.
+    /// The address that other nodes connect to, if it differs from that of the peer listener.
     pub advertise: Option<SocketAddr>,
-    /// Its data folder; `None`: `data` in its own folder.
+    /// The data directory. `None` uses `data` in the node's own directory.
     pub data: Option<PathBuf>,
-    /// The node's program, when it is not the one under test: that of an earlier release.
+    /// The program to run instead of the one under test, such as that of an earlier release.
     pub program: Option<PathBuf>,
-    /// Program and arguments that start the node's program, `nsenter` for example. It must become that program, so that
-    /// signals reach it.
+    /// A wrapper command with its arguments that starts the node's program, such as `nsenter`. It must `exec` that
+    /// program, so that signals reach it.
     pub wrapper: Vec<OsString>,
-    /// Variables of the process, beside its parent's.
+    /// Environment variables to set in addition to the inherited ones.
     pub environment: Vec<(String, String)>,
-    /// Further lines of its section `[node]`.
+    /// Additional lines for the `[node]` section of the configuration.
     pub node: String,
-    /// Further sections of its configuration.
+    /// Additional sections of the configuration.
     pub sections: String,
 }
 
-/// What starts a program behind the words of another one that becomes it, `taskset -c 0` for example.
+/// Builds a command that runs a program through a wrapper that `exec`s it, such as `taskset -c 0`.
 #[must_use]
 pub fn behind(wrapper: &[OsString], program: &Path) -> Command {
     let Some((first, rest)) = wrapper.split_first() else { return Command::new(program) };
@@ -46,7 +46,7 @@ pub fn behind(wrapper: &[OsString], program: &Path) -> Command {
 }
 
 impl Site {
-    /// At these addresses, everything else as usual.
+    /// Creates a specification with these addresses and default settings.
     #[must_use]
     pub fn at(https: SocketAddr, peer: SocketAddr) -> Self {
         let (wrapper, environment) = (Vec::new(), Vec::new());
@@ -65,18 +65,18 @@ impl Site {
         }
     }
 
-    /// On loopback, at ports nobody listens at.
+    /// Creates a specification with unused loopback ports.
     ///
     /// # Errors
-    /// When the machine has none left.
+    /// When no free port is found.
     pub fn loopback() -> Result<Self> {
         Ok(Self::at(ports::free()?, ports::free()?))
     }
 
-    /// What starts the node's program here.
+    /// Builds the command that starts the node's program.
     ///
     /// # Errors
-    /// When it was not built.
+    /// When the program was not built.
     pub(crate) fn command(&self) -> Result<Command> {
         let program = self.program.clone().map_or_else(|| program("woad"), Ok)?;
         let mut command = behind(&self.wrapper, &program);
@@ -84,7 +84,7 @@ impl Site {
         Ok(command)
     }
 
-    /// Checks that nobody else is at these addresses.
+    /// Checks that no two nodes have the same HTTPS address or the same peer address.
     pub(crate) fn distinct(sites: &[Self]) -> Result<()> {
         for (at, site) in sites.iter().enumerate() {
             let again = sites.iter().skip(at + 1).any(|other| other.https == site.https || other.peer == site.peer);

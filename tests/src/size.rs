@@ -1,6 +1,7 @@
-//! How large a test is.
+//! The choice between the quick and the full size of a test.
 
-/// The first value in the gate, where a test has the smallest size that can fail; the second by `make test-full`.
+/// Returns the first value in a regular run, where a test has the smallest size that can fail, and the second under
+/// `make test-full`.
 #[must_use]
 pub fn sized<T>(gate: T, full: T) -> T {
     if std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1") { full } else { gate }

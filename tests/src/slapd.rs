@@ -1,4 +1,4 @@
-//! A directory: `slapd` on loopback, with a configuration and a database of its own.
+//! An LDAP directory for tests: `slapd` on loopback, with its own configuration and database.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -23,8 +23,8 @@ use crate::{ports, tools};
 
 const PROGRAM: &str = "/usr/sbin/slapd";
 
-/// `woad` may read everything in pages, `limited` twelve entries. As many servers do, it lets in whoever names an entry and no
-/// password.
+/// The account `woad` may read all entries with paging, and `limited` at most twelve. Like many servers, this one
+/// accepts a bind with a DN and an empty password.
 const CONFIGURATION: &str = "include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
 include /etc/ldap/schema/inetorgperson.schema
@@ -47,7 +47,7 @@ access to attrs=userPassword by anonymous auth
 access to * by users read
 ";
 
-/// A running server.
+/// A running `slapd` server.
 pub struct Slapd {
     plain: SocketAddr,
     secure: SocketAddr,
@@ -57,16 +57,16 @@ pub struct Slapd {
 }
 
 impl Slapd {
-    /// The password of the accounts that search.
+    /// The password of the bind DNs.
     pub const SECRET: &str = "s3cret of the directory";
 
-    /// Whether the programs are there.
+    /// Returns whether `slapd` and the LDAP client tools are installed.
     #[must_use]
     pub fn is_installed() -> bool {
         Path::new(PROGRAM).exists() && tools::missing(&["ldapmodify"]).is_empty()
     }
 
-    /// The entry of somebody who signs in with [`PASSWORD`], below this name.
+    /// Builds the LDIF entry of a user with this DN, who signs in with [`PASSWORD`].
     #[must_use]
     pub fn person_at(dn: &str, uid: &str) -> String {
         let dn = BASE64_STANDARD.encode(dn);
@@ -76,19 +76,20 @@ impl Slapd {
         )
     }
 
-    /// The same below [the usual name](Self::dn).
+    /// Builds the LDIF entry of a user with [the default DN](Self::dn).
     #[must_use]
     pub fn person(uid: &str) -> String {
         Self::person_at(&Self::dn(uid), uid)
     }
 
-    /// The usual name of somebody's entry.
+    /// Returns the default DN of a user.
     #[must_use]
     pub fn dn(uid: &str) -> String {
         format!("uid={uid},dc=lab")
     }
 
-    /// The entry `cn=NAME,dc=lab` of a group. Its schema wants a member, so the root is in all.
+    /// Builds the LDIF entry of the group `cn=NAME,dc=lab`. The schema requires a member, so the root DN is in every
+    /// group.
     pub fn group(name: &str, members: impl IntoIterator<Item = String>) -> String {
         let start = format!("dn: cn={name},dc=lab\nobjectClass: groupOfNames\ncn: {name}\nmember: cn=root,dc=lab\n");
         let entry = members.into_iter().fold(start, |mut entry, dn| {
@@ -99,10 +100,10 @@ impl Slapd {
         entry + "\n"
     }
 
-    /// One with these entries, and a certificate of this authority.
+    /// Starts a server with these entries and a certificate from the given CA.
     ///
     /// # Errors
-    /// When they are refused, or it does not start.
+    /// When the entries are rejected, or the server does not start.
     pub async fn start(entries: &str, authority: &Authority) -> Result<Self> {
         let folder = TempDir::with_prefix("woad-slapd-")?;
         let at = folder.path().to_string_lossy().into_owned();
@@ -120,10 +121,10 @@ impl Slapd {
         Ok(slapd)
     }
 
-    /// Starts it again.
+    /// Starts the stopped server again.
     ///
     /// # Errors
-    /// When it does not.
+    /// When the server does not start.
     pub async fn resume(&mut self) -> Result<()> {
         let mut command = Command::new(PROGRAM);
         command.args(["-d", "0", "-h", &format!("{} {}", self.starttls(), self.ldaps()), "-f"]);
@@ -139,23 +140,23 @@ impl Slapd {
         Ok(kill_process(pid.context("slapd does not run")?, signal)?)
     }
 
-    /// Ends it.
+    /// Stops the server.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub async fn stop(&mut self) -> Result<()> {
         self.signal(Signal::TERM)?;
         self.child.take().context("slapd does not run")?.wait().await?;
         Ok(())
     }
 
-    /// Has it take connections, and answer nothing.
+    /// Pauses the server, so that connections are accepted but get no response.
     ///
     /// # Errors
-    /// When it does not run.
+    /// When the process is not running.
     pub async fn hang(&self) -> Result<()> {
         self.signal(Signal::STOP)?;
-        // Until each thread has stopped, one may still answer the beginning of a request.
+        // Until every thread has stopped, one of them may still respond to the start of a request.
         let threads = format!("/proc/{}/task", self.child.as_ref().and_then(Child::id).context("slapd does not run")?);
         let is_stopped = |thread: std::fs::DirEntry| {
             std::fs::read_to_string(thread.path().join("status")).is_ok_and(|status| status.contains("State:\tT"))
@@ -164,19 +165,19 @@ impl Slapd {
         crate::wait::eventually("slapd has stopped", std::time::Duration::from_secs(30), look).await.map(drop)
     }
 
-    /// Its address for TLS.
+    /// Returns the URL for LDAP over TLS.
     #[must_use]
     pub fn ldaps(&self) -> String {
         format!("ldaps://{}", self.secure)
     }
 
-    /// Its address for STARTTLS.
+    /// Returns the URL for STARTTLS.
     #[must_use]
     pub fn starttls(&self) -> String {
         format!("ldap://{}", self.plain)
     }
 
-    /// The settings of an identity manager that reads it.
+    /// Returns the settings of an identity source that reads this directory.
     #[must_use]
     pub fn settings(&self) -> Value {
         json!({
@@ -185,10 +186,10 @@ impl Slapd {
         })
     }
 
-    /// Adds entries, or makes the changes that an LDIF names.
+    /// Adds the entries or applies the changes in an LDIF text.
     ///
     /// # Errors
-    /// When one is refused.
+    /// When a change is rejected.
     pub fn modify(&self, ldif: &str) -> Result<()> {
         let file = self.folder.path().join("change.ldif");
         fs::write(&file, ldif)?;

@@ -1,4 +1,4 @@
-//! Disks that are soon full.
+//! Small disks for testing how nodes handle a full disk.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -9,14 +9,14 @@ use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 use crate::exercised::not_exercised;
 
-/// A disk of its own over a folder, in memory.
+/// A small in-memory file system that is mounted on a directory.
 pub struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Mounts one of that size, `256M` for example. `None`: this machine doesn't let us.
+    /// Mounts a file system of the given size, such as `256M`. Returns `None` if this machine doesn't allow it.
     ///
     /// # Errors
-    /// When the folder can't be made, or everything must be exercised.
+    /// When the directory can't be created, or mounting fails and skipping tests is not allowed.
     pub fn over(folder: &Path, size: &str) -> Result<Option<Self>> {
         fs::create_dir_all(folder)?;
         let mut command = Command::new("mount");
@@ -32,10 +32,10 @@ impl SmallDisk {
         self.0.join("filler")
     }
 
-    /// Fills it until so many KiB are free.
+    /// Fills the disk until only `leave_kib` KiB are free.
     ///
     /// # Errors
-    /// When the system refuses.
+    /// When the space can't be allocated.
     pub fn fill(&self, leave_kib: u64) -> Result<()> {
         self.free();
         let disk = statvfs(&self.0)?;
@@ -45,7 +45,7 @@ impl SmallDisk {
         Ok(fallocate(&file, FallocateFlags::empty(), 0, length)?)
     }
 
-    /// Gives back what [`Self::fill`] took, if it did.
+    /// Releases the space that [`Self::fill`] allocated, if any.
     pub fn free(&self) {
         drop(fs::remove_file(self.filler()));
     }

@@ -1,4 +1,4 @@
-//! What a node reads in every table that can be asked for.
+//! Reads a node's replicated state, as far as the admin API exposes it.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use serde_json::Value;
 
 use crate::node::Node;
 
-/// Everything a node's operations socket shows of the replicated state, by path.
+/// Returns all replicated state that a node's operations socket exposes, keyed by request path.
 ///
 /// # Errors
-/// When the node does not answer.
+/// When the node does not respond.
 pub async fn state_of(node: &Node) -> Result<BTreeMap<String, Value>> {
     let mut state = BTreeMap::new();
     let realms = node.admin.show("/v1/realms").await?;
@@ -46,7 +46,7 @@ pub async fn state_of(node: &Node) -> Result<BTreeMap<String, Value>> {
     Ok(state)
 }
 
-/// All pages of a list; the ids in it.
+/// Reads all pages of a list into `state`, and returns the IDs of its items.
 async fn pages(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<Vec<String>> {
     let mut ids = Vec::new();
     let mut query = String::new();
@@ -64,7 +64,7 @@ async fn pages(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> 
     }
 }
 
-/// All pages of an audit chain.
+/// Reads all pages of an audit chain into `state`.
 async fn chain(node: &Node, path: &str, state: &mut BTreeMap<String, Value>) -> Result<()> {
     let mut from = 1;
     loop {

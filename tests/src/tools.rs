@@ -1,14 +1,14 @@
-//! Programs of this machine that tests use.
+//! Helpers for running programs that are installed on this machine.
 
 use std::ffi::OsStr;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
 
-/// Runs a program to its end; what it wrote.
+/// Runs a program to completion and returns its standard output.
 ///
 /// # Errors
-/// When it can't be started or fails.
+/// When the program can't be started or fails.
 pub fn run<S: AsRef<OsStr>>(program: &str, words: &[S]) -> Result<String> {
     let output = Command::new(program).args(words).stdin(Stdio::null()).output().context(program.to_owned())?;
     let words: Vec<_> = words.iter().map(|word| word.as_ref().to_string_lossy()).collect();
@@ -17,17 +17,17 @@ pub fn run<S: AsRef<OsStr>>(program: &str, words: &[S]) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// The same with the words in one line.
+/// Like [`run`], but takes the program and its arguments as one whitespace-separated line.
 ///
 /// # Errors
-/// As [`run`].
+/// Same as [`run`].
 pub fn line(words: &str) -> Result<String> {
     let words: Vec<&str> = words.split_ascii_whitespace().collect();
     let (program, rest) = words.split_first().context("no program")?;
     run(program, rest)
 }
 
-/// Those of these programs that are not on the search path.
+/// Returns those of the given programs that are not on `PATH`.
 #[must_use]
 pub fn missing(programs: &[&'static str]) -> Vec<&'static str> {
     let path = std::env::var_os("PATH").unwrap_or_default();

@@ -1,4 +1,4 @@
-//! How a browser reaches the provider.
+//! Transports that connect the test browser to the provider.
 
 use anyhow::{Context as _, Result};
 use http::Method;
@@ -7,9 +7,9 @@ use http::header::COOKIE;
 use crate::answer::Answer;
 use crate::endpoint::Endpoint;
 
-/// What brings a browser's requests to the provider.
+/// A transport that carries a browser's requests to the provider.
 pub trait Transport {
-    /// Sends a request with these cookies, if there are any, and posts the form, if there is one; reads the whole answer.
+    /// Sends a request with the given cookies and form, if any, and reads the whole response.
     fn exchange(
         &mut self,
         method: Method,
@@ -19,7 +19,7 @@ pub trait Transport {
     ) -> impl Future<Output = Result<Answer>> + Send;
 }
 
-/// Nodes that get a request each in turn.
+/// A transport that sends each request to the next node.
 #[derive(Clone, Debug)]
 pub struct RoundRobin {
     nodes: Vec<Endpoint>,
@@ -31,7 +31,7 @@ impl RoundRobin {
         Self { nodes: nodes.to_vec(), next: 0 }
     }
 
-    /// The same turn among other nodes.
+    /// Returns a transport for other nodes that continues from the same round-robin position.
     pub(crate) fn among(&self, nodes: &[Endpoint]) -> Self {
         Self { nodes: nodes.to_vec(), ..*self }
     }

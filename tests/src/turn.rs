@@ -1,5 +1,6 @@
-//! One cluster at a time within a process: three nodes already fill a small machine, and a test under `cargo test` is
-//! a thread. (Under nextest, tests are processes and `.config/nextest.toml` says which run at once.)
+//! A lock that allows one cluster at a time per process: three nodes already saturate a small machine, and `cargo test`
+//! runs tests as threads. (Under nextest, tests are processes, and `.config/nextest.toml` controls which run
+//! concurrently.)
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 static TURN: std::sync::LazyLock<Arc<Semaphore>> = std::sync::LazyLock::new(|| Arc::new(Semaphore::new(1)));
 
-/// Waits until no other test of this process has a cluster.
+/// Waits until no other test in this process has a cluster.
 pub(crate) async fn take() -> Result<OwnedSemaphorePermit> {
     Ok(Arc::clone(&TURN).acquire_owned().await?)
 }

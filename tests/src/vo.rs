@@ -1,4 +1,4 @@
-//! The VO `test.vo`, with the certificates of `tests/voms`: Alice is a member with two groups and two roles, nobody else is.
+//! The VO `test.vo`, with the certificates in `tests/voms`. Its only member is Alice, who has two groups and two roles.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -13,26 +13,27 @@ use crate::admin::Admin;
 use crate::person::Person;
 use crate::realm::Realm;
 
-/// The name that stands in every attribute certificate.
+/// The host name that appears in every attribute certificate.
 const HOST: &str = "voms.test.example";
 const VO: &str = "test.vo";
 
-/// What nodes need to serve it.
+/// The files and settings that nodes need to serve the test VO.
 pub struct TestVo {
     folder: TempDir,
 }
 
 impl TestVo {
-    /// Certificates, keys, and the acceptance script.
+    /// Returns the directory with the certificates, the keys and the acceptance script.
     #[must_use]
     pub fn vectors() -> PathBuf {
         Path::new(env!("CARGO_MANIFEST_DIR")).join("voms")
     }
 
-    /// Places the server's key where only its owner may read it, and the authorities where a test may change them.
+    /// Copies the server key to a file that only its owner can read, and the CA certificates to a directory that a test
+    /// may modify.
     ///
     /// # Errors
-    /// When they can't be written.
+    /// When the files can't be written.
     pub fn new() -> Result<Self> {
         let folder = TempDir::with_prefix("woad-vo-")?;
         fs::create_dir(folder.path().join("certificates"))?;
@@ -50,13 +51,13 @@ impl TestVo {
         fs::read_to_string(Self::vectors().join("pki").join(name)).with_context(|| name.to_owned())
     }
 
-    /// The folder of authorities that its nodes read.
+    /// Returns the directory of CA certificates that the nodes read.
     #[must_use]
     pub fn authorities(&self) -> PathBuf {
         self.folder.path().join("certificates")
     }
 
-    /// The sections of a node that serves it on loopback at this port.
+    /// Returns the configuration sections for a node that serves the VO on this loopback port.
     #[must_use]
     pub fn sections(&self, port: u16) -> String {
         let pki = Self::vectors().join("pki");
@@ -69,10 +70,10 @@ impl TestVo {
         )
     }
 
-    /// Makes the VO, its groups, and Alice, who is returned.
+    /// Creates the VO, its groups and the user Alice, and returns Alice.
     ///
     /// # Errors
-    /// When something is refused.
+    /// When a request is rejected.
     pub async fn create(&self, admin: &Admin, realm: &Realm) -> Result<Person> {
         let path = |rest: String| format!("/v1/realms/{}/{rest}", realm.id);
         let alice = Person::create(admin, realm, "alice").await?;
@@ -96,10 +97,10 @@ impl TestVo {
         Ok(alice)
     }
 
-    /// Makes the VO alone, in a realm that has its group.
+    /// Creates only the VO, in a realm that already has its group.
     ///
     /// # Errors
-    /// When it is refused.
+    /// When the request is rejected.
     pub async fn serve(&self, admin: &Admin, realm: &Realm) -> Result<()> {
         let vo = json!({
             "name": VO, "host": HOST, "port": 15000,

@@ -1,18 +1,19 @@
-//! Waiting for a condition.
+//! Polling until a condition holds.
 
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 
-/// Between two looks at a condition.
+/// The shortest pause between two checks.
 const STEP: Duration = Duration::from_millis(20);
-/// Between two looks that take long. Most of these start a program, and one after the other they would keep a processor busy.
+/// The pause between slow checks. Most of these start a program, and running them back to back would keep a processor
+/// busy.
 const LONG_STEP: Duration = Duration::from_millis(200);
 
-/// Looks until a condition gives a value, and tells how long that took.
+/// Polls until the check returns a value, and returns that value and the elapsed time.
 ///
 /// # Errors
-/// When it gives none within `limit`; names the condition.
+/// When the check returns no value within `limit`. The error names the condition.
 pub async fn eventually<T>(
     what: &str,
     limit: Duration,

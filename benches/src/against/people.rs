@@ -1,4 +1,4 @@
-//! People over SCIM at a follower: made, changed and listed.
+//! Creates, updates and lists users over SCIM at a follower.
 
 use std::cell::Cell;
 use std::path::Path;
@@ -15,12 +15,12 @@ use crate::report::{Report, Row};
 use crate::scim::{self, Provisioner};
 use crate::world::Cluster;
 
-/// People who are there before the first run, and those that each run makes or changes.
+/// The number of users that exist before the first run, and that each run creates or updates.
 const PEOPLE: usize = 300;
-/// Requests under way.
+/// The number of concurrent requests.
 const IN_FLIGHT: usize = 32;
 
-/// What is asked.
+/// The SCIM operation to measure.
 #[derive(Clone, Copy, Debug)]
 enum Does {
     Makes,
@@ -28,7 +28,7 @@ enum Does {
     Lists,
 }
 
-/// Who asks a follower of three nodes.
+/// A SCIM client that drives a follower of a three-node cluster.
 struct Side {
     by: Provisioner,
     call: Call,
@@ -43,11 +43,11 @@ impl Side {
         let call = by.call([follower], cluster)?;
         load::run(&call, IN_FLIGHT, &by.creates(PEOPLE)).await?;
         let people = scim::by_id(&call, &scim::lookups(PEOPLE)).await?;
-        ensure!(people.len() > IN_FLIGHT, "two requests would change one person at the same time");
+        ensure!(people.len() > IN_FLIGHT, "too few users: two requests would update the same user concurrently");
         Ok(Self { by, call, people, changes: Cell::new(0) })
     }
 
-    /// Gives people a name that they don't have yet.
+    /// Builds a workload that gives users display names that they do not have yet.
     fn changes(&self) -> Once {
         let change = |person: &Ask| {
             let name = format!("Changed {}", self.changes.replace(self.changes.get() + 1));

@@ -1,4 +1,4 @@
-//! Backups by the commands that operators use.
+//! Creates and restores backups with the commands that operators use.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -8,13 +8,13 @@ use anyhow::{Context as _, ensure};
 use serde_json::Value;
 use woad_tests::{Node, program};
 
-/// A folder with one backup, and what opens it.
+/// A directory that holds one backup, and the recovery bundle that decrypts it.
 pub(super) struct Place {
     backups: PathBuf,
     pub(super) bundle: PathBuf,
 }
 
-/// A backup that was made.
+/// The duration and size of a completed backup.
 pub(super) struct Made {
     pub(super) took: Duration,
     pub(super) sealed_bytes: u64,
@@ -22,14 +22,14 @@ pub(super) struct Made {
 }
 
 impl Place {
-    /// Empty.
+    /// Creates an empty backup directory.
     pub(super) fn new(folder: &Path) -> anyhow::Result<Self> {
         let place = Self { backups: folder.join("backups"), bundle: folder.join("recovery-bundle.json") };
         std::fs::create_dir(&place.backups)?;
         Ok(place)
     }
 
-    /// What makes a backup, in the place of the one before.
+    /// Removes the previous backup and returns the command that creates a new one.
     pub(super) fn command(&self, node: &Node) -> anyhow::Result<Command> {
         std::fs::remove_dir_all(&self.backups)?;
         std::fs::create_dir(&self.backups)?;
@@ -39,7 +39,7 @@ impl Place {
         Ok(command)
     }
 
-    /// Makes one.
+    /// Creates a backup.
     pub(super) fn create(&self, node: &Node) -> anyhow::Result<Made> {
         let mut command = self.command(node)?;
         let start = Instant::now();
@@ -52,17 +52,17 @@ impl Place {
         Ok(Made { took, sealed_bytes, plain_bytes })
     }
 
-    /// The cluster that made it. After a restore the node is of another one.
+    /// Returns the ID of the cluster that created the backup. After a restore, the node belongs to a different cluster.
     fn cluster(&self) -> anyhow::Result<String> {
         let entries = std::fs::read_dir(&self.backups)?.collect::<Result<Vec<_>, _>>()?;
         let folder = entries.iter().find(|entry| entry.path().is_dir()).context("there is no backup")?;
         Ok(folder.file_name().to_string_lossy().into_owned())
     }
 
-    /// Restores it into a node that is stopped, and removes what was there.
+    /// Restores the backup into a stopped node, and deletes the data that it replaced.
     pub(super) fn restore(&self, node: &Node) -> anyhow::Result<Duration> {
         let fresh = self.bundle.with_extension("new");
-        let text = |path: &Path| path.to_str().map(str::to_owned).context("a path that is no text");
+        let text = |path: &Path| path.to_str().map(str::to_owned).context("the path is not valid UTF-8");
         let (from, bundle, new) = (text(&self.backups)?, text(&self.bundle)?, text(&fresh)?);
         let cluster = self.cluster()?;
         let words =
@@ -82,7 +82,7 @@ impl Place {
     }
 }
 
-/// The checkpoint that the node's last backup was read from.
+/// Returns the checkpoint that the node's last backup was read from.
 pub(super) fn checkpoint(node: &Node) -> anyhow::Result<PathBuf> {
     let entries = std::fs::read_dir(node.data().join("snapshots"))?.collect::<Result<Vec<_>, _>>()?;
     let newest = entries.into_iter().max_by_key(|entry| entry.metadata().and_then(|meta| meta.modified()).ok());

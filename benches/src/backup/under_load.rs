@@ -1,4 +1,4 @@
-//! Tokens at a quarter of the highest rate, with and without a backup.
+//! Token issuance at a quarter of the peak rate, with and without a running backup.
 
 use std::cell::Cell;
 use std::time::Duration;
@@ -14,14 +14,14 @@ use crate::measure::READERS;
 use crate::report::{Report, Row, micros};
 use crate::world::{Cluster, ask_token};
 
-/// The time in which the highest rate is found, and in which each run without a backup is made.
+/// The duration of the run that finds the peak rate, and of each run without a backup.
 const RUN: Duration = Duration::from_secs(2);
-/// What an answer with a token holds.
+/// A string that every token response contains.
 const TOKEN: &str = "access_token";
-/// The part of the highest rate.
+/// The fraction of the peak rate to apply.
 const PART: f64 = 0.25;
 
-/// One request again and again until something else has ended.
+/// Repeats one request until another task has finished.
 struct Beside<'a> {
     tokens: Repeat<'a>,
     ended: &'a Cell<bool>,
@@ -37,9 +37,9 @@ impl Work for Beside<'_> {
     }
 }
 
-/// Tokens for as long as a backup takes.
+/// Requests tokens for as long as a backup takes.
 async fn during(node: &Node, place: &Place, call: &Call, asks: &[Ask]) -> anyhow::Result<Rate> {
-    /// A backup that takes longer has failed.
+    /// A backup that takes longer than this has failed.
     const LONGEST: Duration = Duration::from_secs(1800);
     let mut backup = tokio::process::Command::from(place.command(node)?);
     let mut backup = backup.stdout(std::process::Stdio::null()).kill_on_drop(true).spawn()?;
@@ -55,7 +55,7 @@ async fn during(node: &Node, place: &Place, call: &Call, asks: &[Ask]) -> anyhow
     rate
 }
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(super) async fn run(cluster: &Cluster, place: &Place, report: &mut Report) -> anyhow::Result<()> {
     let node = cluster.leader()?;
     let (call, asks) = (cluster.call(node)?, [ask_token()]);

@@ -1,12 +1,12 @@
-//! What a node keeps on disk.
+//! Measures a node's disk usage.
 
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-/// `st_blocks` counts these, whatever the file system's own are.
+/// The unit of `st_blocks`, whatever the file system's own block size.
 const BLOCK: u64 = 512;
 
-/// Bytes that the files below a folder take, in MiB; those that go meanwhile are not counted.
+/// Returns the disk space used by the files under a directory, in MiB. Files that disappear meanwhile are not counted.
 pub(crate) fn used_mib(folder: &Path) -> f64 {
     let mut blocks = 0;
     let mut folders = vec![folder.to_path_buf()];

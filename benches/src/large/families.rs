@@ -1,4 +1,4 @@
-//! Refreshes at few families and at many.
+//! Refresh grants with few and with many refresh token families.
 
 use std::time::{Duration, Instant};
 
@@ -10,21 +10,22 @@ use crate::refresh::{self, Plan};
 use crate::report::{Report, Row, progress};
 use crate::world::{Cluster, Refresh, make_people, register};
 
-/// Families to compare with.
+/// The number of families to compare with.
 const FEW: usize = 1_000;
-/// Of each of those who have them, or more where there are fewer people.
+/// The baseline's families per user, or more if there are too few users.
 const FEW_OF_A_PERSON: usize = 10;
-/// Refreshes under way.
+/// The number of concurrent refreshes.
 const IN_FLIGHT: usize = 64;
-/// People who sign in before their families are begun: a session that nobody uses for half an hour ends.
+/// The number of users who sign in before their families are created. It is limited because a session expires after
+/// half an hour without use.
 const AT_ONCE: usize = 500;
 
-/// All rows.
+/// Runs the benchmarks and adds their rows.
 pub(crate) async fn run(cluster: &Cluster, count: usize, flush: Flush, report: &mut Report) -> anyhow::Result<()> {
     let (admin, realm) = (cluster.admin()?, &cluster.realm);
     let people = make_people(&cluster.leader()?.admin, realm, count.max(FEW).div_ceil(MOST_OF_A_PERSON)).await?;
     let plan = Plan { in_flight: IN_FLIGHT, delay: None, flush };
-    // With an application of their own: what a person may have is counted by application.
+    // Use a separate client, because a user's families are limited per client.
     let few = Families::new(register(admin, realm, Refresh::Rotates).await?);
     let some = people.len().min(FEW / FEW_OF_A_PERSON);
     few.grow(&mut sign_in(cluster, people.get(..some).unwrap_or_default()).await?, FEW).await?;

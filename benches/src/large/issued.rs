@@ -1,4 +1,4 @@
-//! Tokens leave nothing behind: what nodes have on disk before and after very many were issued.
+//! Shows that issuing tokens stores nothing, by comparing the nodes' disk usage before and after very many are issued.
 
 use crate::limit::{Meter, Waits};
 use crate::load::{self, Times};
@@ -7,9 +7,9 @@ use crate::world::{Cluster, ask_token};
 
 use super::disk::used_mib;
 
-/// Clients, spread over all nodes.
+/// The number of clients, spread over all nodes.
 const CONNECTIONS: usize = 96;
-/// Tokens between two lines that tell how far it is.
+/// The number of tokens between two progress messages.
 const AT_ONCE: usize = 100_000;
 
 fn data(cluster: &Cluster) -> Vec<f64> {
@@ -21,7 +21,7 @@ fn list(sizes: &[f64]) -> String {
     sizes.join(", ")
 }
 
-/// The rows.
+/// Runs the benchmark and adds its rows.
 pub(crate) async fn run(cluster: &Cluster, count: usize, report: &mut Report) -> anyhow::Result<()> {
     let call = cluster.call_by(&cluster.client, cluster.nodes())?;
     let before = data(cluster);

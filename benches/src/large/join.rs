@@ -1,4 +1,4 @@
-//! A fourth node joins a cluster that holds much.
+//! Times a fourth node joining a cluster that holds a lot of data.
 
 use std::time::{Duration, Instant};
 
@@ -10,10 +10,10 @@ use crate::world::{Cluster, Metrics, plain_site, ready_within, voters};
 
 use super::disk::used_mib;
 
-/// A join that takes longer has failed.
+/// A join that takes longer than this has failed.
 const WITHIN: Duration = Duration::from_secs(1200);
 
-/// The row; the cluster has four nodes afterwards.
+/// Runs the benchmark and adds its row. The cluster has four nodes afterwards.
 pub(crate) async fn run(cluster: &mut Cluster, report: &mut Report) -> anyhow::Result<()> {
     let token = cluster.processes.join_token(cluster.leader_place()).await?;
     let place = cluster.processes.add(plain_site()?)?;
@@ -24,7 +24,7 @@ pub(crate) async fn run(cluster: &mut Cluster, report: &mut Report) -> anyhow::R
     ready_within(node, WITHIN).await?;
     let ready = start.elapsed();
     let all_vote = async || (voters(&node.status().await.ok()?) == goal).then_some(());
-    eventually("the new node votes", WITHIN, all_vote).await?;
+    eventually("the new node is a voter", WITHIN, all_vote).await?;
     let (votes, used) = (start.elapsed(), meter.stop());
     let node = cluster.processes.node(place)?;
     let metrics = Metrics::of(node).await?;

@@ -1,4 +1,4 @@
-//! The restart of a follower that holds much, while the others go on taking writes.
+//! Times the restart of a follower that holds a lot of data, while the other nodes keep accepting writes.
 
 use std::cell::Cell;
 use std::time::Instant;
@@ -12,12 +12,11 @@ use crate::report::{Report, Row};
 use crate::scim::Provisioner;
 use crate::world::{Cluster, START_WITHIN, ready_within};
 
-/// Restarts.
 const TIMES: usize = 3;
-/// Connections that write meanwhile, at the leader.
+/// The number of connections that write to the leader meanwhile.
 const WRITERS: usize = 4;
 
-/// Makes users until something is over.
+/// Creates users until a flag is set.
 struct Writes<'a> {
     by: &'a Provisioner,
     over: &'a Cell<bool>,
@@ -35,7 +34,7 @@ impl Work for Writes<'_> {
     }
 }
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(crate) async fn run(cluster: &mut Cluster, by: &Provisioner, report: &mut Report) -> anyhow::Result<()> {
     let users = by.made();
     let (mut starts, mut worked, mut made) = (Vec::new(), Vec::new(), 0);
@@ -68,6 +67,6 @@ pub(crate) async fn run(cluster: &mut Cluster, by: &Provisioner, report: &mut Re
     let work = median(worked, |each| *each)?;
     let row = Row::new(name, median(starts, |each| *each)?, "ms").limit(format!("own work {work:.0} ms of cpu"));
     report
-        .add(row.note(format!("slowest of {TIMES}: {slowest:.0} ms; {made} users were made meanwhile, none refused")));
+        .add(row.note(format!("slowest of {TIMES}: {slowest:.0} ms; {made} users were created meanwhile, none rejected")));
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! People, loaded by SCIM through both followers: how fast, what nodes then hold in memory, and what reads cost.
+//! Loads users over SCIM through both followers, and measures the load rate, the nodes' memory and the cost of reads.
 
 use std::time::{Duration, Instant};
 
@@ -9,17 +9,16 @@ use crate::report::{Report, Row, progress};
 use crate::scim::{self, Provisioner};
 use crate::world::Cluster;
 
-/// Where reads are taken for comparison, and where memory is read on the way.
+/// The user counts at which baseline reads are measured, and at which memory is sampled along the way.
 const FEW: usize = 1_000;
 const MANY: usize = 100_000;
-/// Creates under way.
 const CREATES: usize = 64;
-/// Creates between two lines that tell how far it is.
+/// The number of creates between two progress messages.
 const AT_ONCE: usize = 10_000;
-/// For what nodes do once after a load.
+/// The time allowed for one-off work after a load.
 const SETTLE: Duration = Duration::from_secs(2);
 
-/// Makes people until there are so many. None has a password, whose hash would be all that is measured.
+/// Creates users until there are `count`. They have no passwords, because hashing would dominate the measurement.
 async fn load(cluster: &Cluster, by: &Provisioner, count: usize) -> anyhow::Result<()> {
     let call = by.call(cluster.followers()?, cluster)?;
     while by.made() < count {
@@ -29,7 +28,7 @@ async fn load(cluster: &Cluster, by: &Provisioner, count: usize) -> anyhow::Resu
     Ok(())
 }
 
-/// All rows.
+/// Runs the benchmarks and adds their rows.
 pub(crate) async fn run(cluster: &Cluster, by: &Provisioner, count: usize, report: &mut Report) -> anyhow::Result<()> {
     load(cluster, by, FEW.min(count)).await?;
     scim::reads(cluster, by, report).await?;

@@ -1,4 +1,4 @@
-//! Groups with a hundred members each, made over SCIM.
+//! Creates groups of a hundred members each over SCIM.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -11,28 +11,27 @@ use serde_json::{Value, json};
 use crate::load::{self, Ask, Call, Work};
 use crate::scim::listed;
 
-/// Where groups are.
 pub(crate) const GROUPS: &str = "/scim/v2/Groups";
-/// Members of each.
 pub(crate) const MEMBERS: usize = 100;
-/// Groups that are made at the same time.
+/// The number of groups created concurrently.
 const IN_FLIGHT: usize = 16;
-/// Groups of the person who is in many.
+/// The number of groups of the user who is in many groups.
 const MANY: usize = 200;
 
-/// The groups that there are.
+/// The groups that have been created.
 #[derive(Default)]
 pub(crate) struct Groups {
-    /// Their ids, without those of the person who is in many.
+    /// The groups' IDs, excluding the extra groups of the user who is in many.
     pub(crate) ids: RefCell<Vec<String>>,
 }
 
-/// Makes groups. Each takes two requests: one finds people by their place among all user names, one makes a group of them.
+/// Creates groups. Each takes two requests: one lists users by their position in user name order, and one creates a
+/// group of them.
 struct Make<'a> {
     groups: &'a Groups,
     next: Cell<usize>,
     end: usize,
-    /// What a worker does next.
+    /// The create request that each worker sends next.
     posts: RefCell<BTreeMap<usize, Ask>>,
 }
 
@@ -45,7 +44,7 @@ fn post(name: &str, members: &[Value]) -> Ask {
     Ask::post(GROUPS, Bytes::from(body.to_string()))
 }
 
-/// The ids in a list.
+/// Returns the IDs in a list response.
 fn ids(list: &Value) -> Vec<Value> {
     let all = list.get("Resources").and_then(Value::as_array);
     all.into_iter().flatten().filter_map(|one| one.get("id").cloned()).collect()
@@ -81,7 +80,7 @@ impl Work for Make<'_> {
 }
 
 impl Groups {
-    /// Makes groups until there are so many.
+    /// Creates groups until there are `count`.
     pub(crate) async fn load(&self, call: &Call, count: usize) -> anyhow::Result<()> {
         let next = Cell::new(self.ids.borrow().len());
         let make = Make { groups: self, next, end: count, posts: RefCell::default() };
@@ -89,10 +88,10 @@ impl Groups {
         Ok(())
     }
 
-    /// Puts somebody into so many groups of their own, and gives their id.
+    /// Adds one user to many new groups with no other members, and returns the user's ID.
     pub(crate) async fn busy_person(call: &Call) -> anyhow::Result<String> {
         let first = call.answer(0, &Ask::get(listed("sortBy=userName&attributes=userName"))).await?;
-        let person = ids(&serde_json::from_slice(first.body())?).into_iter().next().context("nobody is there")?;
+        let person = ids(&serde_json::from_slice(first.body())?).into_iter().next().context("there are no users")?;
         let posts = (0..MANY).map(|number| post(&format!("own-{number}"), std::slice::from_ref(&person))).collect();
         load::run(call, IN_FLIGHT, &load::Once::new(posts, StatusCode::CREATED)).await?;
         Ok(person.as_str().unwrap_or_default().to_owned())

@@ -1,21 +1,21 @@
-//! What is asked of people and groups, with few and with many.
+//! The requests for users and groups that are measured with small and large data sets.
 
 use super::groups::{GROUPS, Groups};
 use crate::load::{Ask, Call};
 use crate::scim::{USERS, by_id, listed, user_name};
 use crate::world::encoded;
 
-/// People or groups that are asked for in turn.
+/// The number of users or groups that are requested in rotation.
 pub(super) const IN_TURN: usize = 100;
 
-/// A kind of request.
+/// One kind of list or lookup request.
 pub(crate) struct Kind {
     pub(crate) name: &'static str,
-    /// Who asks, and where.
+    /// The node to send the requests to, and the credentials to use.
     pub(crate) call: Call,
-    /// In turn.
+    /// The requests, which are sent in rotation.
     pub(crate) asks: Vec<Ask>,
-    /// What each answer holds.
+    /// A string that every response must contain.
     pub(crate) needle: &'static str,
 }
 
@@ -25,7 +25,7 @@ impl Kind {
     }
 }
 
-/// [`IN_TURN`] places among so many.
+/// Returns [`IN_TURN`] evenly spaced positions among `count`.
 pub(super) fn spread(count: usize) -> impl Iterator<Item = usize> {
     (0..IN_TURN).map(move |at| at * count / IN_TURN)
 }
@@ -34,18 +34,18 @@ fn filter(text: &str) -> String {
     listed(&format!("filter={}", encoded(text)))
 }
 
-/// A search for a part of a name or an address, as a page for administrators makes it.
+/// Builds a substring search over names and email addresses, as an administration page would send.
 fn search(text: &str) -> String {
     filter(&format!("userName co \"{text}\" or displayName co \"{text}\" or emails co \"{text}\""))
 }
 
-/// A page of a group's members.
+/// Builds the path for a page of a group's members.
 fn members(group: &str) -> String {
     filter(&format!("groups.value eq \"{group}\""))
 }
 
-/// Every kind, where there are so many people. What it finds is as long as with few people. `busy`: the id of whoever is in
-/// many groups.
+/// Returns all scenarios for this number of users. Their results have the same size as with few users. `busy` is the ID
+/// of the user who is in many groups.
 pub(crate) async fn kinds(call: &Call, users: usize, groups: &Groups, busy: &str) -> anyhow::Result<Vec<Kind>> {
     let total = "\"totalResults\":";
     let kind = |name, paths: Vec<String>, needle| Kind::new(name, call, paths, needle);
@@ -55,9 +55,9 @@ pub(crate) async fn kinds(call: &Call, users: usize, groups: &Groups, busy: &str
     let ids = groups.ids.borrow().clone();
     let in_turn = || spread(ids.len()).filter_map(|at| ids.get(at));
     let indigo_members = in_turn().map(|id| format!("/scim/Groups/{id}/members?count=100")).collect();
-    // More searches than a node remembers, so that each is a new one.
+    // Use more searches than a node caches, so that each is a cache miss.
     let one_found = spread(users).map(|number| search(&format!("{number:07}"))).collect();
-    // With letters that no id has, which this search looks at, too.
+    // Include letters that no ID contains, because this search matches IDs too.
     let by_name_at_indigo = spread(users).map(|number| format!("/iam/account/search?filter={}", user_name(number)));
     let beginnings = ["r0000", "er0000", "ser0000", "user0000"];
     let hundred_found = beginnings.iter().flat_map(|text| (0..10).map(move |digit| search(&format!("{text}{digit}"))));

@@ -1,4 +1,4 @@
-//! The console's lists, as an administrator and the manager of one group open them.
+//! The console's lists, opened by an administrator and by the manager of one group.
 
 use std::net::Ipv4Addr;
 
@@ -13,12 +13,12 @@ use crate::load::Call;
 use crate::scim::user_name;
 use crate::world::{Cluster, browser, sign_in};
 
-/// Rows of a page of people.
+/// The number of rows on a page of users.
 const ROWS: usize = 50;
-/// What every person's address holds.
+/// A string that every user's email address contains.
 const OF_EVERYBODY: &str = "example.org";
 
-/// Makes somebody with a role, and signs them in.
+/// Creates a user with a role, and signs them in.
 async fn visitor(cluster: &Cluster, name: &str, mut role: Value) -> anyhow::Result<Call> {
     let (admin, realm, node) = (cluster.admin()?, &cluster.realm, cluster.leader()?);
     let person = Person::create(admin, realm, name).await?;
@@ -30,7 +30,7 @@ async fn visitor(cluster: &Cluster, name: &str, mut role: Value) -> anyhow::Resu
     cluster.call(node)?.without(&AUTHORIZATION).with(COOKIE, &browser.cookies())
 }
 
-/// Every kind, where there are so many people. `busy`: the id of whoever is in many groups.
+/// Returns all console scenarios for this number of users. `busy` is the ID of the user who is in many groups.
 pub(crate) async fn kinds(cluster: &Cluster, users: usize, groups: &Groups, busy: &str) -> anyhow::Result<Vec<Kind>> {
     let ids = groups.ids.borrow().clone();
     let administrator = visitor(cluster, "administrator", json!({"role": "administrator"})).await?;
@@ -38,7 +38,7 @@ pub(crate) async fn kinds(cluster: &Cluster, users: usize, groups: &Groups, busy
     let kind = |name, paths: Vec<String>, needle| Kind::new(name, &administrator, paths, needle);
     let one = |name, path: &str, needle| kind(name, vec![path.to_owned()], needle);
     let behind = |place: usize| format!("/people?after={}", user_name(place));
-    // More searches than a node remembers, so that each is a new one.
+    // Use more searches than a node caches, so that each is a cache miss.
     let found_once = |page: &str| spread(users).map(|at| format!("{page}?search={}", user_name(at))).collect();
     let short = (1..=2).flat_map(|length| (0..=OF_EVERYBODY.len() - length).map(move |at| at..at + length));
     let short = short.filter_map(|part| OF_EVERYBODY.get(part)).map(|text| format!("/people?search={text}"));

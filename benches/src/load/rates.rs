@@ -1,10 +1,10 @@
-//! Runs of one thing: the one in the middle, how far they lie apart, and how they compare with a peer's.
+//! A series of runs of one benchmark: its median, its spread, and its ratio to a peer's series.
 
 use anyhow::Context as _;
 
 use super::{Rate, median};
 
-/// In the order in which they were made.
+/// The runs of one benchmark, in chronological order.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Rates(Vec<Rate>);
 
@@ -13,35 +13,34 @@ impl Rates {
         self.0.push(rate);
     }
 
-    /// The run in the middle.
+    /// Returns the run with the median rate.
     ///
     /// # Errors
-    /// Without runs.
+    /// When there are no runs.
     pub(crate) fn middle(&self) -> anyhow::Result<Rate> {
         median(self.0.clone(), |rate| rate.per_second)
     }
 
-    /// The slowest and the fastest, a second.
+    /// Returns the lowest and the highest rate per second.
     pub(crate) fn spread(&self) -> (f64, f64) {
         let each = || self.0.iter().map(|rate| rate.per_second);
         (each().fold(f64::INFINITY, f64::min), each().fold(0.0, f64::max))
     }
 
-    /// These over a peer's that ran in turn with them: the ratio in the middle. What slows the machine down for a while
-    /// slows both of a pair.
+    /// Returns the median ratio of these rates to those of a peer that ran alternately with them. A temporary slowdown
+    /// of the machine affects both runs of a pair.
     ///
     /// # Errors
-    /// Without runs.
+    /// When there are no runs.
     pub(crate) fn over(&self, theirs: &Self) -> anyhow::Result<f64> {
         let pairs = self.0.iter().zip(&theirs.0);
         median(pairs.map(|(ours, theirs)| ours.per_second / theirs.per_second).collect(), |ratio| *ratio)
     }
 
-    /// Where the ratio in the middle lies in 19 of 20 such comparisons, as far as can be told from how the pairs of this one lie
-    /// apart.
+    /// Returns the 95 % confidence interval of the median ratio, estimated from the spread of the pairs.
     ///
     /// # Errors
-    /// Without runs.
+    /// When there are no runs.
     pub(crate) fn surely_over(&self, theirs: &Self) -> anyhow::Result<(f64, f64)> {
         let pairs = self.0.iter().zip(&theirs.0);
         let mut ratios: Vec<f64> = pairs.map(|(ours, theirs)| ours.per_second / theirs.per_second).collect();
@@ -51,11 +50,10 @@ impl Rates {
         Ok((*within.first().context("no runs")?, *within.last().context("no runs")?))
     }
 
-    /// How many times as long a request took as a peer's that ran in turn with these: the p50s, and of them the ratio in the
-    /// middle.
+    /// Returns the median ratio of these p50 latencies to those of a peer that ran alternately with them.
     ///
     /// # Errors
-    /// Without runs.
+    /// When there are no runs.
     pub(crate) fn times(&self, theirs: &Self) -> anyhow::Result<f64> {
         let pairs = self.0.iter().zip(&theirs.0);
         let ratios = pairs.map(|(ours, theirs)| ours.p50.as_secs_f64() / theirs.p50.as_secs_f64());
@@ -63,8 +61,8 @@ impl Rates {
     }
 }
 
-/// How many of the lowest of so many runs, and as many of the highest, can be left out, and the true middle still lies between
-/// the others with a probability of 95 %. Each run lies below it with one of a half.
+/// Returns how many of the lowest runs, and as many of the highest, can be dropped while the true median still lies
+/// among the rest with a probability of 95 %. Each run is below the median with a probability of one half.
 fn outside(runs: u32) -> usize {
     let (mut exactly, mut at_most, mut count) = (0.5_f64.powf(runs.into()), 0.0, 0);
     while count < runs {
@@ -97,7 +95,7 @@ mod tests {
 
     #[test]
     fn a_ratio_is_taken_of_runs_that_were_made_in_turn() {
-        // A machine that was half as fast for the second pair, and for half of the third.
+        // The machine ran at half speed for the second pair and for half of the third.
         let (ours, theirs) = (rates(&[300.0, 150.0, 290.0]), rates(&[100.0, 50.0, 50.0]));
         assert!((ours.over(&theirs).unwrap() - 3.0).abs() < 1e-9);
         assert!((ours.middle().unwrap().per_second - 290.0).abs() < 1e-9);
@@ -107,7 +105,8 @@ mod tests {
 
     #[test]
     fn a_ratio_is_as_sure_as_its_pairs_agree() {
-        // Of the binomial distribution: nine throws show one head or none in 2 % of all cases, 27 at most seven in 1 %.
+        // From the binomial distribution: nine tosses show at most one head in 2 % of cases, and 27 at most seven in 1
+        // %.
         assert_eq!([0, 1, 5, 6, 9, 27].map(outside), [0, 0, 0, 0, 1, 7]);
         let theirs = rates(&[100.0; 9]);
         let ours = rates(&[50.0, 93.0, 94.0, 95.0, 96.0, 97.0, 98.0, 99.0, 200.0]);

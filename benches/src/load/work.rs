@@ -1,4 +1,4 @@
-//! What the loop does.
+//! Workloads for the load generator.
 
 use std::cell::{Cell, RefCell};
 use std::time::{Duration, Instant};
@@ -8,17 +8,17 @@ use http::{Response, StatusCode};
 
 use super::{Ask, Work};
 
-/// Whether an answer is a 200 that holds this.
+/// Returns whether a response has status 200 and contains `needle`.
 fn holds(answer: &Response<Bytes>, needle: &str) -> bool {
     answer.status() == StatusCode::OK && answer.body().windows(needle.len()).any(|part| part == needle.as_bytes())
 }
 
-/// These requests in turn until time is over.
+/// Sends these requests in rotation until a deadline.
 pub(crate) struct Repeat<'a> {
     asks: &'a [Ask],
     at: Cell<usize>,
     until: Instant,
-    /// What every answer holds.
+    /// A string that every response must contain.
     needle: &'static str,
 }
 
@@ -40,11 +40,11 @@ impl Work for Repeat<'_> {
     }
 }
 
-/// One request so many times.
+/// Sends one request a fixed number of times.
 pub(crate) struct Times {
     ask: Ask,
     left: Cell<usize>,
-    /// What every answer holds.
+    /// A string that every response must contain.
     needle: &'static str,
 }
 
@@ -66,10 +66,10 @@ impl Work for Times {
     }
 }
 
-/// Each request once.
+/// Sends each request once.
 pub(crate) struct Once {
     asks: RefCell<Vec<Ask>>,
-    /// What every answer says.
+    /// The status that every response must have.
     status: StatusCode,
 }
 
@@ -89,7 +89,7 @@ impl Work for Once {
     }
 }
 
-/// So many tokens, kept.
+/// Requests a fixed number of tokens and collects them.
 pub(crate) struct Mint {
     ask: Ask,
     left: Cell<usize>,

@@ -1,4 +1,4 @@
-//! The picture itself.
+//! Renders the chart as SVG.
 
 use anyhow::Result;
 use plotters::coord::Shift;
@@ -7,13 +7,13 @@ use plotters::prelude::*;
 
 use super::{Curve, Panel, Point};
 
-/// Of one panel.
+/// The width and height of one panel.
 const SIZE: (u32, u32) = (560, 480);
-/// By the order of curves: colours that print well, and that colour-blind people tell apart.
+/// The colours of the curves, in order. They print well and are distinguishable with colour blindness.
 const COLOURS: [RGBColor; 2] = [RGBColor(31, 95, 168), RGBColor(200, 96, 26)];
 const FONT: &str = "sans-serif";
 
-/// Panels side by side.
+/// Renders the panels side by side.
 pub(crate) fn draw(panels: &[Panel]) -> Result<String> {
     let mut picture = String::new();
     {

@@ -1,5 +1,5 @@
-//! The least an attribute certificate can cost: a TLS handshake with both certificates and one RSA signature, with neither
-//! people nor groups nor a store behind it.
+//! The lower bound for the cost of an attribute certificate: a mutual TLS handshake and one RSA signature, without any
+//! users, groups or store.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 use woad_tests::TestVo;
 
-/// Bytes of an attribute certificate without its signature.
+/// The size of an attribute certificate without its signature.
 const CONTENT: usize = 1500;
 
 fn setup() -> anyhow::Result<(TlsAcceptor, RsaKeyPair)> {
@@ -41,7 +41,7 @@ async fn answer(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> an
     let (mut request, mut buffer) = (Vec::new(), [0; 1024]);
     while !request.ends_with(b"</voms>") {
         let count = stream.read(&mut buffer).await?;
-        request.extend_from_slice(buffer.get(..count).filter(|read| !read.is_empty()).context("cut off")?);
+        request.extend_from_slice(buffer.get(..count).filter(|read| !read.is_empty()).context("the request is truncated")?);
     }
     let mut content = vec![0; CONTENT];
     let mut signature = vec![0; signer.public_modulus_len()];
@@ -52,7 +52,7 @@ async fn answer(stream: TcpStream, tls: &TlsAcceptor, signer: &RsaKeyPair) -> an
     Ok(stream.shutdown().await?)
 }
 
-/// Serves until it is told to stop.
+/// Serves requests until the process is stopped.
 pub(crate) fn run(port: &str) -> anyhow::Result<()> {
     let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port.parse().context("PORT")?));
     let (tls, signer) = setup()?;
@@ -62,7 +62,7 @@ pub(crate) fn run(port: &str) -> anyhow::Result<()> {
         loop {
             let (stream, _) = listener.accept().await?;
             let (tls, signer) = (tls.clone(), Arc::clone(&signer));
-            // Who only looks whether somebody listens is gone before the handshake.
+            // Ignore errors: a client that only probes the port disconnects before the handshake.
             tokio::spawn(async move { drop(answer(stream, &tls, &signer).await) });
         }
     })

@@ -1,4 +1,4 @@
-//! VOMS clients: a connection with both certificates for each attribute certificate, as people's programs have it.
+//! A VOMS client that, like real clients, opens a new mutual TLS connection for each attribute certificate.
 
 use std::cell::RefCell;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -16,40 +16,40 @@ use woad_tests::TestVo;
 
 use crate::load::Rate;
 
-/// In the older protocol, which is the only one that Debian's server answers.
+/// The request, in the legacy protocol, which is the only one that Debian's server supports.
 const REQUEST: &[u8] =
     b"<?xml version=\"1.0\" encoding=\"US-ASCII\"?><voms><command>G/test.vo</command><base64>1</base64>\
     <version>4</version><lifetime>43200</lifetime></voms>";
-/// What an attribute certificate begins with in base64.
+/// The start of a base64-encoded attribute certificate in a response.
 const CERTIFICATE: &str = "<ac>MII";
 const ANSWERS: Duration = Duration::from_secs(10);
 
-/// A person's program.
+/// A user's VOMS client.
 pub(super) struct Client {
     tls: TlsConnector,
 }
 
 impl Client {
-    /// Alice's, with the certificate of the vectors.
+    /// Creates Alice's client, with the certificate from the test vectors.
     pub(super) fn new() -> anyhow::Result<Self> {
         let pki = TestVo::vectors().join("pki");
         let certificate = CertificateDer::from_pem_file(pki.join("user.cert.pem"))?;
         Self::with(certificate, PrivateKeyDer::from_pem_file(pki.join("user.key.pem"))?)
     }
 
-    /// Somebody's with this certificate.
+    /// Creates a client with this certificate and key.
     pub(super) fn with(certificate: CertificateDer<'static>, key: PrivateKeyDer<'static>) -> anyhow::Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(TestVo::vectors().join("pki/ca.cert.pem"))?)?;
         let provider = rustls::crypto::aws_lc_rs::default_provider();
         let config = ClientConfig::builder_with_provider(provider.into()).with_safe_default_protocol_versions()?;
         let mut config = config.with_root_certificates(roots).with_client_auth_cert(vec![certificate], key)?;
-        // Each program is another one.
+        // Each request stands for a separate client process, so sessions are not resumed.
         config.resumption = rustls::client::Resumption::disabled();
         Ok(Self { tls: TlsConnector::from(std::sync::Arc::new(config)) })
     }
 
-    /// One attribute certificate.
+    /// Requests one attribute certificate.
     pub(super) async fn ask(&self, port: u16) -> anyhow::Result<()> {
         let answered = tokio::time::timeout(ANSWERS, async {
             let stream = TcpStream::connect(SocketAddr::from((Ipv4Addr::LOCALHOST, port))).await?;
@@ -57,16 +57,16 @@ impl Client {
             let mut stream = self.tls.connect(ServerName::try_from("localhost")?, stream).await?;
             stream.write_all(REQUEST).await?;
             let mut answer = Vec::new();
-            // Debian's server ends without the notice that TLS wants.
+            // Debian's server closes the connection without a TLS `close_notify`.
             let ended = stream.read_to_end(&mut answer).await;
             let text = String::from_utf8_lossy(&answer);
             ensure!(text.contains(CERTIFICATE), "no attribute certificate ({ended:?}): {text}");
             Ok(())
         });
-        answered.await.context("no answer")?
+        answered.await.context("no response in time")?
     }
 
-    /// So many programs, one after the other at each of `clients` places.
+    /// Runs `clients` concurrent loops of sequential requests for the given duration.
     pub(super) async fn run(&self, port: u16, clients: usize, within: Duration) -> anyhow::Result<Rate> {
         let (start, took) = (Instant::now(), RefCell::new(Vec::new()));
         let places = (0..clients).map(|_| async {

@@ -1,5 +1,5 @@
-//! Attribute certificates a second with full mutual TLS, beside Debian's voms-server and beside a process that only signs; and
-//! what their clients notice of a leader that is killed.
+//! Attribute certificates per second with full mutual TLS, compared with Debian's voms-server and with a process that
+//! only signs. Also measures the effect on clients when the leader is killed.
 
 pub(crate) mod bare;
 mod client;
@@ -23,19 +23,19 @@ use crate::report::{Report, Row, Share, micros};
 use crate::world::Under;
 use client::Client;
 
-/// Programs that ask at once.
+/// The number of concurrent clients.
 const CLIENTS: usize = 4;
-/// A run, and what goes before the first.
+/// The duration of a run, and the time that a server may take to start serving.
 const RUN: Duration = Duration::from_secs(1);
 const OPENS: Duration = Duration::from_secs(20);
-/// Clients go on for so long before and after the leader's end.
+/// How long the clients run before and after the leader is killed.
 const AROUND: Duration = Duration::from_secs(3);
 
-/// Where servers run while a processor of its own can be given to the load.
+/// The CPUs of the servers and of the load generator, when each can have its own.
 const SERVER_CPU: usize = 0;
 const LOAD_CPU: usize = 1;
 
-/// All rows.
+/// Runs the benchmarks and adds their rows.
 pub(crate) async fn run(folder: &Path, report: &mut Report) -> anyhow::Result<()> {
     let cpu = machine::can_pin().then_some(SERVER_CPU);
     machine::pin_self(cpu.map(|_| LOAD_CPU));
@@ -45,7 +45,7 @@ pub(crate) async fn run(folder: &Path, report: &mut Report) -> anyhow::Result<()
     leader_killed(folder, report).await
 }
 
-/// A cluster that serves the VO, at these ports, to Alice.
+/// Starts a cluster that serves the VO on these ports, with Alice as a member.
 async fn serve(vo: &TestVo, ports: &[u16], under: Under, folder: &Path) -> anyhow::Result<(Cluster, Realm, Person)> {
     let site = |port: &u16| Ok(Site { sections: vo.sections(*port), wrapper: under.words(), ..Site::loopback()? });
     let sites = ports.iter().map(site).collect::<anyhow::Result<Vec<_>>>()?;
@@ -82,7 +82,7 @@ async fn beside_others(folder: &Path, cpu: Option<usize>, report: &mut Report) -
     let mut row = Row::rates(name, &ours)?.beside("bare handshake and signature", &signed, &ours)?;
     if let Some((mut process, _)) = debian {
         row = row.beside("Debian's voms-server with MariaDB", &theirs, &ours)?;
-        // The script ends its servers and waits for them, so that their processor time is known to have been ours.
+        // The script stops its servers and waits for them, so that their CPU time is attributed to this benchmark.
         drop(process.stdin.take());
         process.wait().await?;
     }
@@ -104,7 +104,7 @@ async fn bare(folder: &Path, under: Under) -> anyhow::Result<(Child, u16)> {
     Ok((process, address.port()))
 }
 
-/// Debian's server, if it is there.
+/// Starts Debian's server, if it is installed.
 async fn debian(folder: &Path, under: Under) -> anyhow::Result<Option<(Child, u16)>> {
     let (Some(script), Some(_)) = (peers::find("voms-server.sh"), peers::find("voms")) else { return Ok(None) };
     let (server, database) = (free_address()?, free_address()?);
@@ -114,11 +114,11 @@ async fn debian(folder: &Path, under: Under) -> anyhow::Result<Option<(Child, u1
     let process = peers::start(command.stdin(Stdio::piped()), &folder.join("voms-server.log"))?;
     peers::listens(server).await?;
     let client = Client::new()?;
-    eventually("Debian's server answers", OPENS, async || client.ask(server.port()).await.ok()).await?;
+    eventually("Debian's server responds", OPENS, async || client.ask(server.port()).await.ok()).await?;
     Ok(Some((process, server.port())))
 }
 
-/// Clients at a follower while the leader is killed.
+/// Requests certificates at a follower while the leader is killed.
 async fn leader_killed(folder: &Path, report: &mut Report) -> anyhow::Result<()> {
     let (vo, client) = (TestVo::new()?, Client::new()?);
     let ports = [free_address()?.port(), free_address()?.port(), free_address()?.port()];

@@ -1,4 +1,5 @@
-//! What a long revocation list costs: the same certificate at two nodes, of which one knows many revoked ones.
+//! The cost of a long CRL: the same certificate is presented to two nodes, one of which knows many revoked
+//! certificates.
 
 use std::fs;
 use std::path::Path;
@@ -19,10 +20,10 @@ use crate::measure::RUNS;
 use crate::report::{Report, Row};
 use crate::world::Under;
 
-/// As many as a large authority's list has: some 5 MB.
+/// As many entries as the CRL of a large CA has: about 5 MB.
 const REVOKED: u64 = 100_000;
 
-/// An authority whose key is here, as those of the vectors are not.
+/// A CA whose private key is available, unlike those of the test vectors.
 struct Authority {
     issuer: Issuer<'static, KeyPair>,
     certificate: String,
@@ -45,7 +46,7 @@ impl Authority {
         Ok(Self { issuer: Issuer::new(params, key), certificate })
     }
 
-    /// Adds it to what a node trusts, with a list of so many.
+    /// Adds the CA to a node's trusted CAs, with a CRL of this many entries.
     fn install(&self, authorities: &Path, revoked: u64) -> anyhow::Result<()> {
         let now = OffsetDateTime::now_utc();
         let one = |serial: u64| RevokedCertParams {
@@ -59,7 +60,7 @@ impl Authority {
             next_update: now + Duration::days(1),
             crl_number: SerialNumber::from(1),
             issuing_distribution_point: None,
-            // The serial numbers of certificates that are in use are drawn from 2¹²⁸.
+            // These cannot collide with certificates in use, whose serial numbers are drawn from 2¹²⁸ values.
             revoked_certs: (1..=revoked).map(one).collect(),
             key_identifier_method: KeyIdMethod::Sha256,
         };
@@ -67,7 +68,7 @@ impl Authority {
         Ok(fs::write(authorities.join("long.r0"), list.signed_by(&self.issuer)?.pem()?)?)
     }
 
-    /// A person's certificate in PEM, and a client that has it.
+    /// Issues a user certificate, and returns it in PEM with a client that uses it.
     fn certify(&self) -> anyhow::Result<(String, Client)> {
         let (key, mut params) = (KeyPair::generate()?, params("Somebody")?);
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -78,7 +79,7 @@ impl Authority {
     }
 }
 
-/// A node that serves the VO to this person, too.
+/// Starts a node that also serves the VO to the holder of this certificate.
 async fn node(
     authority: &Authority,
     revoked: u64,
@@ -94,7 +95,7 @@ async fn node(
     Ok((cluster, port))
 }
 
-/// The row.
+/// Runs the benchmark and adds its row.
 pub(super) async fn run(folder: &Path, cpu: Option<usize>, report: &mut Report) -> anyhow::Result<()> {
     let under = Under { cpu, ..Under::default() };
     let authority = Authority::new()?;

@@ -1,4 +1,4 @@
-//! A web application with a secret, at which people sign in by the code flow.
+//! A confidential web application that users sign in to with the authorization code flow.
 
 use http::Request;
 use http::header::AUTHORIZATION;
@@ -8,21 +8,21 @@ use woad_tests::{Admin, Application, Kind, Realm, Tokens};
 use super::browser::Browser;
 use super::realm::{basic, form};
 
-/// Nobody listens there: the browser is only sent.
+/// The redirect URI. Nothing listens there, because the redirect is never followed.
 const REDIRECT_URI: &str = "https://application.example/callback";
-/// What it asks for; a refresh gives an access token and an ID token.
+/// The requested scopes. A refresh returns an access token and an ID token.
 const SCOPE: &str = "openid profile offline_access wlcg.groups";
 
-/// What a refresh does to the token that is presented.
+/// The effect of a refresh on the presented refresh token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refresh {
-    /// Another takes its place: one durable transaction.
+    /// It is replaced by a new one, which takes one durable transaction.
     Rotates,
-    /// It stays: no write.
+    /// It stays valid, so nothing is written.
     Keeps,
 }
 
-/// Registers one.
+/// Registers the application as a client.
 pub(crate) async fn register(admin: &Admin, realm: &Realm, refresh: Refresh) -> anyhow::Result<Application> {
     let client = json!({
         "client_name": "application",
@@ -37,13 +37,13 @@ pub(crate) async fn register(admin: &Admin, realm: &Realm, refresh: Refresh) -> 
     Ok(Application::of(client, REDIRECT_URI, Kind::Confidential))
 }
 
-/// Gets a code for the person who is signed in.
+/// Obtains an authorization code for the signed-in user.
 pub(crate) async fn code(of: &Application, browser: &mut Browser) -> anyhow::Result<String> {
     let page = browser.open(&of.authorize(SCOPE, &[])).await?;
     of.code_in(&browser.approve(page).await?)
 }
 
-/// Gets tokens for the person who is signed in: a code through the browser, then its redemption over the same connection.
+/// Obtains tokens for the signed-in user: gets a code through the browser, then redeems it over the same connection.
 pub(crate) async fn tokens(of: &Application, browser: &mut Browser) -> anyhow::Result<Tokens> {
     let code = code(of, browser).await?;
     let request = Request::post("/token").header(AUTHORIZATION, basic(&of.client));

@@ -1,4 +1,4 @@
-//! A person's browser at one node, over a connection as cheap as those of the load: it shares their processors.
+//! A user's browser at one node. Its connection is as cheap as the load generator's, because they share CPUs.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -12,22 +12,23 @@ use super::realm::form;
 
 pub(crate) type Browser = woad_tests::Browser<KeepAlive>;
 
-/// A connection from an address of its own.
+/// A keep-alive connection with its own source address.
 pub(crate) struct KeepAlive {
     to: SocketAddr,
     from: Ipv4Addr,
     host: String,
-    /// None while it rests.
+    /// `None` while disconnected.
     connection: Option<Connection>,
 }
 
 impl KeepAlive {
-    /// Closes it until it is used again: thousands of people don't hold thousands of them.
+    /// Closes the connection until it is next used, so that thousands of users do not hold thousands of connections.
     pub(crate) fn rest(&mut self) {
         self.connection = None;
     }
 
-    /// Sends a request and, if there is one, a form. Opens the connection if it rests or the node has closed it for idleness.
+    /// Sends a request, optionally with a form. Reconnects if the connection was closed, by us or by the node's idle
+    /// timeout.
     pub(crate) async fn send(&mut self, request: request::Builder, form: Option<String>) -> anyhow::Result<Answer> {
         let mut request = request.header(HOST, &self.host);
         if form.is_some() {
@@ -60,19 +61,20 @@ impl Transport for KeepAlive {
     }
 }
 
-/// Opens one at this node, from this address.
+/// Opens a browser that connects to this node from this address.
 pub(crate) fn browser(node: &Node, from: Ipv4Addr, realm: &Realm) -> Browser {
     let transport = KeepAlive { to: node.https_address, from, host: realm.host().to_owned(), connection: None };
     Browser::over(transport, &realm.issuer)
 }
 
-/// The login form, filled in; its protection holds for every person that this browser's cookies are sent with.
+/// Returns the filled-in login form. Its CSRF token is valid for any user, as long as this browser's cookies are sent
+/// with it.
 pub(crate) async fn login_form(browser: &mut Browser, person: &Person) -> anyhow::Result<Form> {
     let form = browser.open("/login").await?.form("password")?;
     Ok(form.with("username", &person.user_name).with("password", &person.password))
 }
 
-/// Signs a person in.
+/// Signs a user in.
 pub(crate) async fn sign_in(browser: &mut Browser, person: &Person) -> anyhow::Result<()> {
     let form = login_form(browser, person).await?;
     browser.fetch(Method::POST, &form.action, Some(&form.fields)).await?.expect(303).map(drop)

@@ -1,4 +1,4 @@
-//! Three nodes.
+//! The cluster under test, which usually has three nodes.
 
 use std::path::Path;
 
@@ -9,35 +9,35 @@ use crate::load::Call;
 
 use super::{Tls, machine, make_realm, start_nodes};
 
-/// The nodes, by the order of their start, and who leads.
+/// A running cluster with a realm and a client: its nodes in start order, and its leader.
 pub(crate) struct Cluster {
     pub(crate) processes: woad_tests::Cluster,
     pub(crate) realm: Realm,
-    /// Gets tokens for itself.
+    /// A client that uses the client credentials grant.
     pub(crate) client: Client,
-    /// What the nodes' clients speak; else plain HTTP.
+    /// The TLS configuration for the nodes' clients; `None` for plain HTTP.
     pub(crate) tls: Option<Tls>,
     leader: usize,
 }
 
-/// How many members vote, as a node sees it.
+/// Returns the number of voters in a node's status.
 pub(crate) fn voters(status: &Value) -> usize {
     let members = status.get("members").and_then(Value::as_array);
     members.map_or(0, |members| members.iter().filter(|member| member.get("voter") == Some(&json!(true))).count())
 }
 
 impl Cluster {
-    /// Forms a cluster of three with an ES256 realm.
+    /// Starts a three-node cluster with an ES256 realm.
     pub(crate) async fn form(folder: &Path) -> anyhow::Result<Self> {
         Self::form_by(None, folder).await
     }
 
-    /// The same of nodes that run this program, if one is given, and not today's.
+    /// Starts a three-node cluster that runs the given binary, if any, instead of the current one.
     pub(crate) async fn form_by(program: Option<&Path>, folder: &Path) -> anyhow::Result<Self> {
         Self::of(3, program, folder).await
     }
 
-    /// The same of one node, which is the leader and has no followers.
+    /// Starts a single node, which is the leader and has no followers.
     pub(crate) async fn alone(folder: &Path) -> anyhow::Result<Self> {
         Self::of(1, None, folder).await
     }
@@ -51,7 +51,7 @@ impl Cluster {
         Ok(Self { processes, realm, client, tls: None, leader })
     }
 
-    /// Stops all, then starts all at sites that were changed.
+    /// Stops all nodes, applies `change` to their sites, and starts them again.
     pub(crate) async fn restart(&mut self, change: impl Fn(&mut Site)) -> anyhow::Result<()> {
         for node in &mut self.processes.nodes {
             node.terminate().await?;
@@ -91,22 +91,22 @@ impl Cluster {
         self.processes.node_mut((self.leader + 1) % self.processes.nodes.len())
     }
 
-    /// An operator at the first node.
+    /// Returns the admin API client of the first node.
     pub(crate) fn admin(&self) -> anyhow::Result<&Admin> {
         Ok(&self.processes.node(0)?.admin)
     }
 
-    /// What the names of rows say of how clients speak to it.
+    /// Returns the suffix for row names that indicates whether clients use TLS.
     pub(crate) const fn spoken(&self) -> &'static str {
         if self.tls.is_some() { ", TLS" } else { "" }
     }
 
-    /// How its client asks this node.
+    /// Returns a target that sends requests to this node as the cluster's client.
     pub(crate) fn call(&self, node: &Node) -> anyhow::Result<Call> {
         self.call_by(&self.client, [node])
     }
 
-    /// How a client of its realm asks these nodes in turn.
+    /// Returns a target that sends requests to these nodes in rotation, as a client of the cluster's realm.
     pub(crate) fn call_by<'a>(
         &self,
         client: &Client,

@@ -1,13 +1,13 @@
-//! Flushes of any program made slower by the same means: `strace` holds each back before it returns, as a disk without write
-//! cache would. Other system calls run free (seccomp), and other threads go on meanwhile.
+//! Slows down the flushes of any program in the same way: `strace` delays the return of each one, as a disk without a
+//! write cache would. Other system calls are unaffected (seccomp), and other threads keep running.
 
 use std::process::Command;
 use std::time::Duration;
 
 const CALLS: &str = "fdatasync,fsync";
 
-/// The words before a program that is to be slowed down. With `-D` the program is the child, and strace is its grandchild:
-/// signals and accounts of processor time go to the program.
+/// Returns the arguments to put before a program to slow down its flushes. With `-D`, the program is the child and
+/// strace the grandchild, so signals and CPU time accounting go to the program.
 pub(crate) fn words(delay: Duration) -> Vec<String> {
     let (trace, inject) = (format!("trace={CALLS}"), format!("inject={CALLS}:delay_exit={}", delay.as_micros()));
     ["strace", "-D", "--seccomp-bpf", "-f", "-qq", "-e", &trace, "-e", &inject, "-o", "/dev/null"]
@@ -15,7 +15,7 @@ pub(crate) fn words(delay: Duration) -> Vec<String> {
         .to_vec()
 }
 
-/// Whether this machine lets us do so.
+/// Returns whether this machine allows delaying flushes with `strace`.
 pub(crate) fn works() -> bool {
     let words = words(Duration::from_micros(1));
     let Some((program, rest)) = words.split_first() else { return false };

@@ -1,4 +1,5 @@
-//! One keep-alive connection, as cheap as a client gets: the load shares its processors with what it measures.
+//! A minimal keep-alive HTTP connection. It has to be cheap, because the load generator shares its CPUs with what it
+//! measures.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -17,7 +18,7 @@ use super::Tls;
 pub(crate) struct Connection(SendRequest<Full<Bytes>>);
 
 impl Connection {
-    /// From this address of loopback, over TLS if that is given.
+    /// Connects from this loopback address, over TLS if a configuration is given.
     pub(crate) async fn open(from: Ipv4Addr, to: SocketAddr, tls: Option<&Tls>) -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         socket.bind(SocketAddr::from((from, 0)))?;
@@ -38,7 +39,7 @@ impl Connection {
         Ok(Self(sender))
     }
 
-    /// Whether the other side has closed it.
+    /// Returns whether the server has closed the connection.
     pub(crate) fn is_closed(&self) -> bool {
         self.0.is_closed()
     }

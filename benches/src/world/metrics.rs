@@ -1,15 +1,15 @@
-//! A node's `/metrics`, before and after.
+//! Samples of a node's `/metrics`, for comparing before and after a run.
 
 use std::collections::HashMap;
 
 use woad_tests::Node;
 
-/// Values by name; those with labels are summed.
+/// Metric values by name, summed over all labels.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Metrics(HashMap<String, f64>);
 
 impl Metrics {
-    /// What a node says of itself.
+    /// Fetches a node's metrics.
     pub(crate) async fn of(node: &Node) -> anyhow::Result<Self> {
         Ok(Self::parse(&node.admin.get("/metrics").await?.expect(200)?.body))
     }
@@ -24,12 +24,12 @@ impl Metrics {
         Self(values)
     }
 
-    /// A value, if it is there.
+    /// Returns a metric's value, if it is present.
     pub(crate) fn get(&self, name: &str) -> Option<f64> {
         self.0.get(name).copied()
     }
 
-    /// How much a value has grown since; `NaN` if it is not there.
+    /// Returns the increase of a value since an earlier sample, or `NaN` if it is missing.
     pub(crate) fn since(&self, before: &Self, name: &str) -> f64 {
         match (self.0.get(name), before.0.get(name)) {
             (Some(now), Some(then)) => now - then,

@@ -1,4 +1,4 @@
-//! The processes that are measured, and who uses them: as in the tests, with what only a bench needs.
+//! The processes under test and their clients: the same as in the tests, plus what only benchmarks need.
 
 mod application;
 mod browser;

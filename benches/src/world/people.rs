@@ -1,4 +1,4 @@
-//! People who can sign in, made as an operator makes them.
+//! Creates users who can sign in, in the way that an operator does.
 
 use anyhow::Context as _;
 use bytes::Bytes;
@@ -6,16 +6,16 @@ use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 use serde_json::{Value, json};
 use woad_tests::{Admin, Person, Realm};
 
-/// Requests under way: the hashes of their passwords take the machine.
+/// The number of concurrent requests. Password hashing saturates the machine.
 const AT_ONCE: usize = 8;
 
-/// Makes so many.
+/// Creates `count` users.
 pub(crate) async fn make_people(admin: &Admin, realm: &Realm, count: usize) -> anyhow::Result<Vec<Person>> {
     let make = async |number: usize| Person::create(admin, realm, &format!("person{number:05}")).await;
     stream::iter(0..count).map(make).buffered(AT_ONCE).try_collect().await
 }
 
-/// Puts somebody into new groups, each below the one before it.
+/// Adds a user to new groups, each a subgroup of the previous one.
 pub(crate) async fn join_groups(admin: &Admin, realm: &Realm, person: &Person, names: &[&str]) -> anyhow::Result<()> {
     let groups = format!("/v1/realms/{}/groups", realm.id);
     for depth in 1..=names.len() {

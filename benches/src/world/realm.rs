@@ -1,4 +1,4 @@
-//! A realm and the clients that ask it, as fast as they can be asked.
+//! Sets up a realm and its clients, and builds their requests as cheaply as possible.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -9,29 +9,29 @@ use woad_tests::{Admin, Client, Realm};
 
 use crate::load::Ask;
 
-/// A token of the `wlcg` profile with one path scope, as data transfers ask for.
+/// The form for a token of the `wlcg` profile with one path scope, as data transfers request.
 const TOKEN_FORM: &[u8] = b"grant_type=client_credentials&scope=storage.read%3A%2Fdata%2Frun3";
-/// What [`ask_token`] asks for.
+/// The scope that [`ask_token`] requests.
 pub(crate) const SCOPE: &str = "storage.read:/data/run3";
 
-/// Text as a form or a query holds it.
+/// Percent-encodes text for a form or a query string.
 pub(crate) fn encoded(text: &str) -> String {
     utf8_percent_encode(text, NON_ALPHANUMERIC).to_string()
 }
 
-/// Pairs as a form holds them.
+/// Encodes pairs as a form.
 pub(crate) fn form<T: AsRef<str>>(pairs: &[(T, T)]) -> String {
     let pairs = pairs.iter().map(|(name, value)| format!("{}={}", name.as_ref(), encoded(value.as_ref())));
     pairs.collect::<Vec<_>>().join("&")
 }
 
-/// Makes a realm that signs with `alg`.
+/// Creates a realm that signs with `alg`.
 pub(crate) async fn make_realm(admin: &Admin, id: &str, alg: &str) -> anyhow::Result<Realm> {
     let settings = json!({"access_token_alg": alg, "default_profile": "wlcg"});
     Realm::create(admin, id, &[format!("{id}.example.org")], settings).await
 }
 
-/// Registers a client that gets tokens for itself and may look into any.
+/// Registers a client that uses the client credentials grant and may introspect any token.
 pub(crate) async fn machine(admin: &Admin, realm: &Realm) -> anyhow::Result<Client> {
     let client = json!({
         "client_name": "bench",
@@ -42,17 +42,17 @@ pub(crate) async fn machine(admin: &Admin, realm: &Realm) -> anyhow::Result<Clie
     realm.client_of(admin, &json!({ "client": client })).await
 }
 
-/// What a client says in `Authorization` (`client_secret_basic`).
+/// Returns a client's `Authorization` header value (`client_secret_basic`).
 pub(crate) fn basic(client: &Client) -> String {
     format!("Basic {}", BASE64_STANDARD.encode(format!("{}:{}", encoded(&client.id), encoded(&client.secret))))
 }
 
-/// Asks for a token of a [`machine`].
+/// Builds a token request for a client from [`machine`].
 pub(crate) const fn ask_token() -> Ask {
     Ask::post("/token", Bytes::from_static(TOKEN_FORM))
 }
 
-/// Sends a token there.
+/// Builds a request that posts a token to this path.
 pub(crate) fn send_token(path: &'static str, token: &str) -> Ask {
     Ask::post(path, Bytes::from(format!("token={token}")))
 }

@@ -1,4 +1,4 @@
-//! Nodes are started, and how long that takes.
+//! Starts nodes and waits until they are ready, precisely enough to time the start.
 
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -11,18 +11,18 @@ use woad_tests::{Cluster, Node, Site};
 
 use super::http::Connection;
 
-/// A start that takes longer has failed.
+/// A start that takes longer than this has failed.
 pub(crate) const START_WITHIN: Duration = Duration::from_secs(30);
-/// Between two looks whether it is ready: the accuracy of the start time.
+/// The interval between readiness checks, which is the precision of the measured start time.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 
-/// On loopback, without TLS.
+/// Returns a site on loopback without TLS.
 pub(crate) fn plain_site() -> anyhow::Result<Site> {
     Ok(Site { plain: true, ..Site::loopback()? })
 }
 
-/// A cluster of so many such nodes, which run today's program if no other one is given. If the bench fails, it shows what they
-/// complained of.
+/// Starts a cluster of `count` plain HTTP nodes, which run the current binary unless another is given. If the benchmark
+/// fails, the problems that they logged are shown.
 pub(crate) async fn start_nodes(count: usize, program: Option<&Path>, folder: &Path) -> anyhow::Result<Cluster> {
     let site = |_| Ok(Site { program: program.map(Path::to_owned), ..plain_site()? });
     let sites = (0..count).map(site).collect::<anyhow::Result<_>>()?;
@@ -37,12 +37,12 @@ async fn is_ready(node: &Node) -> anyhow::Result<bool> {
     Ok(answer.status() == StatusCode::OK)
 }
 
-/// Returns when `/readyz` says 200 without TLS. That listener opens last: a node that starts spends nothing on answers, as
-/// it would at its operations socket.
+/// Waits until `/readyz` returns 200 over plain HTTP. That listener opens last, so a starting node spends no time on
+/// responses, as it would on its admin socket.
 pub(crate) async fn ready_within(node: &mut Node, within: Duration) -> anyhow::Result<()> {
     let start = Instant::now();
     while !is_ready(node).await.unwrap_or_default() {
-        ensure!(node.runs()?, "a node ended before it was ready");
+        ensure!(node.runs()?, "a node exited before it was ready");
         ensure!(start.elapsed() < within, "a node is not ready within {within:?}");
         tokio::time::sleep(LOOK_EVERY).await;
     }

@@ -1,4 +1,4 @@
-//! TLS as clients speak it, to our listeners and etcd's alike.
+//! Client-side TLS, for both Woad's listeners and etcd's.
 
 use anyhow::Context as _;
 use rustls::pki_types::ServerName;
@@ -8,10 +8,10 @@ use tokio_rustls::client::TlsStream;
 use woad_tests::Authority;
 use woad_tests::raw::connector;
 
-/// For whom certificates are.
+/// The host name that server certificates are issued for.
 pub(crate) const NAME: &str = "localhost";
 
-/// Clients that trust one authority.
+/// TLS connectors that trust one CA.
 #[derive(Clone)]
 pub(crate) struct Tls {
     http1: TlsConnector,

@@ -1,6 +1,6 @@
-//! One member of the store that answers etcd's `Put`, `Range` and `Status`, so that the bench can make the same calls
-//! to both. A put is a guarded transaction. A range is a linearizable view of one record, or a local view if the
-//! request is serializable. The identity protocols use the store in the same way, but are not part of this program.
+//! A store member that serves etcd's `Put`, `Range` and `Status`, so that the benchmark can make the same calls to
+//! both. A put is a guarded transaction. A range is a linearizable view of one record, or a local view if the request
+//! is serializable. The identity protocols use the store in the same way, but are not part of this program.
 
 mod pairs;
 mod service;
@@ -33,7 +33,7 @@ use raft_store_core::{Declared, Request};
 use pairs::Pairs;
 use service::Member;
 
-const USAGE: &str = "usage: woad-bench-store [--flush-delay MILLISECONDS] FOLDER PEER_PORT CLIENT_PORT [JOIN_TOKEN]";
+const USAGE: &str = "usage: woad-bench-store [--flush-delay MILLISECONDS] DIR PEER_PORT CLIENT_PORT [JOIN_TOKEN]";
 /// The files that hold the join tokens of the second and third member, and how long these tokens are valid.
 const JOINING: [&str; 2] = ["token-2", "token-3"];
 const JOIN_WITHIN: Duration = Duration::from_secs(600);
@@ -57,7 +57,7 @@ fn options(folder: &Path, port: u16, flush_delay: Option<Duration>) -> Options {
     }
 }
 
-/// Starts the first member, which writes join tokens for the others into its folder.
+/// Starts the first member, which writes join tokens for the others into its directory.
 async fn first(folder: &Path, options: Options) -> anyhow::Result<Node> {
     let (node, _) = raft_store::init(options).await?;
     for name in JOINING {
@@ -105,9 +105,9 @@ fn main() -> ExitCode {
             _ => anyhow::bail!(USAGE),
         };
         let folder = PathBuf::from(folder);
-        let port = |text: &str| text.parse::<u16>().context("a port");
+        let port = |text: &str| text.parse::<u16>().context("invalid port");
         let provider = rustls::crypto::aws_lc_rs::default_provider();
-        provider.install_default().map_err(|_| anyhow::anyhow!("a second provider of cryptography"))?;
+        provider.install_default().map_err(|_| anyhow::anyhow!("a cryptography provider is already installed"))?;
         // As in the node, requests run on this runtime, and Raft on one of its own.
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("grpc").build()?;
         let ended = runtime.block_on(run(&folder, options(&folder, port(peer)?, delay), port(client)?, token));

@@ -1,4 +1,4 @@
-//! One table: a key and its value.
+//! A single table of keys and values.
 
 use raft_store_core::{Table, TableId};
 

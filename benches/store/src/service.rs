@@ -1,4 +1,4 @@
-//! etcd's gRPC calls, answered by the store.
+//! etcd's gRPC calls, served by the store.
 
 use std::sync::Arc;
 

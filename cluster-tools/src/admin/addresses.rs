@@ -1,5 +1,5 @@
-//! The addresses of a name. The first may be that of a machine that hangs: it accepts connections and says nothing, so that
-//! nobody goes on to the next one by themselves.
+//! DNS resolution with failover. The first address of a host name may belong to a hung machine, which accepts
+//! connections but never responds, so the HTTP client would not move on to the next address by itself.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -9,19 +9,19 @@ use parking_lot::Mutex;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use tokio::net::lookup_host;
 
-/// Looks names up, and puts addresses last that were silent.
+/// A DNS resolver that puts unresponsive addresses last.
 #[derive(Clone, Default)]
 pub(super) struct Addresses(Arc<Mutex<Known>>);
 
 #[derive(Default)]
 struct Known {
-    /// In the order in which they were tried last.
+    /// The addresses in the order of the last attempt.
     tried: Vec<IpAddr>,
     silent: BTreeSet<IpAddr>,
 }
 
 impl Addresses {
-    /// Notes that the address that was tried first is silent. Returns whether there is another one.
+    /// Marks the address that was tried first as unresponsive. Returns whether another address remains.
     pub(super) fn first_is_silent(&self) -> bool {
         let Known { tried, silent } = &mut *self.0.lock();
         silent.extend(tried.first());
@@ -40,7 +40,7 @@ impl Resolve for Addresses {
     fn resolve(&self, name: Name) -> Resolving {
         let addresses = self.clone();
         Box::pin(async move {
-            // The port is that of the URL.
+            // The port comes from the URL.
             let found = lookup_host((name.as_str(), 0)).await?.collect();
             Ok(Box::new(addresses.in_order(found).into_iter()) as Addrs)
         })
@@ -57,7 +57,7 @@ mod tests {
         let addresses = Addresses::default();
         assert_eq!(addresses.in_order(vec![one, two, three]), [one, two, three]);
         assert!(addresses.first_is_silent());
-        // Servers for names answer in another order each time.
+        // DNS servers return the addresses in a different order each time.
         assert_eq!(addresses.in_order(vec![one, three, two]), [three, two, one]);
         assert!(addresses.first_is_silent());
         assert_eq!(addresses.in_order(vec![one, two, three]), [two, one, three]);

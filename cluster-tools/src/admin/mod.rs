@@ -1,4 +1,4 @@
-//! The administration API of a node: JSON over its operations socket, or over its operations listener.
+//! Client for a node's admin API: JSON over its operations socket or its operations listener.
 
 mod addresses;
 mod paged;
@@ -29,36 +29,36 @@ use crate::connection::Connection;
 use crate::failure::Failure;
 use crate::output::tell_age;
 
-/// The parameter that asks for `--stale`.
+/// The query parameter that `--stale` sets.
 const STALE: &str = "stale";
-/// How often [`Admin::insist`] sends a request. After the first retries there is a new leader.
+/// The maximum number of attempts of [`Admin::insist`]. A new leader is elected within the first retries.
 const TRIES: u32 = 6;
-/// The pause before its first retry; doubled for each one after it.
+/// The delay before the first retry. It doubles with each further retry.
 const WAIT: Duration = Duration::from_millis(200);
-/// How long connecting may take: the node is near.
+/// The connection timeout. It is short because the node is nearby.
 const CONNECT: Duration = Duration::from_secs(3);
-/// How long an answer may take: making a cluster flushes a few files, a change of members waits for up to 10 s.
+/// The response timeout. Initialising a cluster flushes a few files, and a membership change waits for up to 10 s.
 const ANSWER: Duration = Duration::from_secs(30);
-/// Most bytes of an answer. A page of a hundred clients with all their scopes takes a tenth of this.
+/// The maximum size of a response. A page of a hundred clients with all their scopes takes a tenth of this.
 const MAX_ANSWER: usize = 64 * 1024 * 1024;
 
-/// One request.
+/// A request to the admin API.
 pub(crate) struct Call {
     pub(crate) method: Method,
     pub(crate) path: String,
     pub(crate) body: Option<Value>,
-    /// If a create request is sent again with the same key, the node creates nothing a second time.
+    /// If a create request is repeated with the same key, the node does not create a duplicate.
     pub(crate) idempotency_key: Option<String>,
     /// The node changes the object only if it is still at this revision.
     pub(crate) if_revision: Option<u64>,
-    /// Whether the node may answer with what it knows, without asking the others.
+    /// Whether the node may respond from its local state, without consulting the other nodes.
     can_be_stale: bool,
-    /// How long to wait for the response.
+    /// The time to wait for the response.
     timeout: Duration,
 }
 
 impl Call {
-    /// A request without a body. `parts` fill in the endpoint's path, in their order.
+    /// Creates a request without a body. `parts` are the path parameters of the endpoint, in order.
     pub(crate) fn ask<B>(endpoint: &Endpoint<B>, parts: &[&str]) -> Self {
         let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
         let can_be_stale = endpoint.query.contains(&STALE);
@@ -73,17 +73,17 @@ impl Call {
         }
     }
 
-    /// A request with its body.
+    /// Creates a request with a JSON body.
     pub(crate) fn send<B: Serialize>(endpoint: &Endpoint<B>, parts: &[&str], body: &B) -> Self {
         Self { body: serde_json::to_value(body).ok(), ..Self::ask(endpoint, parts) }
     }
 
-    /// A request whose fields may come from a file. They are not checked here, but by the node.
+    /// Creates a request with untyped fields, which may come from a file. Only the node validates them.
     pub(crate) fn send_fields<B>(endpoint: &Endpoint<B>, parts: &[&str], fields: Map<String, Value>) -> Self {
         Self { body: Some(fields.into()), ..Self::ask(endpoint, parts) }
     }
 
-    /// A request for something that is no operation of the API, such as a probe.
+    /// Creates a GET request for a path outside the API, such as a health probe.
     pub(crate) fn get(path: &str) -> Self {
         let path = path.to_owned();
         Self {
@@ -104,12 +104,12 @@ impl Call {
         Self { path: format!("{}{joint}{name}={value}", self.path), ..self }
     }
 
-    /// The same for a parameter that may have no value.
+    /// Adds a query parameter if it has a value.
     pub(crate) fn perhaps(self, name: &str, value: Option<impl ToString>) -> Self {
         value.into_iter().fold(self, |call, value| call.with(name, &value.to_string()))
     }
 
-    /// Waits longer by the time for which the node may work on this request.
+    /// Extends the timeout by the time that the node may spend on this request.
     pub(crate) fn with_extra_time(self, time: Duration) -> Self {
         Self { timeout: self.timeout + time, ..self }
     }
@@ -122,7 +122,7 @@ impl Call {
         Self { idempotency_key: Some(key), ..self }
     }
 
-    /// Its headers, except those that describe the body.
+    /// Returns the request headers, except those that describe the body.
     fn headers(&self) -> impl Iterator<Item = (&'static str, String)> {
         let key = self.idempotency_key.clone().map(|key| ("idempotency-key", key));
         let revision = self.if_revision.map(|revision| ("if-match", format!("\"{revision}\"")));
@@ -130,17 +130,17 @@ impl Call {
     }
 }
 
-/// How a node's administration API is reached.
+/// A client for the admin API of one node.
 pub(crate) struct Admin {
     way: Way,
-    /// The node answers with what it knows, without asking the others (`--stale`).
+    /// Whether the node responds from its local state, without consulting the other nodes (`--stale`).
     stale: bool,
 }
 
 enum Way {
-    /// Through its operations socket.
+    /// The node's operations socket.
     Unix(PathBuf),
-    /// Through its operations listener.
+    /// The node's operations listener.
     Remote(Remote),
 }
 
@@ -148,25 +148,25 @@ enum Way {
 struct Answer {
     status: u16,
     body: Bytes,
-    /// How many seconds old the state is that it comes from, if that was asked for.
+    /// The age in seconds of the state that the response was read from, if a stale read was requested.
     age: Option<u64>,
 }
 
-/// The answer's `Age` (RFC 9111 §5.1).
+/// Parses the `Age` header of a response (RFC 9111 §5.1).
 fn age(headers: &http::HeaderMap) -> Option<u64> {
     headers.get(AGE)?.to_str().ok()?.parse().ok()
 }
 
-/// Why there was no response.
+/// A request that got no response.
 struct NoAnswer {
     place: String,
     why: String,
-    /// Whether the node may have got the request.
+    /// Whether the node may have received the request.
     sent: bool,
 }
 
 impl Admin {
-    /// Chosen by the command line: the listener at `--url` if it is given, or else the socket.
+    /// Creates a client for the listener at `--url` if that option is given, and otherwise for the socket.
     pub(crate) fn new(connection: &Connection) -> Result<Self, Failure> {
         let way = match &connection.url {
             Some(url) => Way::Remote(Remote::new(url, connection)?),
@@ -175,12 +175,12 @@ impl Admin {
         Ok(Self { way, stale: connection.stale })
     }
 
-    /// Through this operations socket.
+    /// Creates a client for an operations socket.
     pub(crate) const fn unix(socket: PathBuf) -> Self {
         Self { way: Way::Unix(socket), stale: false }
     }
 
-    /// The socket, if the node is one of this machine.
+    /// Returns the socket path if the node runs on this machine.
     pub(crate) fn socket(&self) -> Option<&Path> {
         match &self.way {
             Way::Unix(socket) => Some(socket),
@@ -188,15 +188,15 @@ impl Admin {
         }
     }
 
-    /// Whether the node is one of this machine.
+    /// Returns whether the node runs on this machine.
     pub(crate) fn is_local(&self) -> bool {
         self.socket().is_some()
     }
 
-    /// Sends a request and returns the JSON answer, or `null` if the response has no body.
+    /// Sends a request and returns the JSON response, or `null` if the response has no body.
     pub(crate) async fn call(&self, call: Call) -> Result<Value, Failure> {
         if self.stale && !call.can_be_stale {
-            return Err(Failure::Usage("--stale can't be had here: what this shows has to be current".to_owned()));
+            return Err(Failure::Usage("--stale is not supported here: this command needs current data".to_owned()));
         }
         let call = if self.stale { call.with(STALE, "true") } else { call };
         let reads = call.method == Method::GET;
@@ -230,8 +230,8 @@ impl Admin {
         serde_json::from_slice(&answer.body).map_err(|_| Failure::Answer)
     }
 
-    /// Sends a request that may be repeated until there is a clear answer, at most [`TRIES`] times. For work of many
-    /// requests, which is not to end because the cluster chooses a leader.
+    /// Sends a request that is safe to repeat until its outcome is definite, at most [`TRIES`] times. This keeps a
+    /// leader election from aborting an operation that consists of many requests.
     pub(crate) async fn insist(&self, call: impl Fn() -> Call) -> Result<Value, Failure> {
         let mut wait = WAIT;
         for _ in 1..TRIES {
@@ -247,10 +247,10 @@ impl Admin {
     }
 }
 
-/// Another listener than that for operators answers: it has no such page, and says no more.
+/// Returns the error for a 404 without problem details, which means that the URL is not an operations listener.
 fn not_for_operators(remote: &Remote) -> Failure {
-    let why = "nobody speaks to operators here. This may be the port for people: that for operators is the one in \
-               `operations.listen` of the node's configuration";
+    let why = "this is not an operations listener. It may be the public port; use the address in `operations.listen` \
+        of the node's configuration";
     Failure::Unreachable { place: remote.place(), why: why.to_owned() }
 }
 

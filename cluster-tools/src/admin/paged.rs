@@ -1,53 +1,54 @@
-//! Lists that come in pages.
+//! Paginated lists of the admin API.
 
 use serde_json::Value;
 
 use super::{Admin, Call};
 use crate::failure::Failure;
 
-/// Most entries that are asked for at once. No list of the API has larger pages.
+/// The largest page size that is requested. No list of the API has larger pages.
 const MAX_PAGE: u32 = 500;
 
-/// Some entries of a list.
+/// A consecutive part of a list.
 pub(crate) struct Found {
     pub(crate) entries: Vec<Value>,
-    /// Behind which more follow; `None`: these were the last.
+    /// The cursor of the following entries; `None` if these are the last.
     pub(crate) next: Option<String>,
-    /// How many there are in all, if the node says so.
+    /// The total number of entries, if the node reports it.
     pub(crate) total: Option<u64>,
 }
 
-/// A list that is read page by page.
+/// Reads a list page by page.
 pub(crate) struct Pages<'a, F> {
     admin: &'a Admin,
-    /// Makes the request for the first page.
+    /// Builds the request for the first page.
     first: F,
     member: &'static str,
     /// The cursor after which the next page begins; `None` for the first page.
     after: Option<String>,
     ended: bool,
     total: Option<u64>,
-    /// Whether each page is asked for by [`Admin::insist`].
+    /// Whether pages are requested with [`Admin::insist`].
     patient: bool,
 }
 
 impl<'a, F: Fn() -> Call> Pages<'a, F> {
-    /// The list whose first page `first` asks for, and whose entries are in `member` of each answer.
+    /// Creates a paginator. `first` builds the request for the first page, and `member` is the key of the entries in
+    /// each response.
     pub(crate) const fn new(admin: &'a Admin, member: &'static str, first: F) -> Self {
         Self { admin, first, member, after: None, ended: false, total: None, patient: false }
     }
 
-    /// The same from a place on, as a page before told it.
+    /// Starts after a cursor that an earlier page returned.
     pub(crate) fn behind(self, place: Option<String>) -> Self {
         Self { after: place, ..self }
     }
 
-    /// The same for a list that is part of longer work: see [`Admin::insist`].
+    /// Retries failed page requests, for a list that is part of a longer operation. See [`Admin::insist`].
     pub(crate) fn patient(self) -> Self {
         Self { patient: true, ..self }
     }
 
-    /// The entries of the next page; `None` after the last.
+    /// Returns the entries of the next page, or `None` after the last page.
     pub(crate) async fn next(&mut self) -> Result<Option<Vec<Value>>, Failure> {
         self.page(None).await
     }
@@ -65,7 +66,7 @@ impl<'a, F: Fn() -> Call> Pages<'a, F> {
         let Some(Value::Array(entries)) = answer.get_mut(self.member).map(Value::take) else {
             return Err(Failure::Answer);
         };
-        // Stop at an empty page even if it names a next one: following it could go on for ever.
+        // Stop at an empty page even if it has a cursor: following it could loop forever.
         let next = answer.get("next").and_then(Value::as_str).filter(|_| !entries.is_empty());
         self.after = next.map(str::to_owned);
         self.ended = self.after.is_none();
@@ -73,7 +74,8 @@ impl<'a, F: Fn() -> Call> Pages<'a, F> {
         Ok(Some(entries))
     }
 
-    /// The first entries; all of them without a limit. The node is asked for no more than that.
+    /// Returns the first `limit` entries, or all of them if there is no limit. Requests no more than that from the
+    /// node.
     pub(crate) async fn at_most(mut self, limit: Option<u32>) -> Result<Found, Failure> {
         let mut entries = Vec::new();
         loop {
@@ -87,7 +89,7 @@ impl<'a, F: Fn() -> Call> Pages<'a, F> {
         Ok(Found { entries, next: self.after, total: self.total })
     }
 
-    /// The entries of all pages.
+    /// Returns the entries of all pages.
     pub(crate) async fn all(mut self) -> Result<Vec<Value>, Failure> {
         let mut all = Vec::new();
         while let Some(entries) = self.next().await? {

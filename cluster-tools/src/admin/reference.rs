@@ -1,16 +1,16 @@
-//! How people and groups are named in paths: by id, or by name.
+//! References to users and groups in request paths, by ID or by name.
 
 use uuid::Uuid;
 
-/// The length of a UUID with hyphens. The shorter form without them is taken for a name.
+/// The length of a hyphenated UUID. The shorter form without hyphens is treated as a name.
 const ID: usize = 36;
 
-/// Whether the text is an id, as the API writes it.
+/// Returns whether the text is an ID in the format of the API.
 pub(crate) fn is_id(text: &str) -> bool {
     text.len() == ID && Uuid::try_parse(text).is_ok()
 }
 
-/// Writes an id or a name so that the node can tell them apart: a name gets the prefix `name:`.
+/// Formats an ID or a name so that the node can distinguish them: a name gets the prefix `name:`.
 pub(crate) fn reference(text: &str) -> String {
     if is_id(text) { text.to_owned() } else { format!("name:{text}") }
 }

@@ -1,4 +1,4 @@
-//! Requests to a node's operations listener, with the operator token.
+//! Transport to a node's operations listener, authenticated with the operator token.
 
 use std::error::Error;
 use std::fs::File;
@@ -18,42 +18,42 @@ use super::{ANSWER, Answer, CONNECT, Call, MAX_ANSWER, NoAnswer, age};
 use crate::connection::Connection;
 use crate::failure::{Failure, in_words};
 
-/// The variable with the token, when no file is named.
+/// The environment variable that holds the token if no file is given.
 const TOKEN_VARIABLE: &str = "WOAD_OPERATOR_TOKEN";
-/// Bytes of a token's or certificate's file: twice what all authorities of a system take. Larger ones are wrong files.
+/// The maximum size of a token or CA file: twice that of a system's CA bundle. A larger file is the wrong file.
 const MAX_FILE: u64 = 1024 * 1024;
 
-/// A listener and the power to speak to it.
+/// The URL of an operations listener, with the credentials to call it.
 pub(crate) struct Remote {
     base: Url,
     addresses: Addresses,
     client: Client,
     token: HeaderValue,
-    /// Whether `--ca-file` says whom to trust.
+    /// Whether `--ca-file` replaces the system's trusted CAs.
     own_authority: bool,
 }
 
 impl Remote {
-    /// Checks the URL and reads the files.
+    /// Validates the URL and reads the token and CA files.
     pub(crate) fn new(url: &str, connection: &Connection) -> Result<Self, Failure> {
         if !url.contains("://") {
-            // What stands before an @ may be a secret.
+            // The part before an @ may be a secret.
             let host = Some(url).filter(|url| !url.contains('@')).unwrap_or("HOST:PORT");
             return Err(Failure::Usage(format!("--url: the scheme is missing; write https://{host}")));
         }
         let base = Url::parse(url).map_err(|error| Failure::Usage(format!("--url: {error}")))?;
         let only_base = base.path() == "/" && base.query().is_none() && base.fragment().is_none();
         if !only_base || !base.username().is_empty() || base.password().is_some() {
-            return Err(Failure::Usage("--url: only scheme, host and port".to_owned()));
+            return Err(Failure::Usage("--url: only a scheme, host and port are allowed".to_owned()));
         }
         match base.scheme() {
             "https" => {}
             "http" if is_loopback(&base) => {}
             "http" => {
-                let why = "--url: the operator token would go over the network in the clear; use https or a tunnel";
+                let why = "--url: the operator token would be sent unencrypted; use https or a tunnel";
                 return Err(Failure::Usage(why.to_owned()));
             }
-            _ => return Err(Failure::Usage("--url: https, or http to a loopback address".to_owned())),
+            _ => return Err(Failure::Usage("--url: must be https, or http to a loopback address".to_owned())),
         }
         let addresses = Addresses::default();
         let mut builder = Client::builder()
@@ -67,7 +67,7 @@ impl Remote {
             let pem = read(path)?;
             let roots = Certificate::from_pem_bundle(&pem).unwrap_or_default();
             if roots.is_empty() {
-                return Err(Failure::Usage(format!("--ca-file: {} holds no certificate", path.display())));
+                return Err(Failure::Usage(format!("--ca-file: {} contains no certificate", path.display())));
             }
             builder = builder.tls_certs_only(roots);
         }
@@ -76,7 +76,7 @@ impl Remote {
         Ok(Self { base, addresses, client, token, own_authority })
     }
 
-    /// Sends a request whose answer may take as long as it is read.
+    /// Sends a request and streams the response, without an overall timeout.
     pub(super) async fn stream(&self, call: &Call) -> Result<Begun, NoAnswer> {
         let response = self.ask(call, Duration::MAX).await?;
         let status = response.status().as_u16();
@@ -88,10 +88,10 @@ impl Remote {
         let response = self.ask(call, call.timeout).await?;
         let (status, age) = (response.status().as_u16(), age(response.headers()));
         let place = self.place();
-        let cut = |_| NoAnswer { place: place.clone(), why: "no answer".to_owned(), sent: true };
+        let cut = |_| NoAnswer { place: place.clone(), why: "no response".to_owned(), sent: true };
         let body = response.bytes().await.map_err(cut)?;
         if body.len() > MAX_ANSWER {
-            return Err(NoAnswer { place, why: "the answer is too long".to_owned(), sent: true });
+            return Err(NoAnswer { place, why: "the response is too large".to_owned(), sent: true });
         }
         Ok(Answer { status, body, age })
     }
@@ -103,7 +103,7 @@ impl Remote {
     async fn ask(&self, call: &Call, within: Duration) -> Result<reqwest::Response, NoAnswer> {
         let place = self.place();
         let failed = |error: &reqwest::Error| {
-            let why = if error.is_connect() { self.unreached(error) } else { "no answer".to_owned() };
+            let why = if error.is_connect() { self.unreached(error) } else { "no response".to_owned() };
             NoAnswer { place: place.clone(), why, sent: !error.is_connect() && !error.is_builder() }
         };
         loop {
@@ -126,19 +126,19 @@ impl Remote {
         }
     }
 
-    /// Why there is no connection, and what to do about it.
+    /// Describes why the connection failed, and how to fix it.
     fn unreached(&self, error: &reqwest::Error) -> String {
         let causes = || std::iter::successors(error.source(), |cause| (**cause).source());
         let tls = causes().find_map(of_tls);
         let told = tls.map(|error| distrust(error, self.own_authority)).or_else(|| {
             let system = causes().filter_map(|cause| cause.downcast_ref::<io::Error>()).last()?;
-            Some(format!("no node answers here: {}", in_words(system)))
+            Some(format!("cannot connect to the node: {}", in_words(system)))
         });
-        told.unwrap_or_else(|| "no node answers here".to_owned())
+        told.unwrap_or_else(|| "cannot connect to the node".to_owned())
     }
 }
 
-/// The error of TLS in a cause, which may be wrapped in several of the system's.
+/// Finds the TLS error in a cause, where it may be wrapped in several I/O errors.
 fn of_tls<'a>(cause: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
     let mut inner = cause;
     while let Some(system) = inner.downcast_ref::<io::Error>() {
@@ -147,24 +147,24 @@ fn of_tls<'a>(cause: &'a (dyn Error + 'static)) -> Option<&'a rustls::Error> {
     inner.downcast_ref()
 }
 
-/// What is wrong with the certificate that was shown, and the way out.
+/// Describes what is wrong with the server's certificate or the handshake, and how to fix it.
 fn distrust(error: &rustls::Error, own_authority: bool) -> String {
     use rustls::{CertificateError as Fault, Error as Tls};
     match error {
         Tls::InvalidCertificate(Fault::UnknownIssuer) if own_authority => {
-            "its certificate is not signed by the authority in --ca-file".to_owned()
+            "the server certificate is not signed by the CA in --ca-file".to_owned()
         }
         Tls::InvalidCertificate(Fault::UnknownIssuer) => {
-            "its certificate is signed by nobody whom this machine trusts: name the authority by --ca-file".to_owned()
+            "the server certificate is signed by a CA that this machine does not trust; pass the CA with --ca-file".to_owned()
         }
         Tls::InvalidCertificate(Fault::Expired | Fault::ExpiredContext { .. }) => {
-            "its certificate has expired, or this machine's clock is wrong".to_owned()
+            "the server certificate has expired, or this machine's clock is wrong".to_owned()
         }
         Tls::InvalidCertificate(Fault::NotValidForName | Fault::NotValidForNameContext { .. }) => {
-            "its certificate is for another name: say in --url the one that it was made for".to_owned()
+            "the server certificate is for another host name; use that name in --url".to_owned()
         }
-        Tls::InvalidMessage(_) => "it speaks no TLS: is this the port of a tunnel? Then write http://".to_owned(),
-        other => format!("no safe connection: {other}"),
+        Tls::InvalidMessage(_) => "the server does not use TLS; if this is the port of a tunnel, use http://".to_owned(),
+        other => format!("TLS connection failed: {other}"),
     }
 }
 
@@ -178,7 +178,7 @@ fn read(path: &Path) -> Result<Zeroizing<Vec<u8>>, Failure> {
     bytes.map_err(|source| Failure::File { path: path.to_owned(), source })
 }
 
-/// The token as a header. Its text is in no error.
+/// Loads the operator token as an `Authorization` header value. Errors never contain the token.
 fn token(file: Option<&Path>) -> Result<HeaderValue, Failure> {
     let (place, bytes) = if let Some(path) = file {
         (path.display().to_string(), read(path)?)
@@ -191,7 +191,7 @@ fn token(file: Option<&Path>) -> Result<HeaderValue, Failure> {
         return Err(Failure::Usage(format!("--url needs an operator token: --token-file FILE, or {TOKEN_VARIABLE}")));
     }
     if !token.iter().all(u8::is_ascii_graphic) {
-        let why = "holds no operator token: it is one line of printable ASCII without spaces";
+        let why = "contains no valid operator token: expected one line of printable ASCII without spaces";
         return Err(Failure::Usage(format!("{place} {why}")));
     }
     let header = Zeroizing::new([b"Bearer ", token].concat());
@@ -218,7 +218,7 @@ mod tests {
             ca_file: None,
             stale: false,
         };
-        // Refused only when one is installed already.
+        // Fails only if a provider is already installed.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         Remote::new(url, &connection)
     }
@@ -237,7 +237,7 @@ mod tests {
         }
     }
 
-    /// What a call to a listener of our own fails with, which answers the first connection so.
+    /// Returns the error of a call to a local listener that handles its first connection with the given function.
     async fn refused(scheme: &str, answer: impl FnOnce(std::net::TcpStream) + Send + 'static) -> String {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("{scheme}://{}", listener.local_addr().unwrap());
@@ -267,7 +267,7 @@ mod tests {
         assert!(told.await.contains("`operations.listen`"));
 
         let told = refused("https", drop).await;
-        assert!(told.contains("no node answers here"), "{told}");
+        assert!(told.contains("cannot connect to the node"), "{told}");
     }
 
     #[test]

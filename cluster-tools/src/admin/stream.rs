@@ -1,4 +1,4 @@
-//! Answers that are read as they come.
+//! Streaming responses.
 
 use std::time::Duration;
 
@@ -8,20 +8,20 @@ use futures::stream::{BoxStream, StreamExt as _};
 use super::{Admin, Call, Way, unix};
 use crate::failure::Failure;
 
-/// How long the node may be silent: it sends as fast as it is read.
+/// The maximum time between two chunks. The node sends as fast as the client reads.
 pub(super) const SILENCE: Duration = Duration::from_secs(300);
 
-/// A body whose status was good.
+/// A response body as a stream of chunks.
 pub(crate) type Pieces = BoxStream<'static, Result<Bytes, String>>;
 
-/// A response whose body was not read yet.
+/// A response whose body has not been read yet.
 pub(super) struct Begun {
     pub(super) status: u16,
     pub(super) pieces: Pieces,
 }
 
 impl Admin {
-    /// Sends a request whose answer is no JSON but a stream of bytes.
+    /// Sends a request whose response is a byte stream instead of JSON.
     pub(crate) async fn stream(&self, call: Call) -> Result<Pieces, Failure> {
         let begun = match &self.way {
             Way::Unix(path) => unix::stream(path, &call).await,

@@ -1,11 +1,11 @@
-//! The object of a request, so that a refusal can name it.
+//! The objects that a request refers to, so that an error message can name them.
 
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
 use super::Call;
 
-/// Collections of the API, and what one in them is called.
+/// The collections of the API, each with the noun for one of its items.
 const COLLECTIONS: [(&str, &str); 12] = [
     ("realms", "realm"),
     ("users", "user"),
@@ -13,24 +13,24 @@ const COLLECTIONS: [(&str, &str); 12] = [
     ("clients", "client"),
     ("scope-policies", "policy"),
     ("exchange-policies", "exchange policy"),
-    ("identity-managers", "identity manager"),
+    ("identity-managers", "identity source"),
     ("members", "user"),
     ("managers", "user"),
     ("sessions", "session"),
     ("audit", "event"),
     ("keys", "signing key"),
 ];
-/// Where a body has the name of what it would make.
+/// The body fields that may hold the name of the object to create.
 const NAMES: [&str; 4] = ["user_name", "full_name", "client_id", "id"];
 
-/// Objects that a request names, from the realm inwards.
+/// The objects that a request refers to, from the realm inwards.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Subject(Vec<(&'static str, String)>);
 
 impl Subject {
     pub(super) fn of(call: &Call) -> Self {
         let (path, query) = call.path.split_once('?').unwrap_or((&call.path, ""));
-        // First the object that the body names beside the main one, as a policy names a group.
+        // Start with the objects that the body refers to besides the main one, such as the group of a policy.
         let beside = |noun| Some((noun, call.body.as_ref()?.get(noun)?.as_str()?.to_owned()));
         let mut objects: Vec<_> = ["user", "group", "client"].into_iter().filter_map(beside).collect();
         let person = query.split('&').find_map(|pair| pair.strip_prefix("person="));
@@ -38,7 +38,7 @@ impl Subject {
         let mut segments = path.split('/').skip_while(|segment| *segment != "realms").peekable();
         while let Some(segment) = segments.next() {
             let Some((_, noun)) = COLLECTIONS.iter().find(|(name, _)| *name == segment) else { continue };
-            // Events have numbers. Other words there are operations on all of them.
+            // Events are numbered. Any other segment in this position is an operation on the whole collection.
             let is_name = |name: &&str| !name.is_empty() && (*noun != "event" || name.parse::<u64>().is_ok());
             let name = match segments.next_if(is_name) {
                 Some(name) => percent_decode_str(name).decode_utf8_lossy().trim_start_matches("name:").to_owned(),
@@ -52,19 +52,20 @@ impl Subject {
         Self(objects)
     }
 
-    /// The name of the one of this kind.
+    /// Returns the name of the innermost object of this kind.
     fn name(&self, noun: &str) -> Option<&str> {
         self.0.iter().rfind(|(known, _)| *known == noun).map(|(_, name)| name.as_str())
     }
 
-    /// Names the object that does not exist, and the command that lists those that do. `kind` is the problem's.
+    /// Returns a message that names the missing object and the command that lists the existing ones. `kind` is the
+    /// problem type.
     pub(crate) fn missing(&self, kind: &str) -> Option<String> {
         let noun = kind.strip_prefix("no-such-")?;
         let name = self.name(noun)?;
         let realm = self.name("realm").unwrap_or_default();
         Some(match noun {
             "realm" => format!("there is no realm {name}; woadctl realm list shows all"),
-            "user" => format!("there is no user {name} in realm {realm}; woadctl user list --search TEXT finds people"),
+            "user" => format!("there is no user {name} in realm {realm}; woadctl user list --search TEXT finds users"),
             "group" | "client" | "policy" => {
                 format!("there is no {noun} {name} in realm {realm}; woadctl {noun} list shows all")
             }
@@ -72,13 +73,13 @@ impl Subject {
         })
     }
 
-    /// The innermost of them: `user alice`.
+    /// Returns the innermost object, such as `user alice`.
     pub(crate) fn innermost(&self) -> Option<String> {
         self.0.last().map(|(noun, name)| format!("{noun} {name}"))
     }
 }
 
-/// The name in the body of a request that makes something.
+/// Returns the name in the body of a create request.
 fn named(body: Option<&Value>) -> Option<String> {
     let body = body?;
     let client = || body.pointer("/client/client_name")?.as_str();

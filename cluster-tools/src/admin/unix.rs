@@ -1,4 +1,4 @@
-//! One request over a Unix socket.
+//! Transport to a node's operations socket, with one connection per request.
 
 use std::io;
 use std::path::Path;
@@ -17,7 +17,7 @@ use super::stream::{Begun, SILENCE};
 use super::{ANSWER, Answer, CONNECT, Call, MAX_ANSWER, NoAnswer, age};
 use crate::failure::in_words;
 
-/// A connection on which a request was answered. Dropped, it is closed.
+/// A response and its connection, which is closed on drop.
 struct Answered {
     response: http::Response<Incoming>,
     _connection: AbortOnDrop,
@@ -34,7 +34,7 @@ impl Drop for AbortOnDrop {
 async fn ask(path: &Path, call: &Call) -> Result<Answered, NoAnswer> {
     let place = path.display().to_string();
     let failed = |sent: bool, why: String| NoAnswer { place: place.clone(), why, sent };
-    let late = |sent: bool| failed(sent, "no answer in time".to_owned());
+    let late = |sent: bool| failed(sent, "the request timed out".to_owned());
 
     let stream = timeout(CONNECT, UnixStream::connect(path)).await.map_err(|_| late(false))?;
     let stream = stream.map_err(|error| failed(false, unanswered(&error)))?;
@@ -42,7 +42,8 @@ async fn ask(path: &Path, call: &Call) -> Result<Answered, NoAnswer> {
     let (mut sender, connection) = handshake.map_err(|error| failed(false, error.to_string()))?;
 
     let request = request(call).map_err(|error| failed(false, error.to_string()))?;
-    // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+    // Queue the request before the connection task starts: a request that is queued while the connection closes can
+    // hang forever (hyper issue 4122).
     let response = sender.send_request(request);
     let connection = AbortOnDrop(tokio::spawn(connection));
     let response = timeout(call.timeout, response).await.map_err(|_| late(true))?;
@@ -55,12 +56,12 @@ pub(super) async fn send(path: &Path, call: &Call) -> Result<Answer, NoAnswer> {
     let answered = ask(path, call).await?;
     let (status, age) = (answered.response.status().as_u16(), age(answered.response.headers()));
     let body = Limited::new(answered.response.into_body(), MAX_ANSWER).collect();
-    let body = timeout(ANSWER, body).await.map_err(|_| failed("no answer in time".to_owned()))?;
+    let body = timeout(ANSWER, body).await.map_err(|_| failed("the request timed out".to_owned()))?;
     let body = body.map_err(|error| failed(error.to_string()))?;
     Ok(Answer { status, body: body.to_bytes(), age })
 }
 
-/// Sends a request whose answer may take as long as it is read.
+/// Sends a request and streams the response, without an overall timeout.
 pub(super) async fn stream(path: &Path, call: &Call) -> Result<Begun, NoAnswer> {
     let Answered { response, _connection: connection } = ask(path, call).await?;
     let status = response.status().as_u16();
@@ -69,28 +70,28 @@ pub(super) async fn stream(path: &Path, call: &Call) -> Result<Begun, NoAnswer> 
             Ok(None) => return None,
             Ok(Some(Ok(frame))) => Ok(frame.into_data().unwrap_or_default()),
             Ok(Some(Err(error))) => Err(error.to_string()),
-            Err(_) => Err("it is silent".to_owned()),
+            Err(_) => Err("the node stopped sending data".to_owned()),
         };
         Some((piece, (body, connection)))
     });
     Ok(Begun { status, pieces: pieces.boxed() })
 }
 
-/// Why nobody answers at the socket, and what to do.
+/// Describes why connecting to the socket failed, and how to fix it.
 fn unanswered(error: &io::Error) -> String {
     let why = match error.kind() {
         io::ErrorKind::NotFound => {
-            "there is no such socket. Does woad run here? Otherwise name its --socket, or another node's --url"
+            "the socket does not exist. Check that woad is running here, or pass its --socket or another node's --url"
         }
-        io::ErrorKind::ConnectionRefused => "woad has ended, and left its socket behind",
-        io::ErrorKind::PermissionDenied => "this user may not speak to the node; try sudo",
-        _ => return format!("no node answers here: {}", in_words(error)),
+        io::ErrorKind::ConnectionRefused => "woad has exited and left its socket behind",
+        io::ErrorKind::PermissionDenied => "permission denied on the socket; try sudo",
+        _ => return format!("cannot connect to the node: {}", in_words(error)),
     };
-    format!("no node answers here: {why}")
+    format!("cannot connect to the node: {why}")
 }
 
 fn request(call: &Call) -> http::Result<http::Request<Full<Bytes>>> {
-    // RFC 9112 §3.2 wants a host; the socket has none.
+    // RFC 9112 §3.2 requires a host, although a socket has none.
     let mut request = http::Request::builder().method(call.method.clone()).uri(&call.path).header(HOST, "localhost");
     for (name, value) in call.headers() {
         request = request.header(name, value);

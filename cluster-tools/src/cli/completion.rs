@@ -1,4 +1,4 @@
-//! `woadctl completion SHELL` and `woadctl man FOLDER`
+//! `woadctl completion` and `woadctl man`: generate shell completion scripts and manual pages.
 
 use std::path::PathBuf;
 
@@ -11,14 +11,14 @@ use crate::output::{note, write};
 
 #[derive(Args)]
 pub(crate) struct CompletionArgs {
-    /// The shell. Its manual says where such scripts belong.
+    /// Shell to generate the script for. See its manual for where to install the script.
     #[arg(value_enum)]
     shell: Shell,
 }
 
 #[derive(Args)]
 pub(crate) struct ManArgs {
-    /// Where to write them, such as ~/.local/share/man/man1. It is made if it is not there.
+    /// Output directory, such as ~/.local/share/man/man1. Created if it does not exist.
     #[arg(value_name = "FOLDER")]
     folder: PathBuf,
 }
@@ -33,6 +33,6 @@ pub(super) fn manual(args: &ManArgs) -> Result<(), Failure> {
     let failed = |source| Failure::File { path: args.folder.clone(), source };
     std::fs::create_dir_all(&args.folder).map_err(failed)?;
     clap_mangen::generate_to(cli::declared().disable_help_subcommand(true), &args.folder).map_err(failed)?;
-    note(&format!("the manual is in {}; it begins with woadctl.1", args.folder.display()));
+    note(&format!("the manual pages are in {}; start with woadctl.1", args.folder.display()));
     Ok(())
 }

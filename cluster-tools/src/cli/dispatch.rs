@@ -10,7 +10,7 @@ use crate::commands::{
 use crate::demo;
 use crate::failure::Failure;
 
-/// Runs the command that the command line names.
+/// Runs the parsed command.
 pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
     let command = match cli.command {
         Command::Demo(args) => return Ok(demo::run(args).await?),

@@ -1,6 +1,6 @@
-//! An example for each command, which its help ends with. A test holds that there is one for each, and that it parses.
+//! Examples, shown at the end of each command's help. A test checks that every command has one, and that it parses.
 
-/// Command lines without the realm, which `WOAD_REALM` names or of which there is one.
+/// Example command lines. They omit the realm, which comes from `WOAD_REALM` or is the only one.
 pub(super) const EXAMPLES: &[&str] = &[
     "woadctl setup --first --name iam.example.org --certificate server.pem --key server.key",
     "woadctl setup --join-token-file - --certificate server.pem --key server.key",

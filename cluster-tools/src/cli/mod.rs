@@ -1,4 +1,4 @@
-//! The command line.
+//! The command-line definition of `woadctl`.
 
 mod completion;
 mod dispatch;
@@ -34,155 +34,156 @@ Exit codes:
   3  no node answers, or it can't now; nothing happened
   4  whether it happened is not known";
 
-/// Operates a cluster of Woad nodes.
+/// Administer a cluster of Woad nodes.
 #[derive(Parser)]
 #[command(name = "woadctl", version, about, after_help = AFTER_HELP)]
 pub(crate) struct Cli {
     #[command(flatten)]
     pub(crate) connection: Connection,
-    /// How answers are written: wide has all columns, and cuts nothing to the terminal's width.
+    /// Output format. wide shows all columns and does not truncate them to the terminal's width.
     #[arg(short, long, global = true, value_enum, default_value_t = Format::Table, help_heading = "Output")]
     pub(crate) output: Format,
-    /// Whether tables have colours; auto: at a terminal, unless `NO_COLOR` is set.
+    /// When to colour tables. auto: on a terminal, unless `NO_COLOR` is set.
     #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = Colour::Auto, help_heading = "Output")]
     pub(crate) color: Colour,
     #[command(subcommand)]
     pub(crate) command: Command,
-    /// What to add when there is no realm of the name that the line gives: it may have meant something else.
+    /// A hint to add if the realm is not found, because its argument may have been meant as something else.
     #[arg(skip)]
     pub(crate) realm_hint: Option<String>,
 }
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make this host a node: the first one of a new cluster, or one that joins. Asks for what the options don't say.
+    /// Set up this host as the first node of a new cluster, or join an existing cluster. Prompts for missing options.
     Setup(Box<setup::SetupArgs>),
-    /// The cluster and its members.
+    /// Manage the cluster and its members.
     #[command(subcommand, aliases = ["node", "nodes"])]
     Cluster(cluster::Command),
-    /// Backups of the whole cluster. `woad restore` makes a new cluster of one.
+    /// Manage backups of the whole cluster. `woad restore` creates a new cluster from a backup.
     #[command(subcommand)]
     Backup(backup::Command),
-    /// What `backup drill` was called.
+    /// Former name of `backup drill`.
     #[command(subcommand, hide = true)]
     Restore(restore::Command),
-    /// Tokens by which nodes join.
+    /// Manage the tokens with which nodes join the cluster.
     #[command(subcommand)]
     Token(token::Command),
-    /// The level of the cluster, which rises after its nodes have a newer version.
+    /// Upgrade the cluster, and raise the cluster level once its nodes run a newer version.
     #[command(subcommand)]
     Upgrade(upgrade::Command),
-    /// Settings of the whole cluster, such as the schedule of backups, with their history.
+    /// Manage cluster-wide settings, such as the backup schedule, and their history.
     #[command(subcommand)]
     Settings(settings::Command),
-    /// Realms: issuers, each with keys and clients of its own.
+    /// Manage realms. Each is an issuer with its own keys and clients.
     #[command(subcommand)]
     Realm(realm::Command),
-    /// Clients of a realm.
+    /// Manage the clients of a realm.
     #[command(subcommand)]
     Client(Box<client::Command>),
-    /// People of a realm.
+    /// Manage the users of a realm.
     #[command(subcommand)]
     User(user::Command),
-    /// Groups of a realm: a tree.
+    /// Manage the group tree of a realm.
     #[command(subcommand)]
     Group(group::Command),
-    /// Who is in a group.
+    /// Manage group members.
     #[command(subcommand)]
     Member(member::MemberCommand),
-    /// Who looks after a group: what it is for, and who is in it.
+    /// Manage group managers, who maintain a group's description and members.
     #[command(subcommand)]
     Manager(member::ManagerCommand),
-    /// Administrators of a realm.
+    /// Manage the administrators of a realm.
     #[command(subcommand)]
     Admin(user::AdminCommand),
-    /// Roles: what people may do in a realm, for how long, and by which group.
+    /// Manage the roles that give users and groups permissions in a realm.
     #[command(subcommand)]
     Role(role::Command),
-    /// Roles of applications: what people are in a wiki or a portal. They give no right in Woad itself.
+    /// Manage application roles, such as the editor of a wiki. They give no permissions in Woad itself.
     #[command(subcommand)]
     AppRole(app_role::Command),
-    /// Cedar policies of applications, by which they are told who may do what.
+    /// Manage the Cedar policies that decide the authorization requests of applications.
     #[command(subcommand)]
     AppPolicy(app_policy::Command),
-    /// Who has access to what, and why: today, or on a past date.
+    /// Report who has access to what, and why, today or on a past date.
     Access(report::AccessArgs),
-    /// Reports: use over time, what nobody uses, weak clients and settings.
+    /// Report on usage, unused accounts and clients, and weak clients and settings.
     #[command(subcommand)]
     Report(report::Command),
-    /// Review campaigns: somebody confirms or withdraws each access.
+    /// Manage access reviews, in which reviewers confirm or revoke each access.
     #[command(subcommand)]
     Review(review::Command),
-    /// Other systems that hear of changes: by webhooks, Shared Signals or SCIM.
+    /// Manage event subscriptions: webhooks, Shared Signals streams and SCIM targets.
     #[command(subcommand)]
     Receiver(receiver::Command),
-    /// Organisations: groups that also have mail domains, a look and an identity manager.
+    /// Manage organisations: groups with their own email domains, branding and identity source.
     #[command(subcommand, alias = "organization")]
     Organisation(organisation::Command),
-    /// Ends of accounts and clients: whose comes, and whether many may be suspended or removed at once.
+    /// Manage the expiry of accounts and clients, and approve bulk suspensions and removals.
     #[command(subcommand)]
     Lifecycle(lifecycle::Command),
-    /// Rules of use (AUP): what everybody signs before they go on.
+    /// Manage the acceptable use policy (AUP) that all users must sign.
     #[command(subcommand, aliases = ["rule", "aup"])]
     Rules(Box<rules::Command>),
-    /// Registrations: people who apply for an account, and who decides.
+    /// Manage registration requests.
     #[command(subcommand)]
     Registration(registration::Command),
-    /// Invitations: people join by a mailed link, without anybody's approval.
+    /// Manage invitations, which let users join through an emailed link without approval.
     #[command(subcommand, alias = "invitation")]
     Invite(invite::Command),
-    /// Identity managers: directories and providers from which people come.
+    /// Manage identity sources: the directories and identity providers that users come from.
     #[command(subcommand, aliases = ["identity-manager", "identity-managers"])]
     Idm(idm::Command),
-    /// Scope policies of a realm: which scopes people may have in their tokens.
+    /// Manage scope policies, which control the scopes that users can get in their tokens.
     #[command(subcommand)]
     Policy(policy::Command),
-    /// Scopes that a realm has of its own.
+    /// Manage the custom scopes of a realm.
     #[command(subcommand)]
     Scope(scope::Command),
-    /// Exchange policies of a realm: which clients may exchange whose tokens for their own.
+    /// Manage token exchange policies, which control which clients may exchange which tokens.
     #[command(subcommand)]
     Exchange(exchange::Command),
-    /// Virtual organisations, for people and sites of research grids.
+    /// Manage virtual organisations (VOs) for the users and sites of research grids.
     #[command(subcommand)]
     Voms(voms::Command),
-    /// Why a token would have the scopes it would have, and a certificate the groups.
+    /// Explain the scopes of a token, the groups in a VOMS certificate, or a failed request.
     #[command(subcommand)]
     Explain(explain::Command),
-    /// Make people and groups from a file, or take over another server. Run again, it goes on where it broke off.
+    /// Import users and groups from a file, or migrate from another server. Run it again to resume after an
+    /// interruption.
     Import(Box<import::ImportArgs>),
-    /// Send the same reads to the old server and to this one, and list the differences.
+    /// Send the same read requests to the old server and to this one, and list the differences.
     Rehearse(Box<crate::commands::rehearse::RehearseArgs>),
-    /// Write the people and groups of a realm to a file of JSON lines. Never passwords.
+    /// Export the users and groups of a realm as JSON lines. Passwords are never exported.
     Export(export::ExportArgs),
-    /// Audit chains: what happened, and proof that it was not rewritten.
+    /// Search, export and verify the audit log.
     #[command(subcommand)]
     Audit(audit::Command),
-    /// Signing keys of a realm.
+    /// Manage the signing keys of a realm.
     #[command(subcommand)]
     Key(key::Command),
-    /// A live view of the nodes: requests, tokens, latencies, memory, disks. `q` ends it.
+    /// Show a live view of the nodes: requests, tokens, latencies, memory and disks. Press `q` to quit.
     Top(top::TopArgs),
-    /// How much the nodes log.
+    /// Show and change the log level of the nodes.
     #[command(subcommand)]
     Log(log::Command),
-    /// What a realm's mails say: its own texts in place of Woad's.
+    /// Customise the email templates of a realm.
     #[command(subcommand)]
     Letter(letter::Command),
-    /// Mails: whether they arrive, and those that wait for somebody to decide.
+    /// Test email delivery, and manage outgoing emails.
     #[command(subcommand)]
     Mail(mail::MailCommand),
-    /// Webhooks: messages to other servers.
+    /// Test webhook delivery, and manage outgoing webhooks.
     #[command(subcommand)]
     Webhook(mail::WebhookCommand),
-    /// Write one file with what a developer needs to find a fault, without secrets and names of people.
+    /// Write a diagnostic archive for developers, without secrets or the names of users.
     SupportBundle(support::SupportArgs),
-    /// A realm's configuration as files, and that of another server.
+    /// Manage a realm's configuration as code, or convert the configuration of another server.
     #[command(subcommand)]
     Config(config::Command),
-    /// Three nodes on this machine: people are loaded and sign in, one is suspended, and the leader is killed under load.
+    /// Run a three-node demo on this machine: load users, sign them in, suspend one, and kill the leader under load.
     Demo(demo::DemoArgs),
-    /// Print a script with which a shell completes commands and options.
+    /// Print a shell completion script.
     Completion(completion::CompletionArgs),
     /// Write a manual page for each command.
     Man(completion::ManArgs),

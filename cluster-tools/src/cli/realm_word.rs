@@ -1,8 +1,7 @@
-//! Reads a command line whose realm may be left out.
+//! Parses a command line in which the realm may be omitted.
 //!
-//! A command's realm is a word before its others, or the option `--realm`, and the parser requires it. When it is
-//! missing, it is put in its place and the line is parsed again. A line that says everything is thus never read in
-//! another way than it always was.
+//! The realm is either the first positional argument or the option `--realm`, and the parser requires it. If it is
+//! missing, it is inserted and the line is parsed again. A complete command line is therefore never reinterpreted.
 
 use std::ffi::{OsStr, OsString};
 
@@ -12,40 +11,40 @@ use clap::{ArgMatches, Command, Error, FromArgMatches as _};
 use super::Cli;
 use super::tree::{NAMED_REALM, REALM, command};
 
-/// Stands in the realm's place while it is not known.
+/// Stands in for the realm until it is known.
 const UNKNOWN: &str = "realm";
 
-/// A command line.
+/// A parsed command line.
 pub(crate) enum Line {
-    /// One that can be run.
+    /// The command is ready to run.
     Whole(Box<Cli>),
-    /// One that names no realm, where one is needed.
+    /// The command needs a realm, but none was given.
     WithoutRealm(Box<Unfinished>),
 }
 
-/// A command line that needs a realm.
+/// A command line that still needs a realm.
 pub(crate) struct Unfinished {
-    /// The same with a realm that doesn't exist.
+    /// The command line, parsed with a placeholder realm.
     pub(crate) cli: Cli,
     words: Vec<OsString>,
     place: Place,
 }
 
-/// Where a line's realm belongs.
+/// The position of the realm in a command line.
 #[derive(Clone)]
 struct Place {
-    /// Behind so many words: those that name the command.
+    /// The number of arguments before the realm, up to the end of the command's name.
     behind: usize,
-    /// Whether it is a word, not an option.
+    /// Whether the realm is a positional argument instead of an option.
     is_word: bool,
-    /// What the words behind it name, as `user`; empty if there need be none.
+    /// The names of the other required positional arguments, such as `user`.
     others: Vec<String>,
 }
 
-/// Reads a command line. `usual` is the realm when the line names none.
+/// Parses a command line. `usual` is used if the line has no realm.
 ///
 /// # Errors
-/// When it can't be used, or asks for help.
+/// When the command line is invalid, or asks for help.
 pub(crate) fn read(words: Vec<OsString>, usual: Option<&OsStr>) -> Result<Line, Error> {
     let command = command();
     let (words, place) = find(&command, noun_first(&command, words));
@@ -63,7 +62,7 @@ pub(crate) fn read(words: Vec<OsString>, usual: Option<&OsStr>) -> Result<Line, 
         parsed => return parsed.map(|cli| whole(Cli { realm_hint: place.hint(), ..cli })),
     };
     let cli = match parse(&command, &place.fill(&words, usual.unwrap_or(OsStr::new(UNKNOWN)))?) {
-        // The line has its realm, and something else is missing.
+        // The realm is present, so another argument is missing.
         Err(error) if error.kind() == ErrorKind::UnknownArgument => return Err(missing),
         parsed => parsed?,
     };
@@ -71,28 +70,28 @@ pub(crate) fn read(words: Vec<OsString>, usual: Option<&OsStr>) -> Result<Line, 
 }
 
 impl Unfinished {
-    /// The command line with this realm.
+    /// Parses the command line again with this realm.
     ///
     /// # Errors
-    /// When it is no realm's id.
+    /// When `realm` is not a valid argument.
     pub(crate) fn with(self, realm: &str) -> Result<Cli, Error> {
         parse(&command(), &self.place.fill(&self.words, OsStr::new(realm))?)
     }
 }
 
 impl Place {
-    /// The words that may be options of the command.
+    /// Returns the arguments that may be options of the command.
     fn options<'a>(&self, words: &'a [OsString]) -> impl Iterator<Item = &'a OsString> {
         words.iter().skip(self.behind).take_while(|word| *word != "--")
     }
 
-    /// What to say when the line's first word is no realm: it may be the first of several people.
+    /// Returns the hint for a first argument that turns out not to be a realm: it may be the first of several users.
     fn hint(&self) -> Option<String> {
         let one = |name: &String| format!("one {name}");
         let others: Vec<String> = self.others.iter().map(one).collect();
         let takes = others.join(" and ");
         (self.is_word && !others.is_empty())
-            .then(|| format!("This command takes {takes} at a time, and a word before that is the realm"))
+            .then(|| format!("This command takes {takes} at a time; an argument before that is read as the realm"))
     }
 
     fn fill(&self, words: &[OsString], realm: &OsStr) -> Result<Vec<OsString>, Error> {
@@ -115,7 +114,7 @@ fn parse(command: &Command, words: &[OsString]) -> Result<Cli, Error> {
     Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.with_cmd(command))
 }
 
-/// The value of `--realm`, of the innermost command.
+/// Returns the value of `--realm` of the innermost subcommand.
 fn named(matches: &ArgMatches) -> Option<OsString> {
     match matches.subcommand() {
         Some((_, below)) => named(below),
@@ -123,11 +122,11 @@ fn named(matches: &ArgMatches) -> Option<OsString> {
     }
 }
 
-/// What is asked of the cluster without naming it.
+/// The subcommands of `cluster` that can be used without that noun.
 const OF_CLUSTER: [&str; 2] = ["status", "doctor"];
 
-/// Puts the noun before the verb where a line has them as `kubectl` does, `get users` or `delete user alice`, and adds it where
-/// everybody leaves it out: `status`.
+/// Moves the noun before the verb in `kubectl`-style lines such as `get users` or `delete user alice`, and inserts the
+/// noun for shortcuts such as `status`.
 fn noun_first(root: &Command, mut words: Vec<OsString>) -> Vec<OsString> {
     let mut place = 1;
     while let Some(word) =
@@ -153,8 +152,8 @@ fn noun_first(root: &Command, mut words: Vec<OsString>) -> Vec<OsString> {
     words
 }
 
-/// Finds the command that the line names, and where its realm belongs; none if it needs none. A `--realm` before the
-/// command's own words, where `kubectl` has its `--namespace`, is moved behind them.
+/// Finds the subcommand and the position of its realm, which is `None` if it needs no realm. A `--realm` before the
+/// subcommand, where `kubectl` accepts `--namespace`, is moved after it.
 fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) {
     let (mut at, mut skip) = (root, false);
     let (mut start, mut moved): (Vec<OsString>, Vec<OsString>) = (Vec::new(), Vec::new());
@@ -171,7 +170,7 @@ fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) 
             moved.extend([word].into_iter().chain(value));
             continue;
         }
-        // An option of a command that has others below it, too: its value is none of them.
+        // An option of a command that also has subcommands: its value must not be taken for a subcommand.
         let option = text.strip_prefix("--").and_then(|option| option.split('=').next());
         if at.is_subcommand_negates_reqs_set()
             && at.get_arguments().any(|arg| !arg.is_global_set() && option.is_some() && arg.get_long() == option)
@@ -205,7 +204,8 @@ fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) 
     (start, realm.map(|realm| Place { behind, is_word: realm.is_positional(), others }))
 }
 
-/// Whether the value of a global option is the next word: `--socket PATH`, but not `--socket=PATH` or `-ojson`.
+/// Returns whether a global option takes the next argument as its value: `--socket PATH`, but not `--socket=PATH` or
+/// `-ojson`.
 fn takes_next(root: &Command, word: &str) -> bool {
     let arg = root.get_arguments().find(|arg| {
         let long = arg.get_long().is_some_and(|name| word.strip_prefix("--") == Some(name));
@@ -227,7 +227,7 @@ mod tests {
         read(words.collect(), usual.map(OsStr::new))
     }
 
-    /// The realm and the person whom a line shows; the realm is `?` if it must still be found out.
+    /// Returns the realm and the user of a `user show` line. The realm is `?` if it still has to be looked up.
     fn shown(text: &str, usual: Option<&str>) -> (String, String) {
         let (cli, is_whole) = match line(text, usual).unwrap_or_else(|error| panic!("{text}: {error}")) {
             Line::Whole(cli) => (*cli, true),
@@ -267,7 +267,7 @@ mod tests {
         assert_eq!(below("group tree vo atlas", Some("x")), ("vo".to_owned(), atlas.clone()));
         assert_eq!(below("group tree --realm vo atlas", Some("x")), ("vo".to_owned(), atlas));
         assert_eq!(below("group tree", Some("vo")), ("vo".to_owned(), None));
-        // Without --realm, an audit command is about the cluster's own chain.
+        // Without --realm, an audit command applies to the cluster's own chain.
         let Ok(Line::Whole(cli)) = line("audit list", Some("vo")) else { panic!("audit list") };
         assert!(matches!(cli.command, cli::Command::Audit(_)));
     }

@@ -1,20 +1,19 @@
-//! What every command of the tree has, and no declaration of one says: other names, examples, and how its realm may be
-//! given.
+//! Adds to every command what its declaration lacks: aliases, examples and the optional realm.
 
 use clap::{Arg, Command, CommandFactory as _};
 
 use super::Cli;
 use super::examples::EXAMPLES;
 
-/// The argument that names a command's realm: its first word, or `--realm`.
+/// The ID of a command's realm argument, which is either its first positional argument or `--realm`.
 pub(super) const REALM: &str = "realm";
-/// `--realm` where the realm is a word.
+/// The ID of `--realm` in commands that take the realm as a positional argument.
 pub(super) const NAMED_REALM: &str = "named_realm";
 
-/// What the same is called elsewhere: in `kubectl`, or in a shell.
+/// Aliases of verbs, as known from `kubectl` and the shell.
 const VERBS: [(&str, &[&str]); 4] =
     [("list", &["ls"]), ("show", &["get", "describe"]), ("delete", &["rm"]), ("remove", &["rm"])];
-/// The same, not mentioned by the help: of both words each noun has one.
+/// Aliases that the help does not show. A noun has either `delete` or `remove`, and accepts both.
 const HIDDEN_VERBS: [(&str, &str); 3] = [("delete", "remove"), ("remove", "delete"), ("update", "edit")];
 const NOUNS: [(&str, &str); 16] = [
     ("backup", "backups"),
@@ -34,16 +33,16 @@ const NOUNS: [(&str, &str); 16] = [
     ("token", "tokens"),
     ("completion", "completions"),
 ];
-/// Characters of a line of help, where the terminal is not narrower.
+/// The width of help text in characters, unless the terminal is narrower.
 const MAX_WIDTH: usize = 100;
-/// These speak to no node.
+/// Commands that do not connect to a node.
 const ALONE: [&str; 4] = ["config", "demo", "completion", "man"];
 
-const LEFT_OUT: &str = "The realm's id. Default: that of --realm, of the variable WOAD_REALM, or the only one there is";
-const LEFT_OUT_OPTION: &str = "The realm's id. Default: that of the variable WOAD_REALM, or the only one there is";
-const INSTEAD: &str = "The realm, in place of its word before the others";
+const LEFT_OUT: &str = "Realm ID. Default: --realm, the variable WOAD_REALM, or the only realm";
+const LEFT_OUT_OPTION: &str = "Realm ID. Default: the variable WOAD_REALM, or the only realm";
+const INSTEAD: &str = "Realm ID, as an alternative to the first argument";
 
-/// Nouns whose lists and entries can be shown as one node knows them, without asking the others.
+/// Nouns whose read commands support `--stale`, which reads from one node's local state.
 const STALE: [&str; 22] = [
     "realm",
     "client",
@@ -70,16 +69,16 @@ const STALE: [&str; 22] = [
 ];
 const LOOKS: [&str; 3] = ["list", "show", "tree"];
 
-/// The whole command line, as it is parsed and completed.
+/// Builds the complete command tree, for parsing and for shell completion.
 pub(crate) fn command() -> Command {
     let mut root = declared();
-    // Hands global options down, so that each command has them.
+    // Propagates the global options to every subcommand.
     root.build();
     with_usage(root)
 }
 
-/// Gives each command the usage that its help shows for its errors, too. That of the parser's own errors takes an option for
-/// required that the environment has set.
+/// Makes each command's errors show the same usage line as its help. The parser's own usage line shows an option as
+/// required if it was set from the environment.
 fn with_usage(mut command: Command) -> Command {
     let usage = command.render_usage().to_string();
     let usage = usage.trim_start_matches("Usage:").trim().to_owned();
@@ -89,7 +88,7 @@ fn with_usage(mut command: Command) -> Command {
     command.override_usage(usage)
 }
 
-/// The same without what clap adds itself.
+/// Builds the command tree without the parts that clap adds itself.
 pub(crate) fn declared() -> Command {
     let root = Cli::command().max_term_width(MAX_WIDTH).mut_args(in_any_case);
     let globals: Vec<Arg> = root.get_arguments().filter(|arg| arg.is_global_set()).cloned().collect();
@@ -105,28 +104,28 @@ pub(crate) fn declared() -> Command {
     })
 }
 
-/// Says of a command that speaks to no node which options it does not need.
+/// Hides the global options of a command that does not connect to a node, and lists them as having no effect.
 fn alone(command: Command, globals: &[Arg]) -> Command {
     if command.has_subcommands() {
         return command.mut_subcommands(|below| alone(below, globals));
     }
-    // An argument that is there already is not handed down from the root.
+    // An argument that the command already has is not propagated from the root.
     let is_there = |arg: &&Arg| command.get_arguments().any(|own| own.get_id() == arg.get_id());
     let idle: Vec<Arg> = globals.iter().filter(|arg| !is_there(arg)).cloned().collect();
     let names: Vec<String> = idle.iter().filter_map(|arg| Some(format!("--{}", arg.get_long()?))).collect();
     let before = command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
-    let told = format!("{before}Without effect here: {}", names.join(", "));
+    let told = format!("{before}These options have no effect here: {}", names.join(", "));
     command.args(idle.into_iter().map(|arg| arg.hide(true))).after_help(told)
 }
 
-/// Takes the values of a choice in any letter case, as `JSON` or `DENY`.
+/// Accepts enumerated values in any letter case, such as `JSON` or `DENY`.
 fn in_any_case(arg: Arg) -> Arg {
     let has_values = arg.get_action().takes_values();
     if has_values { arg.ignore_case(true) } else { arg }
 }
 
-/// Completes a command and those below it. `path` is what is written to get there; `stale` is the option of those that only
-/// look.
+/// Adds aliases, examples and realm handling to a command and its subcommands. `path` is the command's full name;
+/// `stale` is the option to show on read commands.
 fn complete(command: Command, path: &str, stale: Option<&Arg>) -> Command {
     let mut command = command.mut_args(in_any_case);
     if command.has_subcommands() {
@@ -152,25 +151,25 @@ fn complete(command: Command, path: &str, stale: Option<&Arg>) -> Command {
     with_realm(command.after_help(format!("{before}Example:{examples}")), path)
 }
 
-/// Whether a command does something itself. `import` does, and has commands below it as well.
+/// Returns whether a command can be run without a subcommand. `import` can, although it has subcommands.
 fn acts(command: &Command) -> bool {
     !command.has_subcommands() || command.is_subcommand_negates_reqs_set()
 }
 
-/// Whether an example is one of this command.
+/// Returns whether an example belongs to the command at `path`.
 fn is_of(example: &str, path: &str) -> bool {
     let words = example.strip_prefix("woadctl ").and_then(|rest| rest.strip_prefix(path));
     words.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
 }
 
-/// Lets the realm be left out. It stays required for the parser: see [`super::realm_word`].
+/// Documents the realm as optional. The parser still requires it: see [`super::realm_word`].
 fn with_realm(command: Command, path: &str) -> Command {
     let Some(realm) = command.get_arguments().find(|arg| arg.get_id() == REALM && arg.is_required_set()) else {
         return command;
     };
     let is_word = realm.is_positional();
     let usage = usage(&command, path);
-    // Not `mut_arg`, which puts the argument behind all others.
+    // Not `mut_arg`, which moves the argument to the end.
     let text = if is_word { LEFT_OUT } else { LEFT_OUT_OPTION };
     let explained = |arg: Arg| if arg.get_id() == REALM { arg.help(text) } else { arg };
     let command = command.override_usage(usage).mut_args(explained);
@@ -180,7 +179,7 @@ fn with_realm(command: Command, path: &str) -> Command {
     command.arg(Arg::new(NAMED_REALM).long(REALM).value_name("REALM").help(INSTEAD))
 }
 
-/// What is written after the command: what must be there, and the realm, which need not.
+/// Formats the usage line, with the required arguments and with the realm as optional.
 fn usage(command: &Command, path: &str) -> String {
     let must = |arg: &&Arg| arg.is_required_set() && arg.get_id() != REALM;
     let option = |arg: &Arg| Some(format!("--{} <{}>", arg.get_long()?, value_name(arg)));
@@ -202,7 +201,7 @@ fn value_name(arg: &Arg) -> String {
 mod tests {
     use super::*;
 
-    /// Every command that does something, with what is written to get there.
+    /// Collects every runnable command with its full name.
     fn leaves(command: &Command, path: &str, out: &mut Vec<(String, Command)>) {
         for below in command.get_subcommands().filter(|below| below.get_name() != "help") {
             let path = format!("{path} {}", below.get_name());
@@ -213,7 +212,7 @@ mod tests {
         }
     }
 
-    /// What a shell makes of a line.
+    /// Splits a line into arguments as a shell would.
     fn words(line: &str) -> Vec<std::ffi::OsString> {
         let line = line.split(" > ").next().unwrap();
         let quoted = line.split('\'').enumerate();

@@ -1,4 +1,4 @@
-//! `woadctl app-policy …`
+//! `woadctl app-policy`: manages the Cedar policies of applications.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,31 +16,31 @@ use crate::table::{cell, columns, printable, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Check files against the schema, run their test cases, and put them into force as a new version.
+    /// Validate files against the schema, run their test cases, and activate them as a new version.
     Save(SaveArgs),
-    /// Show the files of a version, or write them into a folder.
+    /// Show the files of a version, or write them to a directory.
     Show(ShowArgs),
-    /// List the versions that are kept.
+    /// List the stored versions.
     Versions(ClientArgs),
-    /// Put the files of an earlier version into force again, as a new version.
+    /// Activate the files of an earlier version again, as a new version.
     Rollback(RollbackArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ClientArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The application's client id.
+    /// Client ID of the application.
     client: String,
 }
 
 #[derive(Args)]
 struct Trial {
-    /// Save nothing: list who would gain or lose what.
+    /// Save nothing, and list who would gain or lose which access.
     #[arg(long)]
     dry_run: bool,
-    /// What the dry run asks about everybody: a JSON list of objects with action, resource and context. Default: the questions of the
-    /// test cases, and what the changed policies name.
+    /// Requests that the dry run evaluates for every user: a JSON list of objects with action, resource and context.
+    /// Default: the requests of the test cases, and those that the changed policies refer to.
     #[arg(long, value_name = "FILE", requires = "dry_run")]
     questions: Option<PathBuf>,
 }
@@ -49,16 +49,17 @@ struct Trial {
 pub(crate) struct SaveArgs {
     #[command(flatten)]
     of: ClientArgs,
-    /// Policies (*.cedar), the schema (*.cedarschema) or test cases (*.json); may repeat. It replaces the stored file of its name.
+    /// File with policies (*.cedar), the schema (*.cedarschema) or test cases (*.json); can be repeated. Replaces the
+    /// stored file of the same name.
     #[arg(long = "file", value_name = "FILE", required_unless_present_any = ["remove", "only"])]
     files: Vec<PathBuf>,
-    /// A stored file to remove; may repeat.
+    /// Stored file to remove; can be repeated.
     #[arg(long, value_name = "NAME")]
     remove: Vec<String>,
     /// Remove every stored file that is not given here.
     #[arg(long)]
     only: bool,
-    /// Refuse unless this version is in force.
+    /// Fail unless this is the active version.
     #[arg(long, value_name = "VERSION")]
     if_version: Option<u64>,
     #[command(flatten)]
@@ -69,10 +70,10 @@ pub(crate) struct SaveArgs {
 pub(crate) struct ShowArgs {
     #[command(flatten)]
     of: ClientArgs,
-    /// Which version. Default: the one in force.
+    /// Version to show. Default: the active version.
     #[arg(long = "of-version", value_name = "VERSION")]
     number: Option<u64>,
-    /// Write the files into this folder.
+    /// Write the files to this directory.
     #[arg(long, value_name = "FOLDER")]
     out: Option<PathBuf>,
 }
@@ -81,7 +82,7 @@ pub(crate) struct ShowArgs {
 pub(crate) struct RollbackArgs {
     #[command(flatten)]
     of: ClientArgs,
-    /// The earlier version.
+    /// Version to roll back to.
     #[arg(long, value_name = "VERSION")]
     to: u64,
     #[command(flatten)]
@@ -92,7 +93,7 @@ async fn change(operator: &Operator, of: &ClientArgs, change: Value, trial: &Tri
     let parts = [of.realm.as_str(), &of.client];
     if !trial.dry_run {
         let told = |answer: &Value| {
-            format!("version {} of the policies of {} is in force\n", cell(answer, "version"), of.client)
+            format!("version {} of the policies of {} is active\n", cell(answer, "version"), of.client)
         };
         return operator.tell(Call::send(&SAVE_POLICIES, &parts, &change), told).await;
     }
@@ -126,7 +127,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             for path in &files {
                 let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
                 if named.insert(name.clone(), input::text(path)?.as_str().into()).is_some() {
-                    return Err(Failure::Usage(format!("two files are called {name}")));
+                    return Err(Failure::Usage(format!("two files are named {name}")));
                 }
             }
             change(operator, &of, json!({ "files": named, "only": only, "if_version": if_version }), &trial).await

@@ -1,4 +1,4 @@
-//! `woadctl app-role …`
+//! `woadctl app-role`: manages application roles and their assignments.
 
 use clap::{Args, Subcommand};
 use serde_json::json;
@@ -17,37 +17,37 @@ use crate::table::{columns, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a role, or replace all that it is. Its holders keep it.
+    /// Create a role, or replace its definition. Existing assignments are kept.
     Set(SetArgs),
-    /// List the roles that there are.
+    /// List the roles.
     List(ListArgs),
-    /// Delete a role. Nobody has it any more.
+    /// Delete a role. All its holders lose it.
     Delete(DeleteArgs),
-    /// Give a role to a person, or to everybody in a group. Again with other times, it has those.
+    /// Grant a role to a user, or to all members of a group. Granting it again replaces the start and end times.
     Grant(GrantArgs),
-    /// Take a role from a person or from a group. Decisions are without it at once, at all nodes.
+    /// Revoke a role from a user or a group. Takes effect immediately in authorization decisions on all nodes.
     Withdraw(HeldArgs),
-    /// List to whom roles were given. `woadctl access` lists who has them in the end.
+    /// List the role assignments. `woadctl access` lists the users who effectively have a role.
     Assignments(AssignmentsArgs),
-    /// List the roles that wait for a second administrator.
+    /// List the proposed assignments that await a second administrator's approval.
     Proposals(RealmArgs),
-    /// Give a role as it was proposed.
+    /// Approve a proposed assignment.
     Approve(ProposalArgs),
-    /// Drop a proposal.
+    /// Reject a proposed assignment.
     TurnDown(ProposalArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct RoleArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// CLIENT/NAME, as wiki/editor; a name alone is a role of the realm.
+    /// Role as CLIENT/NAME, such as wiki/editor. A name without a client is a realm role.
     role: String,
 }
 
@@ -55,22 +55,23 @@ pub(crate) struct RoleArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     role: RoleArgs,
-    /// What it is for.
+    /// Description of the role.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
-    /// A role that its holders have as well; may repeat. Only roles of the realm include those of other applications.
+    /// Role that the holders of this role also get; can be repeated. Only realm roles can include roles of other
+    /// applications.
     #[arg(long, value_name = "ROLE")]
     includes: Vec<String>,
-    /// It takes two administrators to give it, and it is never given to a group.
+    /// Require two administrators to grant the role. Such a role cannot be granted to a group.
     #[arg(long)]
     needs_approval: bool,
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those of this client.
+    /// Only the roles of this client.
     #[arg(long, value_name = "CLIENT")]
     application: Option<String>,
 }
@@ -95,10 +96,10 @@ pub(crate) struct HeldArgs {
 pub(crate) struct GrantArgs {
     #[command(flatten)]
     held: HeldArgs,
-    /// When it begins. Default: at once.
+    /// Start time of the assignment. Default: now.
     #[arg(long, value_name = "MOMENT", value_parser = start)]
     starts: Option<Moment>,
-    /// When it ends; a day is meant with all of it. Default: never.
+    /// End time of the assignment; a date includes that whole day. Default: never.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
 }
@@ -107,7 +108,7 @@ pub(crate) struct GrantArgs {
 pub(crate) struct AssignmentsArgs {
     #[command(flatten)]
     of: ListArgs,
-    /// Only those of this role.
+    /// Only the assignments of this role.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
     #[command(flatten)]
@@ -118,7 +119,7 @@ pub(crate) struct AssignmentsArgs {
 pub(crate) struct ProposalArgs {
     #[command(flatten)]
     role: RoleArgs,
-    /// Who is to get it, by id or user name.
+    /// User for whom the role was proposed, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: String,
 }
@@ -131,7 +132,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             operator
                 .order(
                     Call::send(&DEFINE_ROLE, &[&realm], &body).with("role", &role),
-                    format!("the role {role} is set"),
+                    format!("role {role} saved"),
                 )
                 .await
         }
@@ -143,17 +144,17 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             operator.tell(Call::ask(&ROLES, &[&realm]).perhaps("application", application), table).await
         }
         Command::Delete(DeleteArgs { role: RoleArgs { realm, role }, confirmation }) => {
-            confirmation.ask(&format!("Delete the role {role} of realm {realm}? Everybody who has it loses it."))?;
+            confirmation.ask(&format!("Delete role {role} of realm {realm}? All its holders will lose it."))?;
             operator.delete(Call::ask(&DELETE_ROLE, &[&realm]).with("role", &role), "role", role).await
         }
         Command::Grant(GrantArgs { held: HeldArgs { role: RoleArgs { realm, role }, holder }, starts, ends }) => {
-            let done = format!("{role} is given to {}", whom(&holder));
+            let done = format!("{role} granted to {}", whom(&holder));
             let [starts_ms, ends_ms] = [starts, ends].map(|at| at.map(|Moment(ms)| ms));
             let body = Assignment { role, user: holder.user, group: holder.group, starts_ms, ends_ms };
             operator.order(Call::send(&GRANT, &[&realm], &body), done).await
         }
         Command::Withdraw(HeldArgs { role: RoleArgs { realm, role }, holder }) => {
-            let done = format!("{role} is taken from {}", whom(&holder));
+            let done = format!("{role} revoked from {}", whom(&holder));
             let call = Call::ask(&WITHDRAW, &[&realm])
                 .with("role", &role)
                 .perhaps("user", holder.user)
@@ -178,11 +179,11 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Approve(ProposalArgs { role: RoleArgs { realm, role }, user }) => {
             let call = Call::ask(&APPROVE, &[&realm]).with("role", &role).with("user", &user);
-            operator.order(call, format!("{role} is given to {user}")).await
+            operator.order(call, format!("{role} granted to {user}")).await
         }
         Command::TurnDown(ProposalArgs { role: RoleArgs { realm, role }, user }) => {
             let call = Call::ask(&TURN_DOWN, &[&realm]).with("role", &role).with("user", &user);
-            operator.order(call, format!("{role} is not given to {user}")).await
+            operator.order(call, format!("proposal of {role} for {user} rejected")).await
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Options for the fields that `woad_settings` declares: one for each.
+//! Generates a command-line option for each field that `woad_settings` declares.
 
 use std::marker::PhantomData;
 
@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use woad_admin_api::span;
 use woad_settings::{CLIENT_FIELDS, Field, REALM_SETTINGS, Value as Kind};
 
-/// A list of fields.
+/// A set of fields that `woad_settings` declares.
 pub(crate) trait Declared {
     const FIELDS: &'static [Field];
 }
@@ -20,14 +20,14 @@ impl Declared for RealmSettings {
     const FIELDS: &'static [Field] = REALM_SETTINGS;
 }
 
-/// Those fields of a client that need no file and no other option.
+/// The client fields that need no file and no other option.
 pub(crate) enum ClientFields {}
 
 impl Declared for ClientFields {
     const FIELDS: &'static [Field] = CLIENT_FIELDS;
 }
 
-/// The fields that were given, by their names in the API.
+/// The fields given on the command line, by their names in the API.
 pub(crate) struct DeclaredArgs<D> {
     pub(crate) given: Map<String, Value>,
     list: PhantomData<D>,
@@ -72,7 +72,7 @@ fn option(field: &'static Field) -> Arg {
     }
 }
 
-/// The value of an option. A list whose only text is empty is the empty one, which unsets.
+/// Returns the value of an option. A single empty value for a list gives the empty list, which unsets the field.
 fn given(field: &Field, matches: &ArgMatches) -> Option<Value> {
     let mut values = matches.get_many::<Value>(field.name)?.cloned();
     if let Kind::Texts(_) = field.value {
@@ -82,7 +82,7 @@ fn given(field: &Field, matches: &ArgMatches) -> Option<Value> {
     values.next()
 }
 
-/// What stands before the value of each field, and its name.
+/// Returns the display label and the API name of each field.
 pub(crate) fn labels<D: Declared>() -> impl Iterator<Item = (&'static str, &'static str)> {
     D::FIELDS.iter().map(|field| (field.label, field.name))
 }

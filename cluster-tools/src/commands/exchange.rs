@@ -1,4 +1,4 @@
-//! `woadctl exchange …`
+//! `woadctl exchange`: manages token exchange policies.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -15,9 +15,10 @@ use crate::table::{cell, columns, fields, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Let a client exchange tokens of another one for its own. The client needs the grant type token-exchange, too.
+    /// Permit a client to exchange another client's tokens for its own. The client also needs the token-exchange grant
+    /// type.
     Permit(RuleArgs),
-    /// Deny what another policy permits.
+    /// Deny an exchange that another policy permits.
     Deny(RuleArgs),
     /// List the exchange policies of a realm.
     List(ListArgs),
@@ -27,30 +28,30 @@ pub(crate) enum Command {
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct RuleArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Tokens of this client. Default: of all.
+    /// Apply to tokens issued to this client. Default: any client.
     #[arg(long, value_name = "CLIENT", conflicts_with = "from_scope")]
     from: Option<String>,
-    /// Tokens of clients that may have this scope.
+    /// Apply to tokens issued to clients that may have this scope.
     #[arg(long, value_name = "SCOPE")]
     from_scope: Option<String>,
-    /// Exchanged by this client. Default: by all.
+    /// Apply to exchanges requested by this client. Default: any client.
     #[arg(long, value_name = "CLIENT", conflicts_with = "to_scope")]
     to: Option<String>,
-    /// Exchanged by clients that may have this scope.
+    /// Apply to exchanges requested by clients that may have this scope.
     #[arg(long, value_name = "SCOPE")]
     to_scope: Option<String>,
-    /// For this scope, and what lies below its path; may repeat. Default: for all scopes.
+    /// Apply to this scope and the paths below it; can be repeated. Default: all scopes.
     #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
     scopes: Vec<String>,
-    /// What it is for.
+    /// Description of the policy.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
     #[command(flatten)]
@@ -59,15 +60,15 @@ pub(crate) struct RuleArgs {
 
 #[derive(Args)]
 pub(crate) struct DeleteArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The policy's id.
+    /// Policy ID.
     id: u64,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-/// Each scope by itself: several may stand in one word.
+/// Returns a permit rule for each scope. One argument may contain several scopes.
 fn permitted(scopes: &[String]) -> Vec<ScopeRule> {
     let rule = |scope: &str| ScopeRule {
         rule: "PERMIT".to_owned(),
@@ -112,7 +113,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Delete(DeleteArgs { realm, id, confirmation }) => {
             let question = format!(
-                "Delete exchange policy {id} of realm {realm}? Tokens that were exchanged under it go on working."
+                "Delete exchange policy {id} of realm {realm}? Tokens that were exchanged under it remain valid."
             );
             let all = (Call::ask(&LIST, &[&realm]), "exchange_policies");
             let what = format!("exchange policy {id} in realm {realm}");

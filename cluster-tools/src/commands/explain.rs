@@ -1,4 +1,4 @@
-//! `woadctl explain …`
+//! `woadctl explain`: explains tokens, VOMS attributes and failed requests.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -17,49 +17,50 @@ use crate::table::{columns, fields, list, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Say which scopes a token would get, and of each why. Issues nothing.
+    /// Show which scopes a token would get, and the reason for each. No token is issued.
     Token(TokenArgs),
-    /// Say what VOMS certificates and tokens tell of a person's groups, and why.
+    /// Show which of a user's groups appear in VOMS certificates and tokens, and why.
     Voms(UserArgs),
-    /// Say why a request failed, by the reference that its error page shows, whichever node answered it.
+    /// Show why a request failed, given the reference on its error page. Works for a request to any node.
     Error(ErrorArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct TokenArgs {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
-    /// The client, by its id or its name.
+    /// Client, by ID or name.
     #[arg(long)]
     client: String,
-    /// For this person, by id or user name. Default: for the client itself.
+    /// User to explain the token for, by ID or user name. Default: the client's own token.
     #[arg(long)]
     user: Option<String>,
-    /// The scopes asked for, separated by spaces. Default: none asked for.
+    /// Requested scopes, separated by spaces. Default: none.
     #[arg(long, value_name = "SCOPES", value_parser = scopes)]
     scope: Option<String>,
-    /// An audience asked for; may repeat.
+    /// Requested audience; can be repeated.
     #[arg(long = "aud", value_name = "AUDIENCE")]
     audience: Vec<String>,
-    /// The grant. Default: what the client uses for people, `client_credentials` for the client itself.
+    /// Grant type. Default: the one that the client uses for users, or `client_credentials` for the client's own token.
     #[arg(long, value_name = "TYPE", value_parser = grant_type)]
     grant: Option<String>,
-    /// The token would be exchanged for one of this client.
+    /// Explain a token exchange in which the original token belongs to this client.
     #[arg(long, value_name = "CLIENT")]
     from: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct ErrorArgs {
-    /// The reference, as the page shows it: the end of the request's id in the nodes' logs. The whole id works, too.
+    /// Reference shown on the error page, which is the end of the request ID in the nodes' logs. The full ID also
+    /// works.
     reference: String,
 }
 
 const ERROR_FIELDS: [(&str, &str); 5] =
-    [("status", "status"), ("method", "method"), ("path", "route"), ("when", "at_ms"), ("answered by node", "node")];
+    [("status", "status"), ("method", "method"), ("path", "route"), ("when", "at_ms"), ("handled by node", "node")];
 
-/// The reasons first: they are what the command is asked for.
+/// Renders a failed request, starting with the reasons, which are what the operator is looking for.
 fn error_table(answer: &Value) -> String {
     let reasons: Vec<&str> = list(answer, "reasons").iter().filter_map(Value::as_str).collect();
     let reasons = if reasons.is_empty() { "the log gives no reason".to_owned() } else { reasons.join("\n") };

@@ -1,4 +1,4 @@
-//! `woadctl export --realm REALM --file FILE`
+//! `woadctl export`: writes the users and groups of a realm as JSON lines.
 
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
@@ -14,10 +14,10 @@ use crate::private_file;
 
 #[derive(Args)]
 pub(crate) struct ExportArgs {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
-    /// A new file, mode 0600, for it holds personal data; - for standard output.
+    /// File to create, with mode 0600 because it contains personal data; - for standard output.
     #[arg(long = "out", alias = "file", value_name = "FILE")]
     file: PathBuf,
 }
@@ -39,7 +39,7 @@ pub(crate) async fn run(operator: &Operator, args: ExportArgs) -> Result<(), Fai
         exported
     };
     note(&format!(
-        "{} groups, {} people, {} memberships and {} managers written; passwords never are",
+        "{} groups, {} users, {} memberships and {} managers written; passwords are never included",
         exported.groups, exported.users, exported.memberships, exported.managers
     ));
     Ok(())

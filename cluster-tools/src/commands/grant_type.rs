@@ -1,13 +1,13 @@
-//! Grant types on the command line.
+//! Parses grant types on the command line.
 
-/// Short names of grant types that are URNs.
+/// Short names for the grant types that are URNs.
 const SHORT: [(&str, &str); 2] = [
     ("device_code", "urn:ietf:params:oauth:grant-type:device_code"),
     ("token_exchange", "urn:ietf:params:oauth:grant-type:token-exchange"),
 ];
 
-/// A grant type by its name on the wire or by its short one. What is neither is for the server to refuse.
-#[expect(clippy::unnecessary_wraps, reason = "clap takes parsers that can refuse")]
+/// Expands the short name of a grant type. Any other value is passed on for the server to validate.
+#[expect(clippy::unnecessary_wraps, reason = "clap requires a fallible parser")]
 pub(crate) fn grant_type(text: &str) -> Result<String, String> {
     let long = SHORT.iter().find(|(short, _)| *short == text).map(|(_, long)| *long);
     Ok(long.unwrap_or(text).to_owned())

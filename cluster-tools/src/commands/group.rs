@@ -1,4 +1,4 @@
-//! `woadctl group …`
+//! `woadctl group`: manages the group tree of a realm.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -21,38 +21,39 @@ use crate::table::{cell, columns, fields, list as list_of, printable, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a group; the group above it must be there.
+    /// Create a group. Its parent group must exist.
     Create(CreateArgs),
     /// List the groups of a realm.
     List(ListArgs),
     /// Show the groups of a realm as a tree.
     Tree(TreeArgs),
-    /// Show a group: what it is for, how many are in it, who manages it, and the groups below.
+    /// Show a group, with its description, member count, managers and subgroups.
     Show(GroupArgs),
-    /// Change the fields that are named.
+    /// Update the given fields of a group.
     Update(UpdateArgs),
-    /// Move a group, with all below it, to another place in the tree. Its members join the groups above.
+    /// Move a group and its subgroups to another parent. Its members join the new parent groups.
     Move(MoveArgs),
     /// Delete a group that has neither members nor subgroups.
     Delete(DeleteArgs),
-    /// Members who ask to join a group.
+    /// Manage requests to join a group.
     #[command(subcommand)]
     Request(RequestCommand),
 }
 
 #[derive(Args)]
 pub(crate) struct TreeArgs {
-    /// The realm's id.
+    /// Realm ID.
     pub(crate) realm: String,
-    /// Only those below this group, by id or full name. A single word is the realm: to leave that out, use --realm.
+    /// Only the groups below this one, by ID or full name. A single argument is read as the realm, so use --realm to
+    /// pass only a group.
     pub(crate) group: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct GroupArgs {
-    /// The realm's id.
+    /// Realm ID.
     pub(super) realm: String,
-    /// The group's id, or its full name, such as `atlas/production`.
+    /// Group ID, or full name such as `atlas/production`.
     pub(super) group: String,
 }
 
@@ -64,17 +65,17 @@ impl GroupArgs {
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The group's full name, such as `atlas/production`.
+    /// Full name of the group, such as `atlas/production`.
     name: String,
-    /// What it is for.
+    /// Description of the group.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
-    /// The provisioning system's id of it.
+    /// ID of the group in the provisioning system.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     external_id: String,
-    /// A label; may repeat. `wlcg.optional-group` makes tokens carry it only when it is asked for.
+    /// Label; can be repeated. With `wlcg.optional-group`, tokens carry the group only if it is requested.
     #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
     labels: Vec<Label>,
     #[command(flatten)]
@@ -85,19 +86,19 @@ pub(crate) struct CreateArgs {
 pub(crate) struct UpdateArgs {
     #[command(flatten)]
     group: GroupArgs,
-    /// Another last part of its name. Its subgroups are renamed with it.
+    /// New last segment of the group's name. The full names of its subgroups change with it.
     #[arg(long, value_name = "NAME")]
     leaf: Option<String>,
-    /// What it is for; an empty text unsets.
+    /// Description of the group; an empty value removes it.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// The provisioning system's id of it; an empty text unsets.
+    /// ID of the group in the provisioning system; an empty value removes it.
     #[arg(long, value_name = "TEXT")]
     external_id: Option<String>,
-    /// A label; may repeat, and replaces all that are there.
+    /// Label; can be repeated. Replaces all existing labels.
     #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
     labels: Vec<Label>,
-    /// Take all labels away.
+    /// Remove all labels.
     #[arg(long, conflicts_with = "labels")]
     no_labels: bool,
 }
@@ -106,10 +107,10 @@ pub(crate) struct UpdateArgs {
 pub(crate) struct MoveArgs {
     #[command(flatten)]
     group: GroupArgs,
-    /// The group that it will be below, by id or full name.
+    /// New parent group, by ID or full name.
     #[arg(long, value_name = "GROUP", required_unless_present = "top")]
     to: Option<String>,
-    /// Move it to the top of the tree.
+    /// Make it a top-level group.
     #[arg(long, conflicts_with = "to")]
     top: bool,
 }
@@ -131,7 +132,7 @@ const FIELDS: [(&str, &str); 10] = [
     ("subgroups", "subgroups"),
     ("optional", "optional"),
     ("labels", "labels"),
-    ("external id", "external_id"),
+    ("external ID", "external_id"),
     ("created", "created_ms"),
 ];
 
@@ -146,9 +147,9 @@ fn table(group: &Value) -> String {
     fields(&shown, &FIELDS)
 }
 
-/// How many members a group has, and who some of them are.
+/// Formats a group's member count, with the names of some members.
 fn counted(group: &Value) -> String {
-    /// The node counts no further.
+    /// The node stops counting here.
     const MOST: u64 = 1000;
     let count = group.get("member_count").and_then(Value::as_u64).unwrap_or_default();
     let mut names: Vec<String> = list_of(group, "members").iter().filter_map(Value::as_str).map(printable).collect();
@@ -161,7 +162,7 @@ fn counted(group: &Value) -> String {
     }
 }
 
-/// Draws a tree of groups, one line for each, with subgroups indented.
+/// Renders a tree of groups, one line per group, with subgroups indented.
 fn drawn(tree: &Value, before: &str) -> String {
     let Some(groups) = tree.get("groups").and_then(Value::as_array) else { return String::new() };
     let last = groups.len().saturating_sub(1);
@@ -201,14 +202,14 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
-/// Says what is in a group that can't be deleted.
+/// Adds the members and subgroups to the error for a group that cannot be deleted because it is not empty.
 async fn full(operator: &Operator, args: &GroupArgs, failure: Failure) -> Failure {
     let Ok(group) = operator.call(args.ask(&SHOW)).await else { return failure };
     let (members, below) = (counted(&group), cell(&group, "subgroups"));
     let name = &args.group;
     failure.saying(format!(
-        "group {name} is not empty. Its members: {members}; groups below it: {}. Take them out first: woadctl member remove, \
-         woadctl group delete",
+        "group {name} is not empty. Members: {members}; subgroups: {}. Remove them first: woadctl member \
+         remove, woadctl group delete",
         if below == "-" { "none" } else { &below }
     ))
 }

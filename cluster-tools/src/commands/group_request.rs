@@ -1,4 +1,4 @@
-//! `woadctl group request …`: members who ask to join a group.
+//! `woadctl group request`: manages users' requests to join a group.
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::Value;
@@ -12,45 +12,45 @@ use crate::table::{columns, fields, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum RequestCommand {
-    /// List the requests that wait for a decision; or all of a person, to join a group, or in a state.
+    /// List the pending requests, or all requests of a user, for a group, or in a state.
     List(ListArgs),
-    /// Let the person into the group, and into every group above it. They get a mail.
+    /// Approve a request. The user joins the group and all its parent groups, and is notified by email.
     Approve(ApproveArgs),
-    /// Refuse a request. The person gets a mail with the reason.
+    /// Reject a request. The user gets an email with the reason.
     Refuse(RefuseArgs),
 }
 
-/// What became of a request.
+/// The state of a request to join a group.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum State {
-    /// Nobody has decided.
+    /// Awaiting a decision.
     Pending,
-    /// The person is in the group.
+    /// Approved: the user was added to the group.
     Approved,
-    /// They are not let in.
+    /// Rejected.
     Refused,
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those of this person, by id or user name.
+    /// Only the requests of this user, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Only those to join this group, by id or full name.
+    /// Only the requests for this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// Only those in this state.
+    /// Only the requests in this state.
     #[arg(long, value_enum)]
     state: Option<State>,
 }
 
 #[derive(Args)]
 struct RequestArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The request's id.
+    /// Request ID.
     id: String,
 }
 
@@ -58,7 +58,7 @@ struct RequestArgs {
 pub(crate) struct ApproveArgs {
     #[command(flatten)]
     request: RequestArgs,
-    /// When the membership ends; a day is meant with all of it. Default: never.
+    /// End time of the membership; a date includes that whole day. Default: never.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
 }
@@ -67,7 +67,7 @@ pub(crate) struct ApproveArgs {
 pub(crate) struct RefuseArgs {
     #[command(flatten)]
     request: RequestArgs,
-    /// Why; the person is told.
+    /// Reason for the rejection, which is sent to the user.
     #[arg(long, value_name = "TEXT")]
     reason: String,
 }

@@ -1,4 +1,4 @@
-//! Idempotency keys, with which a create request can be sent again safely.
+//! Idempotency keys, which make it safe to repeat a create request.
 
 use clap::Args;
 use uuid::Uuid;
@@ -7,7 +7,8 @@ use crate::failure::Failure;
 
 #[derive(Args)]
 pub(crate) struct IdempotencyArgs {
-    /// Name of this request: sent again within a day under the same name, it makes nothing twice. Default: drawn.
+    /// Key that identifies this request. Repeating it with the same key within a day creates no duplicate. Default:
+    /// random.
     #[arg(long, value_name = "KEY", default_value_t = Uuid::new_v4().to_string(), hide_default_value = true)]
     idempotency_key: String,
 }
@@ -17,11 +18,11 @@ impl IdempotencyArgs {
         self.idempotency_key.clone()
     }
 
-    /// If the outcome is unknown, adds how to find out: the same command with the same key.
+    /// If the outcome is unknown, adds the advice to repeat the command with the same key.
     pub(crate) fn explain(&self, failure: Failure) -> Failure {
         match failure {
             Failure::Unknown(why) => Failure::Unknown(format!(
-                "{why}; the same command with --idempotency-key {} makes nothing twice",
+                "{why}; repeating the command with --idempotency-key {} creates no duplicate",
                 self.idempotency_key
             )),
             other => other,

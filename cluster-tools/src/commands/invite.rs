@@ -1,4 +1,4 @@
-//! `woadctl invite …`
+//! `woadctl invite`: manages invitations.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -13,33 +13,33 @@ use crate::table::{cell, columns, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Invite somebody: they get a mail with a link that works for seven days.
+    /// Invite a user. They get an email with a link that is valid for seven days.
     Create(CreateArgs),
-    /// List the invitations that nobody has accepted yet.
+    /// List the invitations that have not been accepted yet.
     List(ListArgs),
-    /// Send an invitation again. The earlier link ends.
+    /// Send an invitation again. The earlier link stops working.
     Resend(InvitationArgs),
-    /// Let a member use an invitation that was sent to another address.
+    /// Allow an existing user to accept an invitation that was sent to another email address.
     Approve(InvitationArgs),
-    /// Don't let them. The invited person can still use the link.
+    /// Reject an existing user's request to accept an invitation. The invitee can still use the link.
     Refuse(InvitationArgs),
-    /// Withdraw an invitation: its link works no more.
+    /// Revoke an invitation, so that its link stops working.
     Withdraw(InvitationArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The e-mail address.
+    /// Email address of the invitee.
     email: String,
-    /// A group that they join, by id or full name; may repeat.
+    /// Group that the invitee joins, by ID or full name; can be repeated.
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
-    /// Their name, for the greeting.
+    /// Name of the invitee, for the greeting.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     name: String,
-    /// The language of the mail, such as de. Default: the realm's.
+    /// Language of the email, such as de. Default: the realm's language.
     #[arg(long, value_name = "LANGUAGE", default_value = "", hide_default_value = true)]
     language: String,
     #[command(flatten)]
@@ -48,15 +48,15 @@ pub(crate) struct CreateArgs {
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct InvitationArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The invitation's id.
+    /// Invitation ID.
     id: String,
 }
 
@@ -69,12 +69,12 @@ impl InvitationArgs {
 fn table(answer: &Value) -> String {
     let members = ["id", "email", "groups", "inviter", "ends_ms", "mail", "claimant"];
     columns(
-        &["ID", "ADDRESS", "GROUPS", "BY", "ENDS", "MAIL", "ASKS TO USE IT"],
+        &["ID", "ADDRESS", "GROUPS", "BY", "ENDS", "MAIL", "CLAIMED BY"],
         &rows(answer, "invitations", &members),
     )
 }
 
-/// Tells what was done with an invitation.
+/// Sends a request for an invitation and reports the outcome.
 async fn done(operator: &Operator, args: InvitationArgs, endpoint: &Endpoint, what: &str) -> Result<(), Failure> {
     operator.call(args.ask(endpoint)).await?;
     operator.output.show(&json!({ what: args.id }), |_| format!("invitation {} is {what}\n", args.id))
@@ -90,7 +90,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::List(ListArgs { realm }) => operator.tell(Call::ask(&LIST, &[&realm]), table).await,
         Command::Resend(args) => {
-            operator.tell(args.ask(&RESEND), |sent| format!("{} gets another mail\n", cell(sent, "email"))).await
+            operator.tell(args.ask(&RESEND), |sent| format!("invitation sent to {} again\n", cell(sent, "email"))).await
         }
         Command::Approve(args) => done(operator, args, &APPROVE, "approved").await,
         Command::Refuse(args) => done(operator, args, &REFUSE, "refused").await,

@@ -1,4 +1,4 @@
-//! `woadctl key …`: signing keys of a realm.
+//! `woadctl key`: manages the signing keys of a realm.
 
 use std::path::PathBuf;
 
@@ -14,38 +14,38 @@ use crate::failure::Failure;
 use crate::input;
 use crate::table::{columns, rows};
 
-/// What services refuse for a while, and why.
-const AT_ONCE: &str = "Services that keep the key set (FTS for a day, Rucio for 12 hours, most others for less) refuse new tokens \
-                       until they read it again";
+/// The warning that services with a cached key set reject new tokens for a while.
+const AT_ONCE: &str = "Services that cache the key set (FTS for a day, Rucio for 12 hours, most others for less) \
+    reject new tokens until they fetch it again";
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Show the signing keys of a realm, public halves only.
+    /// List the signing keys of a realm. Private keys are never shown.
     List(RealmArgs),
-    /// Replace a signing key before its time. By itself each is replaced after 180 days.
+    /// Rotate a signing key early. Each key is rotated automatically after 180 days.
     Rotate(RotateArgs),
-    /// Take over keys that signed tokens at a former server, such as INDIGO IAM's keystore.
+    /// Import the keys that signed tokens on a previous server, such as INDIGO IAM's keystore.
     Import(ImportArgs),
-    /// Let clients have their ID tokens signed by Ed25519.
+    /// Allow clients to have their ID tokens signed with Ed25519.
     AllowEddsa(AllowEddsaArgs),
-    /// Take a key that may be known to somebody else out of the key set: its tokens count no more.
+    /// Remove a possibly compromised key from the key set. Tokens that it signed become invalid.
     Withdraw(WithdrawArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct RotateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Which key: that for ES256 or that for RS256.
+    /// Algorithm of the key to rotate.
     #[arg(long, value_name = "ALG", value_parser = ["ES256", "RS256"], ignore_case = true)]
     alg: String,
-    /// Have the next key sign now, and not two days after it was published. For emergencies.
+    /// Sign with the next key immediately, instead of two days after it was published. For emergencies.
     #[arg(long)]
     at_once: bool,
     #[command(flatten)]
@@ -54,9 +54,9 @@ pub(crate) struct RotateArgs {
 
 #[derive(Args)]
 pub(crate) struct WithdrawArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The key's id.
+    /// Key ID.
     kid: String,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -64,19 +64,20 @@ pub(crate) struct WithdrawArgs {
 
 #[derive(Args)]
 pub(crate) struct ImportArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// A JSON Web Key Set with private keys; - for standard input.
+    /// JSON Web Key Set with private keys; - for standard input.
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
-    /// The key that signs from now on, because services know it already. The others only verify, for 31 days.
+    /// ID of the key to sign with from now on, because services already trust it. The other keys only verify, for 31
+    /// days.
     #[arg(long, value_name = "KID")]
     signs: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct AllowEddsaArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -92,7 +93,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::List(RealmArgs { realm }) => operator.tell(Call::ask(&KEYS, &[&realm]), keys).await,
         Command::Rotate(RotateArgs { realm, alg, at_once, confirmation }) => {
             if at_once {
-                let question = format!("Have a new {alg} key of realm {realm} sign now? {AT_ONCE}.");
+                let question = format!("Start signing with a new {alg} key in realm {realm} now? {AT_ONCE}.");
                 operator.confirm(&confirmation, Call::ask(&KEYS, &[&realm]), &question).await?;
             }
             let body = RotateKey { alg: alg.to_ascii_uppercase(), at_once };
@@ -104,16 +105,17 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::AllowEddsa(AllowEddsaArgs { realm, confirmation }) => {
             let question = format!(
-                "Publish an Ed25519 key in realm {realm}? Some services refuse a whole key set, and with it every token, when \
-                 it has a key of a kind that they don't know; `woadctl key withdraw` takes the key away again."
+                "Publish an Ed25519 key in realm {realm}? Some services reject a whole key set, and with it \
+                 every token, if it has a key type that they do not know; `woadctl key withdraw` removes the key \
+                 again."
             );
             operator.confirm(&confirmation, Call::ask(&KEYS, &[&realm]), &question).await?;
             operator.tell(Call::ask(&ALLOW_EDDSA, &[&realm]), keys).await
         }
         Command::Withdraw(WithdrawArgs { realm, kid, confirmation }) => {
             let question = format!(
-                "Withdraw key {kid} of realm {realm}? Every token that it signed is refused: here at once, by services that \
-                 keep the key set when they read it again."
+                "Revoke key {kid} of realm {realm}? Every token that it signed will be rejected: by Woad \
+                 immediately, and by services that cache the key set when they fetch it again."
             );
             let what = format!("signing key {kid} in realm {realm}");
             let all = (Call::ask(&KEYS, &[&realm]), "keys");

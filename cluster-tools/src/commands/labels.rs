@@ -1,11 +1,11 @@
-//! Labels and attributes on the command line.
+//! Parses and formats labels and attributes for the command line.
 
 use serde_json::Value;
 use woad_admin_api::user::{Attribute, Label};
 
 use crate::table::list;
 
-/// The labels or attributes of an object of the API, as the command line writes them.
+/// Formats the labels or attributes of an API object in command-line syntax.
 pub(crate) fn written(object: &Value, member: &str) -> Vec<String> {
     let text = |label: &Value, name: &str| label.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let pair = |label: &Value| {
@@ -17,14 +17,14 @@ pub(crate) fn written(object: &Value, member: &str) -> Vec<String> {
     list(object, member).iter().map(pair).collect()
 }
 
-/// A label's name with its prefix, if it has one.
+/// Returns a label's name, with its prefix if it has one.
 pub(crate) fn key(label: &Label) -> String {
     if label.prefix.is_empty() { label.name.clone() } else { format!("{}/{}", label.prefix, label.name) }
 }
 
 /// Parses `NAME=VALUE`.
 pub(crate) fn attribute(text: &str) -> Result<Attribute, String> {
-    let (name, value) = text.split_once('=').filter(|(name, _)| !name.is_empty()).ok_or("NAME=VALUE is needed")?;
+    let (name, value) = text.split_once('=').filter(|(name, _)| !name.is_empty()).ok_or("expected NAME=VALUE")?;
     Ok(Attribute { name: name.to_owned(), value: value.to_owned() })
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn label(text: &str) -> Result<Label, String> {
     let (key, value) = text.split_once('=').unwrap_or((text, ""));
     let (prefix, name) = key.rsplit_once('/').unwrap_or(("", key));
     if name.is_empty() {
-        return Err("[PREFIX/]NAME[=VALUE] is needed".to_owned());
+        return Err("expected [PREFIX/]NAME[=VALUE]".to_owned());
     }
     Ok(Label { prefix: prefix.to_owned(), name: name.to_owned(), value: value.to_owned() })
 }

@@ -1,4 +1,4 @@
-//! `woadctl letter …`
+//! `woadctl letter`: manages the email templates of a realm.
 
 use std::path::PathBuf;
 
@@ -14,31 +14,31 @@ use crate::table::{cell, columns, is, list, printable};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// List the mails that a realm sends, and which texts it has replaced.
+    /// List the email templates of a realm, and which of them are customised.
     List(ListArgs),
-    /// Print the text of a mail, to be changed and set.
+    /// Print an email template, for editing and passing to `set`.
     Show(TextArgs),
-    /// Replace the text of a mail, or add one in another language. It is refused if it gives no mail.
+    /// Replace an email template, or add one in another language. A template that does not render is rejected.
     Set(SetArgs),
-    /// Go back to Woad's own text.
+    /// Reset an email template to Woad's default.
     Reset(TextArgs),
-    /// Show a mail as people would get it, with examples for its values.
+    /// Preview an email as users would receive it, with sample values.
     Preview(PreviewArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct TextArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The mail, as the list names it.
+    /// Template ID, as shown by `list`.
     letter: String,
-    /// Its language.
+    /// Language of the template.
     #[arg(long, value_name = "LANGUAGE", default_value = "en")]
     language: String,
 }
@@ -47,7 +47,7 @@ pub(crate) struct TextArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     text: TextArgs,
-    /// File with the text; - for standard input.
+    /// File with the template; - for standard input.
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
 }
@@ -56,7 +56,7 @@ pub(crate) struct SetArgs {
 pub(crate) struct PreviewArgs {
     #[command(flatten)]
     text: TextArgs,
-    /// File with a text that is not set yet; - for standard input.
+    /// File with a template to preview instead of the stored one; - for standard input.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
 }
@@ -65,7 +65,7 @@ fn text(file: &std::path::Path) -> Result<LetterText, Failure> {
     Ok(LetterText { text: input::text(file)?.to_string() })
 }
 
-/// One line for each kind of mail.
+/// Renders one row for each email template.
 fn table(answer: &Value) -> String {
     let all = list(answer, "letters");
     let languages = |of: &str, only_own: bool| {
@@ -82,7 +82,7 @@ fn table(answer: &Value) -> String {
     columns(&["MAIL", "LANGUAGES", "REPLACED", "SENT WHEN"], &rows)
 }
 
-/// Line by line: whatever else moves a terminal's cursor is not written.
+/// Renders the text line by line, replacing other control characters, which could move the terminal's cursor.
 fn lines(answer: &Value) -> String {
     let text = answer.get("text").and_then(Value::as_str).unwrap_or_default();
     text.lines().map(|line| printable(line) + "\n").collect()
@@ -97,12 +97,12 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::Set(SetArgs { text: TextArgs { realm, letter, language }, file }) => {
             operator.call(Call::send(&SET, &[&realm, &letter, &language], &text(&file)?)).await?;
             let set = json!({ "letter": letter, "language": language });
-            operator.output.show(&set, |_| format!("the mail {letter} has a new text ({language})\n"))
+            operator.output.show(&set, |_| format!("email template {letter} updated ({language})\n"))
         }
         Command::Reset(TextArgs { realm, letter, language }) => {
             operator.call(Call::ask(&RESET, &[&realm, &letter, &language])).await?;
             let reset = json!({ "letter": letter, "language": language });
-            operator.output.show(&reset, |_| format!("the mail {letter} has Woad's text again ({language})\n"))
+            operator.output.show(&reset, |_| format!("email template {letter} reset to the default ({language})\n"))
         }
         Command::Preview(PreviewArgs { text: TextArgs { realm, letter, language }, file }) => {
             let parts = [realm.as_str(), &letter, &language];

@@ -1,4 +1,4 @@
-//! `woadctl lifecycle …`
+//! `woadctl lifecycle`: shows and controls the expiry of accounts and clients.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -12,43 +12,43 @@ use crate::table::{cell, columns, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Show which accounts and clients end, how far that has come, and what waits for your agreement.
+    /// Show the accounts and clients that are expiring, their stage, and which of them await your approval.
     Show(ShowArgs),
-    /// Agree to all suspensions and removals that wait for it, since they are many.
+    /// Approve all suspensions and removals that are on hold because there are many of them.
     GoOn(GoOnArgs),
-    /// Exempt a person or a client. Whoever was suspended is let in again.
+    /// Exempt a user or a client from expiry. One that was already suspended is resumed.
     Spare(SpareArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ShowArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct GoOnArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-/// Who is to be exempt.
+/// The user or client to exempt.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 struct WhomArgs {
-    /// A person, by id or user name: as long as they have the label lifecycle.ignore.
+    /// User, by ID or user name. The exemption lasts as long as the user has the label lifecycle.ignore.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// A client, by id: its days without use begin anew.
+    /// Client ID. Its count of unused days starts again.
     #[arg(long, value_name = "CLIENT")]
     client: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct SpareArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     whom: WhomArgs,
@@ -59,7 +59,7 @@ fn table(ends: &[Value]) -> String {
     let row = |one: &Value| {
         let name = if one.get("kind").is_some_and(|kind| kind == "client") { "id" } else { "name" };
         let mut cells = [name, "kind", "cause", "stage", "until_ms"].map(|name| cell(one, name)).to_vec();
-        cells.push(if waits(one) { "your agreement".to_owned() } else { String::new() });
+        cells.push(if waits(one) { "your approval".to_owned() } else { String::new() });
         cells
     };
     let rows: Vec<_> = ends.iter().map(row).collect();
@@ -67,8 +67,8 @@ fn table(ends: &[Value]) -> String {
     match ends.iter().filter(|one| waits(one)).count() {
         0 => listed,
         many => format!(
-            "{listed}\n{many} wait for you. `woadctl lifecycle go-on` suspends or removes them, `woadctl lifecycle spare` \
-             exempts one.\n"
+            "{listed}\n{many} await your approval. `woadctl lifecycle go-on` suspends or removes them, \
+             `woadctl lifecycle spare` exempts one.\n"
         ),
     }
 }
@@ -80,12 +80,12 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             operator.output.show(&json!({ "ends": ends }), |shown| table(list(shown, "ends")))
         }
         Command::GoOn(GoOnArgs { realm, confirmation }) => {
-            let question = format!("Suspend or remove all in realm {realm} that wait for your agreement?");
+            let question = format!("Suspend or remove all accounts and clients in realm {realm} that await your approval?");
             operator.confirm(&confirmation, Call::ask(&LIST, &[&realm]), &question).await?;
             let approved = go_on(operator, &realm).await?;
             operator.output.show(&json!({ "approved": approved }), |_| match approved {
-                0 => "nothing waited for your agreement\n".to_owned(),
-                _ => format!("{approved} will be suspended or removed when their time has come, most within minutes\n"),
+                0 => "nothing was awaiting approval\n".to_owned(),
+                _ => format!("{approved} will be suspended or removed when due, most within minutes\n"),
             })
         }
         Command::Spare(SpareArgs { realm, whom: WhomArgs { user, client } }) => {
@@ -96,7 +96,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
-/// Agrees page by page; answers to how many.
+/// Approves the pending actions page by page, and returns their number.
 async fn go_on(operator: &Operator, realm: &str) -> Result<u64, Failure> {
     let (mut approved, mut after) = (0, None::<String>);
     loop {
@@ -104,7 +104,7 @@ async fn go_on(operator: &Operator, realm: &str) -> Result<u64, Failure> {
         let answer = operator.call(after.iter().fold(call, |call, after| call.with("after", after))).await?;
         approved += answer.get("approved").and_then(Value::as_u64).unwrap_or_default();
         let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
-        // A place that is told twice would be followed for ever.
+        // A cursor that is returned twice would loop forever.
         if next.is_none() || next == after {
             return Ok(approved);
         }

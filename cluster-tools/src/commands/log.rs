@@ -1,4 +1,4 @@
-//! `woadctl log …`
+//! `woadctl log`: shows and changes the log level of the nodes.
 
 use std::time::Duration;
 
@@ -14,19 +14,19 @@ use crate::table::{columns, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Show how much each node logs.
+    /// Show the log level of each node.
     Show,
-    /// Have all nodes log more or less for a time, without a restart.
+    /// Change the log level of all nodes temporarily, without a restart.
     Set(SetArgs),
-    /// Have all nodes log what their configuration says.
+    /// Reset all nodes to their configured log level.
     Reset,
 }
 
 #[derive(Args)]
 pub(crate) struct SetArgs {
-    /// error, warn, info, debug or trace; or by part: `info,raft_store=debug`.
+    /// Log level: error, warn, info, debug or trace. It can also be set per target, as in `info,raft_store=debug`.
     level: String,
-    /// For how long: 10m, 2h; at most 7d.
+    /// Duration of the change, such as 10m or 2h; at most 7d.
     #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = whole_seconds)]
     time: Duration,
 }

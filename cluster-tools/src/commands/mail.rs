@@ -1,4 +1,4 @@
-//! `woadctl mail …` and `woadctl webhook …`
+//! `woadctl mail` and `woadctl webhook`: test delivery and manage the messages in the outbox.
 
 use std::path::PathBuf;
 
@@ -16,46 +16,46 @@ const WEBHOOK: &str = "webhook";
 
 #[derive(Subcommand)]
 pub(crate) enum MailCommand {
-    /// Send a test, and tell what the mail server says.
+    /// Send a test email, and show the mail server's response.
     Test(MailTestArgs),
-    /// List the newest mails, and what became of them.
+    /// List the latest emails and their delivery state.
     List(ListArgs),
-    /// Show a mail. Its text is kept until it is delivered.
+    /// Show an email. Its text is kept until it is delivered.
     Show(MessageArgs),
-    /// Send a mail now that waits, failed, or is in doubt.
+    /// Retry an email that is waiting, failed or in doubt, immediately.
     Retry(DropArgs),
-    /// Drop a mail that waits, failed, or is in doubt.
+    /// Drop an email that is waiting, failed or in doubt.
     Drop(DropArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum WebhookCommand {
-    /// Send a test, and tell whether the receiver took it.
+    /// Send a test webhook, and show whether the receiver accepted it.
     Test(WebhookTestArgs),
-    /// List the newest webhooks, and what became of them.
+    /// List the latest webhooks and their delivery state.
     List(ListArgs),
     /// Show a webhook. Its body is kept until it is delivered.
     Show(MessageArgs),
-    /// Send a webhook now that waits, failed, or is in doubt.
+    /// Retry a webhook that is waiting, failed or in doubt, immediately.
     Retry(DropArgs),
-    /// Drop a webhook that waits, failed, or is in doubt.
+    /// Drop a webhook that is waiting, failed or in doubt.
     Drop(DropArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct MailTestArgs {
-    /// The address.
+    /// Email address of the recipient.
     #[arg(long, value_name = "ADDRESS")]
     to: String,
 }
 
 #[derive(Args)]
 pub(crate) struct WebhookTestArgs {
-    /// The https address of the receiver.
+    /// HTTPS URL of the receiver.
     #[arg(long, value_name = "URL")]
     to: String,
-    /// File with the secret that the receiver checks signatures by (`whsec_…`); - for standard input. Without it, the test is
-    /// not signed.
+    /// File with the signing secret that the receiver verifies (`whsec_…`); - for standard input. Without it, the test
+    /// is not signed.
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
 }

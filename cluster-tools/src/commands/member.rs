@@ -1,4 +1,4 @@
-//! `woadctl member …` and `woadctl manager …`: who is in a group, and who looks after it.
+//! `woadctl member` and `woadctl manager`: manage the members and managers of a group.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -15,9 +15,9 @@ use crate::table::{cell, columns, fields, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum MemberCommand {
-    /// Put a person into a group, and into every group above it.
+    /// Add a user to a group and to all its parent groups.
     Add(AddMemberArgs),
-    /// Take a person out of a group, and out of every group below it.
+    /// Remove a user from a group and from all its subgroups.
     Remove(PairArgs),
     /// List the members of a group.
     List(MemberListArgs),
@@ -25,9 +25,9 @@ pub(crate) enum MemberCommand {
 
 #[derive(Subcommand)]
 pub(crate) enum ManagerCommand {
-    /// Let a person manage a group, and those below it: what they are for, and who is in them.
+    /// Let a user manage the description and members of a group and its subgroups.
     Add(PairArgs),
-    /// Take that from them again.
+    /// Remove a user from the managers of a group.
     Remove(PairArgs),
     /// List the managers of a group.
     List(GroupArgs),
@@ -41,12 +41,12 @@ pub(crate) struct MemberListArgs {
     search: SearchArgs,
 }
 
-/// A group and a person.
+/// A group and a user.
 #[derive(Args)]
 pub(crate) struct PairArgs {
     #[command(flatten)]
     group: GroupArgs,
-    /// The person's id or user name.
+    /// User ID or user name.
     user: String,
 }
 
@@ -66,10 +66,11 @@ impl PairArgs {
 pub(crate) struct AddMemberArgs {
     #[command(flatten)]
     pair: PairArgs,
-    /// From when it counts: 2027-01-31, or "2027-01-31 12:00". Default: now.
+    /// Start time of the membership, such as 2027-01-31 or "2027-01-31 12:00". Default: now.
     #[arg(long, value_name = "MOMENT", value_parser = start)]
     starts: Option<Moment>,
-    /// When it ends; a day is meant with all of it. Default: never for a new membership, unchanged for an existing one.
+    /// End time of the membership; a date includes that whole day. Default: never for a new membership, unchanged for
+    /// an existing one.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
 }
@@ -90,9 +91,9 @@ pub(crate) async fn run_member(operator: &Operator, command: MemberCommand) -> R
     }
 }
 
-/// A membership that was made, or was there.
+/// Renders a membership that was created or already existed.
 fn added(member: &Value) -> String {
-    // A node of an earlier version tells the group's id alone.
+    // Nodes of earlier versions return only the group's ID.
     let group = if member.get("group_name").is_some() { "group_name" } else { "group" };
     fields(member, &[("user", "user_name"), ("group", group), ("starts", "starts_ms"), ("ends", "ends_ms")])
 }
@@ -103,7 +104,7 @@ async fn members(operator: &Operator, args: &MemberListArgs) -> Result<(), Failu
     operator.output.show(&found.answer("members"), |answer| {
         let (mut members, mut headings) = (
             vec!["user_name", "name", "created_ms", "starts_ms", "ends_ms"],
-            vec!["USER NAME", "NAME", "SINCE", "COUNTS FROM", "ENDS"],
+            vec!["USER NAME", "NAME", "SINCE", "VALID FROM", "ENDS"],
         );
         if operator.output.is_wide() {
             members.push("user");

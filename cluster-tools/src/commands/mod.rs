@@ -1,4 +1,4 @@
-//! The operator's commands, a file for each noun.
+//! The `woadctl` commands, one module per noun.
 
 pub(crate) mod app_policy;
 pub(crate) mod app_role;

@@ -1,4 +1,4 @@
-//! Names of people, groups and clients that an answer tells by id.
+//! Resolves the IDs of users, groups and clients in a response to their names.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -9,10 +9,10 @@ use super::Operator;
 use crate::admin::{Call, is_id};
 use crate::table::cell;
 
-/// Requests under way at once.
+/// The maximum number of concurrent requests.
 const AT_ONCE: usize = 8;
 
-/// The kind of object that an id belongs to.
+/// The kind of object that an ID belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     User,
@@ -20,12 +20,12 @@ pub(super) enum Kind {
     Client,
 }
 
-/// Names by id.
+/// Display names by ID.
 #[derive(Default)]
 pub(super) struct Names(HashMap<String, String>);
 
 impl Names {
-    /// Asks for the names of those in a realm. Whoever is gone, or was never there, keeps the id.
+    /// Fetches the names of objects in a realm. An object that no longer exists, or never did, keeps its ID.
     pub(super) async fn find(operator: &Operator, realm: &str, ids: impl IntoIterator<Item = (Kind, String)>) -> Self {
         let ids: BTreeSet<_> = ids.into_iter().filter(|(_, id)| is_id(id)).collect();
         let look = async |(kind, id): (Kind, String)| {
@@ -42,7 +42,7 @@ impl Names {
         Self(found.collect().await)
     }
 
-    /// The name, or the id itself.
+    /// Returns the name, or the ID itself if the name is unknown.
     pub(super) fn of<'a>(&'a self, id: &'a str) -> &'a str {
         self.0.get(id).map_or(id, String::as_str)
     }

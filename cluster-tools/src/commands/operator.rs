@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::output::Format;
 use crate::table::{cell, list};
 
-/// What every command needs: access to a node, and the output format.
+/// The context of every command: the admin API client and the output format.
 pub(crate) struct Operator {
     pub(crate) admin: Admin,
     pub(crate) output: Format,
@@ -19,8 +19,8 @@ impl Operator {
         self.admin.call(call).await
     }
 
-    /// Asks the operator before something is taken away, once `look` has shown that it is there. Where nobody is asked, the
-    /// request itself tells.
+    /// Asks for confirmation of a destructive action, after the request `look` has shown that its object exists. With
+    /// `--yes` the lookup is skipped, because the action itself reports a missing object.
     pub(super) async fn confirm(&self, confirmation: &Confirmation, look: Call, question: &str) -> Result<(), Failure> {
         if !confirmation.yes {
             self.call(look).await?;
@@ -28,8 +28,8 @@ impl Operator {
         confirmation.ask(question)
     }
 
-    /// The same for something that only a list shows. `is_it` tells it from the other entries of `member`; `what` names it
-    /// with the command that lists all.
+    /// Asks for confirmation for an object that can only be found in a list. `is_it` identifies it among the entries of
+    /// `member`. If it is missing, the error names it by `what` and suggests the command `all`.
     pub(super) async fn confirm_listed(
         &self,
         confirmation: &Confirmation,
@@ -44,7 +44,7 @@ impl Operator {
         confirmation.ask(question)
     }
 
-    /// Sends a request that deletes something, and reports `name` as deleted.
+    /// Sends a delete request, and reports `name` as deleted.
     pub(super) async fn delete(&self, call: Call, what: &str, name: impl Into<Value>) -> Result<(), Failure> {
         self.call(call).await?;
         self.deleted(what, name)
@@ -56,19 +56,19 @@ impl Operator {
         self.output.show(&deleted, |deleted| format!("{what} {} is deleted\n", cell(deleted, "deleted")))
     }
 
-    /// Sends a request that has no answer, and says what was done.
+    /// Sends a request that has no response body, and prints the message `done`.
     pub(super) async fn order(&self, call: Call, done: String) -> Result<(), Failure> {
         self.call(call).await?;
         self.output.show(&json!({ "done": done }), |answer| format!("{}\n", cell(answer, "done")))
     }
 
-    /// Sends a request and shows the answer.
+    /// Sends a request and prints the response.
     pub(super) async fn tell(&self, call: Call, table: impl FnOnce(&Value) -> String) -> Result<(), Failure> {
         self.output.show(&self.call(call).await?, table)
     }
 }
 
-/// An update that names nothing to change.
+/// Returns the error for an update command that specifies no change.
 pub(super) fn idle(command: &str) -> Failure {
-    Failure::Usage(format!("nothing to change is named; woadctl {command} --help lists what can be"))
+    Failure::Usage(format!("no changes specified; woadctl {command} --help lists the options"))
 }

@@ -1,4 +1,4 @@
-//! `woadctl organisation …`
+//! `woadctl organisation`: manages organisations.
 
 use std::path::PathBuf;
 
@@ -16,30 +16,31 @@ use crate::input;
 use crate::output::note;
 use crate::table::{cell, columns, list, rows};
 
-/// Bytes of a logo that are read; the node says how many it takes.
+/// The maximum number of bytes read from a logo. The node enforces and reports its own limit.
 const MAX_LOGO: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a group an organisation, or replace what it has as one. Its logo stays unless another is given.
+    /// Turn a group into an organisation, or replace its organisation settings. The logo is kept unless another is
+    /// given.
     Set(SetArgs),
     /// List the organisations.
     List(RealmArgs),
-    /// End an organisation, and switch its identity manager off. The group and every account stay.
+    /// Delete an organisation and disable its identity source. The group and all accounts are kept.
     Delete(DeleteArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 struct GroupArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Its group, by id or full name.
+    /// Group of the organisation, by ID or full name.
     group: String,
 }
 
@@ -47,16 +48,16 @@ struct GroupArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     of: GroupArgs,
-    /// What the sign-in page calls it.
+    /// Name shown on the sign-in page.
     #[arg(long, value_name = "TEXT")]
     name: String,
-    /// A mail domain whose addresses lead to its sign-in page; may repeat.
+    /// Email domain whose users are directed to the organisation's sign-in page; can be repeated.
     #[arg(long = "domain", value_name = "DOMAIN")]
     domains: Vec<String>,
-    /// The identity manager of its people. Accounts that it makes join the group.
+    /// Identity source of the organisation's users. Accounts that it creates join the group.
     #[arg(long, value_name = "MANAGER")]
     identity_manager: Option<String>,
-    /// A PNG picture for its sign-in page; an empty file removes it.
+    /// PNG logo for the sign-in page; an empty file removes it.
     #[arg(long, value_name = "FILE")]
     logo_file: Option<PathBuf>,
 }
@@ -65,7 +66,7 @@ pub(crate) struct SetArgs {
 pub(crate) struct DeleteArgs {
     #[command(flatten)]
     of: GroupArgs,
-    /// Leave its identity manager switched on.
+    /// Keep the identity source enabled.
     #[arg(long)]
     keep_identity_manager: bool,
     #[command(flatten)]
@@ -88,7 +89,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::List(RealmArgs { realm }) => {
             let table = |answer: &_| {
                 let rows = rows(answer, "organisations", &["group", "name", "domains", "identity_manager"]);
-                columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY MANAGER"], &rows)
+                columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY SOURCE"], &rows)
             };
             operator.tell(Call::ask(&ORGANISATIONS, &[&realm]), table).await
         }
@@ -100,7 +101,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 note(&format!("{} would have no way left to sign in: {}", names.len(), names.join(", ")));
             }
             confirmation
-                .ask(&format!("End the organisation {group} of realm {realm}? Its group and every account stay."))?;
+                .ask(&format!("Delete organisation {group} of realm {realm}? Its group and all accounts are kept."))?;
             let call = Call::ask(&DELETE_ORGANISATION, &[&realm]).with("group", &group);
             operator
                 .delete(call.with("keep_identity_manager", &keep_identity_manager.to_string()), "organisation", group)

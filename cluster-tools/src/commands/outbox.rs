@@ -1,4 +1,4 @@
-//! What `woadctl mail` and `woadctl webhook` have in common: messages, and what became of them.
+//! The outbox operations that `woadctl mail` and `woadctl webhook` share.
 
 use std::time::{Duration, Instant};
 
@@ -13,17 +13,17 @@ use crate::confirm::Confirmation;
 use crate::failure::Failure;
 use crate::table::{cell, columns, fields, printable, rows};
 
-/// How long the outcome of a test is waited for: longer than a mail server may take until it is ready for a mail.
+/// The time to wait for the outcome of a test. It is longer than a mail server may take to become ready for a message.
 const PATIENCE: Duration = Duration::from_secs(40);
-/// Between two looks.
+/// The interval at which a test message is polled.
 const LOOK: Duration = Duration::from_millis(200);
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// Only those in this state.
+    /// Only the messages in this state.
     #[arg(long, value_enum, value_name = "STATE")]
     state: Option<State>,
-    /// The newest so many, at most 100.
+    /// Number of latest messages to list, at most 100.
     #[arg(long, value_name = "NUMBER", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=100))]
     limit: u64,
 }
@@ -41,19 +41,19 @@ enum State {
 
 #[derive(Args)]
 pub(crate) struct MessageArgs {
-    /// The message's id.
+    /// Message ID.
     id: String,
 }
 
 #[derive(Args)]
 pub(crate) struct DropArgs {
-    /// The message's id.
+    /// Message ID.
     id: String,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-/// The answer to a test: whether it arrived.
+/// Sends a test message, waits for its first delivery attempt, and reports whether it arrived.
 pub(super) async fn test(operator: &Operator, test: &TestMessage) -> Result<(), Failure> {
     let mut message = operator.call(Call::send(&TEST, &[], test)).await?;
     let (id, begun) = (cell(&message, "id"), Instant::now());
@@ -65,22 +65,22 @@ pub(super) async fn test(operator: &Operator, test: &TestMessage) -> Result<(), 
     if state == "sent" {
         return operator.output.show(&message, |message| {
             let answer = if answer == "-" { String::new() } else { format!(": {answer}") };
-            format!("{} has the {kind}{answer}\n", cell(message, "to"))
+            format!("{} accepted the {kind}{answer}\n", cell(message, "to"))
         });
     }
     Err(Failure::Stopped(not_there(kind, &id, &state, &answer)))
 }
 
-/// What is said of a test that did not arrive, as far as anybody knows.
+/// Describes a test message that is not known to have arrived.
 fn not_there(kind: &str, id: &str, state: &str, answer: &str) -> String {
     match state {
-        "under-way" => format!("the receiver has the {kind}, and has not answered yet; see `woadctl {kind} show {id}`"),
-        "waiting" => format!("the {kind} did not arrive: {answer}; it is tried again; see `woadctl {kind} show {id}`"),
-        _ => format!("the {kind} did not arrive: {answer}; `woadctl {kind} retry {id}` sends it once more"),
+        "under-way" => format!("the receiver has the {kind} but has not responded yet; see `woadctl {kind} show {id}`"),
+        "waiting" => format!("the {kind} did not arrive: {answer}; it will be retried; see `woadctl {kind} show {id}`"),
+        _ => format!("the {kind} did not arrive: {answer}; `woadctl {kind} retry {id}` sends it again"),
     }
 }
 
-/// Whether a test may still come to something at its first attempt.
+/// Returns whether the first delivery attempt of a test message has no outcome yet.
 fn is_open(message: &Value) -> bool {
     match cell(message, "state").as_str() {
         "waiting" => cell(message, "answer") == "-",
@@ -112,7 +112,7 @@ fn whole(message: &Value) -> String {
         ("about", "about"),
         ("priority", "priority"),
         ("written", "created_ms"),
-        ("next try", "next_ms"),
+        ("next attempt", "next_ms"),
         ("tries", "attempts"),
         ("answer", "answer"),
         ("node", "node"),
@@ -128,7 +128,7 @@ fn whole(message: &Value) -> String {
         if !text.is_empty() {
             out.push_str(if label.is_empty() { "\n" } else { label });
             out.push_str(if label.is_empty() { "" } else { "  " });
-            // Line by line: whatever else moves a terminal's cursor is not written.
+            // Print line by line, replacing other control characters, which could move the terminal's cursor.
             out.extend(text.lines().map(|line| printable(line) + "\n"));
         }
     }
@@ -145,14 +145,14 @@ pub(super) async fn retry(operator: &Operator, kind: &str, args: DropArgs) -> Re
     if cell(&message, "state") == "in-doubt" {
         let to = cell(&message, "to");
         confirmation
-            .ask(&format!("Send the {kind} once more? {to} may have got it already: {}.", cell(&message, "answer")))?;
+            .ask(&format!("Send the {kind} again? {to} may have received it already: {}.", cell(&message, "answer")))?;
     }
-    operator.tell(Call::ask(&RETRY, &[&id]), |_| format!("the {kind} {id} is sent now\n")).await
+    operator.tell(Call::ask(&RETRY, &[&id]), |_| format!("the {kind} {id} is being sent now\n")).await
 }
 
 pub(super) async fn discard(operator: &Operator, kind: &str, args: DropArgs) -> Result<(), Failure> {
     let DropArgs { id, confirmation } = args;
-    let question = format!("Drop the {kind} {id}? It is never sent then, and what it says is deleted.");
+    let question = format!("Drop the {kind} {id}? It will never be sent, and its content will be deleted.");
     operator.confirm(&confirmation, Call::ask(&SHOW, &[&id]), &question).await?;
     operator.call(Call::ask(&DROP, &[&id])).await?;
     operator.output.show(&json!({ "dropped": id }), |_| format!("the {kind} {id} is dropped\n"))

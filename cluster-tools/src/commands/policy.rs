@@ -1,4 +1,4 @@
-//! `woadctl policy …`
+//! `woadctl policy`: manages scope policies.
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
@@ -18,13 +18,13 @@ use crate::table::{cell, columns, fields, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a scope policy: which scopes people may, or may not, have in their tokens.
+    /// Create a scope policy, which permits or denies scopes in users' tokens.
     Create(CreateArgs),
     /// List the scope policies of a realm.
     List(ListArgs),
     /// Show a scope policy.
     Show(PolicyArgs),
-    /// Change the fields that are named.
+    /// Update the given fields of a scope policy.
     Update(UpdateArgs),
     /// Delete a scope policy.
     Delete(DeleteArgs),
@@ -43,54 +43,54 @@ enum Matching {
     Regexp,
 }
 
-/// A value's name in the API: in upper case, as in INDIGO IAM.
+/// Returns a value's name in the API, which is upper case as in INDIGO IAM.
 fn upper(value: &impl ValueEnum) -> String {
     value.to_possible_value().map(|value| value.get_name().to_ascii_uppercase()).unwrap_or_default()
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct PolicyArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The policy's id.
+    /// Policy ID.
     id: u64,
 }
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Whether the scopes are permitted or denied. Of policies alike near to a person, a denial wins.
+    /// Whether the scopes are permitted or denied. Among policies that are equally specific to a user, deny wins.
     #[arg(long, value_enum)]
     rule: Rule,
-    /// A scope it is about; may repeat. Default: all scopes.
+    /// Scope that the policy applies to; can be repeated. Default: all scopes.
     #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
     scopes: Vec<String>,
-    /// How scopes are compared with those: eq (equal), path (the path or below), regexp.
+    /// How requested scopes are matched: eq (equal), path (the path or below) or regexp.
     #[arg(long, value_enum, default_value_t = Matching::Eq)]
     matching: Matching,
-    /// For this person alone, by id or user name.
+    /// Apply only to this user, by ID or user name.
     #[arg(long, value_name = "USER", conflicts_with = "group")]
     user: Option<String>,
-    /// For the members of this group, by id or full name. Default: for everybody.
+    /// Apply to the members of this group, by ID or full name. Default: all users.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// What it is for.
+    /// Description of the policy.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
-    /// Only for those whose attribute has this value.
+    /// Apply only to users whose attribute has this value.
     #[arg(long, value_name = "NAME=VALUE")]
     attribute: Option<String>,
     /// With --rule deny --matching path: also deny the parent directories, whose scopes would open the denied path.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     block_parents: Option<bool>,
-    /// Change nothing: list who would gain or lose which scopes.
+    /// Change nothing, and list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
@@ -104,34 +104,34 @@ pub(crate) struct UpdateArgs {
     /// Whether the scopes are permitted or denied.
     #[arg(long, value_enum)]
     rule: Option<Rule>,
-    /// A scope it is about; may repeat, and replaces all that are there.
+    /// Scope that the policy applies to; can be repeated. Replaces all existing scopes.
     #[arg(long = "scope", value_name = "SCOPE", value_parser = scopes)]
     scopes: Vec<String>,
-    /// Make it about all scopes.
+    /// Apply to all scopes.
     #[arg(long, conflicts_with = "scopes")]
     all_scopes: bool,
-    /// How scopes are compared with those: eq (equal), path (the path or below), regexp.
+    /// How requested scopes are matched: eq (equal), path (the path or below) or regexp.
     #[arg(long, value_enum)]
     matching: Option<Matching>,
-    /// For this person alone, by id or user name.
+    /// Apply only to this user, by ID or user name.
     #[arg(long, value_name = "USER", conflicts_with = "group")]
     user: Option<String>,
-    /// For the members of this group, by id or full name.
+    /// Apply to the members of this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// For everybody.
+    /// Apply to all users.
     #[arg(long, conflicts_with_all = ["user", "group"])]
     everybody: bool,
-    /// What it is for; an empty text unsets.
+    /// Description of the policy; an empty value removes it.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// Only for those whose attribute has this value; an empty text unsets.
+    /// Apply only to users whose attribute has this value; an empty value removes the condition.
     #[arg(long, value_name = "NAME=VALUE")]
     attribute: Option<String>,
     /// With --rule deny --matching path: also deny the parent directories, whose scopes would open the denied path.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     block_parents: Option<bool>,
-    /// Change nothing: list who would gain or lose which scopes.
+    /// Change nothing, and list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
 }
@@ -140,7 +140,7 @@ pub(crate) struct UpdateArgs {
 pub(crate) struct DeleteArgs {
     #[command(flatten)]
     policy: PolicyArgs,
-    /// Change nothing: list who would gain or lose which scopes.
+    /// Change nothing, and list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
@@ -158,7 +158,7 @@ const FIELDS: [(&str, &str); 8] = [
     ("created", "created_ms"),
 ];
 
-/// The names of those whom policies are for.
+/// Resolves the names of the users and groups that the policies apply to.
 async fn names(operator: &Operator, realm: &str, policies: &[Value]) -> Names {
     if !operator.output.is_table() {
         return Names::default();
@@ -167,7 +167,7 @@ async fn names(operator: &Operator, realm: &str, policies: &[Value]) -> Names {
     Names::find(operator, realm, policies.iter().flat_map(of)).await
 }
 
-/// Whom a policy is for.
+/// Formats the users that a policy applies to.
 fn whom(policy: &Value, names: &Names) -> String {
     let whom = match (cell(policy, "user").as_str(), cell(policy, "group").as_str()) {
         ("-", "-") => "everybody".to_owned(),
@@ -177,7 +177,7 @@ fn whom(policy: &Value, names: &Names) -> String {
     if policy.get("attribute").is_some() { format!("{whom} with {}", cell(policy, "attribute")) } else { whom }
 }
 
-/// Sends a request and shows the policy that is answered.
+/// Sends a request and prints the policy in the response.
 async fn show(operator: &Operator, realm: &str, call: Call) -> Result<(), Failure> {
     let answer = operator.call(call).await?;
     let names = names(operator, realm, std::slice::from_ref(&answer)).await;
@@ -222,7 +222,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::Delete(args) => {
             let PolicyArgs { realm, id } = &args.policy;
             let question =
-                format!("Delete scope policy {id} of realm {realm}? Tokens issued from then on follow the rest.");
+                format!("Delete scope policy {id} of realm {realm}? New tokens will follow the remaining policies.");
             let parts = [realm.as_str(), &id.to_string()];
             operator.confirm(&args.confirmation, Call::ask(&SHOW, &parts), &question).await?;
             operator.delete(Call::ask(&DELETE, &parts), "policy", *id).await
@@ -268,7 +268,7 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
     show(operator, &realm, call).await.map_err(|failure| idempotency.explain(failure))
 }
 
-/// The parts of the node's answer that are needed to replace a policy.
+/// The parts of the node's response that are needed to replace a policy.
 #[derive(Deserialize)]
 struct Known {
     revision: u64,
@@ -277,7 +277,7 @@ struct Known {
 }
 
 impl UpdateArgs {
-    /// Whether no option asks for a change.
+    /// Returns whether no option specifies a change.
     const fn is_idle(&self) -> bool {
         let whom = self.user.is_some() || self.group.is_some() || self.everybody;
         let what = self.rule.is_some()
@@ -288,7 +288,7 @@ impl UpdateArgs {
         !(whom || what || self.all_scopes || !self.scopes.is_empty())
     }
 
-    /// The old policy with the changes that the options ask for.
+    /// Returns the old policy with the changes from the options applied.
     fn over(self, old: Policy) -> Policy {
         let whom = self.user.is_some() || self.group.is_some() || self.everybody;
         let (user, group) = if whom { (self.user, self.group) } else { (old.user, old.group) };

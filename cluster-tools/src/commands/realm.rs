@@ -1,4 +1,4 @@
-//! `woadctl realm …`
+//! `woadctl realm`: manages realms.
 
 use std::path::PathBuf;
 
@@ -18,38 +18,39 @@ use crate::failure::Failure;
 use crate::input;
 use crate::table::{cell, columns, fields, list, rows};
 
-/// Most bytes that are read of a logo. The node accepts fewer, so that it is the node that refuses a large logo.
+/// The maximum number of bytes read from a logo. The node's limit is lower, so that it is the node that rejects a large
+/// logo.
 const MAX_LOGO: u64 = 512 * 1024;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a realm with its first signing keys.
+    /// Create a realm with its first signing keys.
     Create(CreateArgs),
     /// List all realms.
     List,
     /// Show a realm with its settings.
     Show(RealmArgs),
-    /// Change a realm's name, host names, picture and settings; its id and issuer stay.
+    /// Update a realm's name, host names, logo and settings. Its ID and issuer cannot be changed.
     Update(UpdateArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id: lower-case letters, digits, inner hyphens.
+    /// Realm ID: lower-case letters, digits and inner hyphens.
     id: String,
-    /// The issuer, published byte for byte: https, perhaps with a path such as /realms/x.
+    /// Issuer URL, published exactly as given: https, optionally with a path such as /realms/x.
     #[arg(long, value_name = "URL")]
     issuer: String,
-    /// A host name under which the realm answers; may repeat. Default: the issuer's.
+    /// Host name that serves the realm; can be repeated. Default: the issuer's host.
     #[arg(long = "host", value_name = "HOST[:PORT]")]
     hosts: Vec<String>,
-    /// Its name for people.
+    /// Display name of the realm.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     display_name: String,
     #[command(flatten)]
@@ -60,18 +61,18 @@ pub(crate) struct CreateArgs {
 
 #[derive(Args)]
 pub(crate) struct UpdateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Its name for people.
+    /// Display name of the realm.
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
-    /// A host name under which the realm answers; may repeat. Those named replace all others, so name the issuer's too.
+    /// Host name that serves the realm; can be repeated. Replaces all existing host names, so include the issuer's.
     #[arg(long = "host", value_name = "HOST[:PORT]")]
     hosts: Vec<String>,
-    /// A PNG picture for the login page.
+    /// PNG logo for the sign-in page.
     #[arg(long, value_name = "FILE")]
     logo_file: Option<PathBuf>,
-    /// Take the picture away.
+    /// Remove the logo.
     #[arg(long, conflicts_with = "logo_file")]
     no_logo: bool,
     #[command(flatten)]
@@ -87,16 +88,16 @@ fn table(realm: &Value) -> String {
     format!("{}\n{}", fields(realm, &FIELDS), fields(settings, &labels))
 }
 
-/// The id of the only realm there is, for a command that names none.
+/// Returns the ID of the only realm, for a command that specifies none.
 pub(crate) async fn only(connection: &Connection) -> Result<String, Failure> {
     let answer = Admin::new(connection)?.call(Call::ask(&LIST, &[])).await?;
     let ids: Vec<String> = list(&answer, "realms").iter().map(|realm| cell(realm, "id")).collect();
     match ids.as_slice() {
         [only] => Ok(only.clone()),
-        [] => Err(Failure::Usage("there is no realm yet; woadctl realm create makes one".to_owned())),
+        [] => Err(Failure::Usage("there is no realm yet; woadctl realm create creates one".to_owned())),
         [first, ..] => {
             let all = ids.join(", ");
-            Err(Failure::Usage(format!("which realm? There are {all}. Say --realm {first}, or set WOAD_REALM={first}")))
+            Err(Failure::Usage(format!("there are several realms: {all}. Pass --realm {first}, or set WOAD_REALM={first}")))
         }
     }
 }

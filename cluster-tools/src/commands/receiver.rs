@@ -1,4 +1,4 @@
-//! `woadctl receiver …`
+//! `woadctl receiver`: manages event subscriptions.
 
 use std::path::PathBuf;
 
@@ -17,42 +17,43 @@ use crate::table::{columns, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a receiver, which gets what happens from now on, or replace its settings. Its secret stays unless another is given.
+    /// Create a subscription, which receives events from now on, or replace its settings. The secret is kept unless
+    /// another is given.
     Set(SetArgs),
-    /// List the receivers, how far each has come, and its last answer if it fails.
+    /// List the subscriptions, with the position of each and its last response if delivery is failing.
     List(RealmArgs),
-    /// Go on sending at once: where it stopped, or from another position.
+    /// Resume delivery immediately, from where it stopped or from another position.
     On(OnArgs),
-    /// Send nothing more. What happens meanwhile is sent once it is on again.
+    /// Pause delivery. Events that occur meanwhile are sent when it is resumed.
     Off(ReceiverArgs),
-    /// List the people whom a SCIM service has refused, with its answer.
+    /// List the users that a SCIM target has rejected, with its responses.
     Refused(ReceiverArgs),
-    /// Delete a receiver. A SCIM service keeps the people that it has.
+    /// Delete a subscription. A SCIM target keeps the users that it has.
     Delete(DeleteArgs),
 }
 
 #[derive(Clone, Copy, Serialize, ValueEnum)]
 #[serde(rename_all = "snake_case")]
 enum Kind {
-    /// Each event, signed as Standard Webhooks says.
+    /// Every event, signed according to Standard Webhooks.
     Webhook,
-    /// Ended sessions and changed credentials, as Shared Signals.
+    /// Terminated sessions and changed credentials, as Shared Signals.
     Ssf,
-    /// People as they are now.
+    /// The current state of users, provisioned over SCIM.
     Scim,
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct ReceiverArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The receiver's id.
+    /// Subscription ID.
     id: String,
 }
 
@@ -60,25 +61,26 @@ pub(crate) struct ReceiverArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     receiver: ReceiverArgs,
-    /// How it is told.
+    /// Type of subscription.
     #[arg(long, value_enum, default_value_t = Kind::Webhook)]
     kind: Kind,
-    /// Its https address; of a SCIM service, the one below which /Users is.
+    /// HTTPS URL to deliver to. For a SCIM target, the base URL above /Users.
     #[arg(long, value_name = "URL")]
     to: String,
-    /// For a webhook: an event's name, or its beginning with the dot; may repeat. Default: all.
+    /// For a webhook: an event name, or a prefix that ends with a dot; can be repeated. Default: all events.
     #[arg(long = "event", value_name = "EVENT")]
     events: Vec<String>,
-    /// The client for which Shared Signals are; a SCIM service gets everybody with a role there.
+    /// For Shared Signals: the client that they are addressed to. For a SCIM target: send all users with a role in this
+    /// client.
     #[arg(long, value_name = "CLIENT")]
     application: Option<String>,
-    /// A SCIM service gets the members of this group; may repeat.
+    /// For a SCIM target: send the members of this group; can be repeated.
     #[arg(long = "group", value_name = "GROUP")]
     groups: Vec<String>,
-    /// File with a webhook's key (whsec_…), or with the bearer token for the others; - is standard input.
+    /// File with a webhook's signing key (whsec_…), or with the bearer token for the other types; - for standard input.
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// Make a new key for a webhook. The former one signs as well for a day.
+    /// Generate a new signing key for a webhook. The previous key also signs for one more day.
     #[arg(long, conflicts_with = "secret_file")]
     new_key: bool,
 }
@@ -87,10 +89,11 @@ pub(crate) struct SetArgs {
 pub(crate) struct OnArgs {
     #[command(flatten)]
     receiver: ReceiverArgs,
-    /// Go on with the event after this position, to replay or to skip. Positions are the numbers of woadctl audit list.
+    /// Resume with the event after this position, to replay or skip events. Positions are the numbers in woadctl audit
+    /// list.
     #[arg(long, value_name = "POSITION")]
     after: Option<u64>,
-    /// Send a SCIM service everybody anew.
+    /// Send all users to a SCIM target again.
     #[arg(long)]
     reconcile: bool,
 }
@@ -121,8 +124,8 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 "new_key": new_key,
             });
             let told = |answer: &Value| match answer.get("key").and_then(Value::as_str) {
-                Some(key) => format!("the receiver {id} is set. Its key is not shown again:\n{key}\n"),
-                None => format!("the receiver {id} is set\n"),
+                Some(key) => format!("subscription {id} saved. Its key is shown only once:\n{key}\n"),
+                None => format!("subscription {id} saved\n"),
             };
             operator.tell(Call::send(&SET_RECEIVER, &[&realm, &id], &body), told).await
         }
@@ -139,10 +142,10 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::On(OnArgs { receiver: ReceiverArgs { realm, id }, after, reconcile }) => {
             let call = Call::send(&SWITCH_ON, &[&realm, &id], &json!({ "after": after, "reconcile": reconcile }));
-            operator.order(call, format!("the receiver {id} is on")).await
+            operator.order(call, format!("subscription {id} is enabled")).await
         }
         Command::Off(ReceiverArgs { realm, id }) => {
-            operator.order(Call::ask(&SWITCH_OFF, &[&realm, &id]), format!("the receiver {id} is off")).await
+            operator.order(Call::ask(&SWITCH_OFF, &[&realm, &id]), format!("subscription {id} is disabled")).await
         }
         Command::Refused(ReceiverArgs { realm, id }) => {
             report::show(operator, Form::default(), || {
@@ -152,7 +155,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Delete(DeleteArgs { receiver: ReceiverArgs { realm, id }, confirmation }) => {
             confirmation
-                .ask(&format!("Delete the receiver {id} of realm {realm}? What it has not got yet is not sent."))?;
+                .ask(&format!("Delete subscription {id} of realm {realm}? Undelivered events will not be sent."))?;
             operator.delete(Call::ask(&DELETE_RECEIVER, &[&realm, &id]), "receiver", id).await
         }
     }

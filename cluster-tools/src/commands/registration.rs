@@ -1,4 +1,4 @@
-//! `woadctl registration …`
+//! `woadctl registration`: manages registration requests.
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
@@ -17,59 +17,59 @@ use crate::table::{cell, columns, fields, list, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// List the registrations that wait for a decision, or those with a status.
+    /// List the registration requests that await a decision, or those with a given status.
     List(ListArgs),
-    /// Show one: what became of its mail, and members who may be the same person.
+    /// Show a request, with the delivery state of its email and the existing users who may be the applicant.
     Show(RegistrationArgs),
-    /// Give an applicant an account. They get a mail with a link to choose a password.
+    /// Approve a request and create the account. The applicant gets an email with a link to choose a password.
     Approve(ApproveArgs),
-    /// Give an applicant no account. They get a mail with the reason, if they have proved their address.
+    /// Reject a request. The applicant gets an email with the reason, if they have verified their email address.
     Refuse(RefuseArgs),
-    /// Send the link again for which an applicant waits, also to a corrected address.
+    /// Resend the link that an applicant is waiting for, optionally to a corrected email address.
     Resend(ResendArgs),
-    /// Ask an applicant whether a member's account is theirs. Their second login then goes to that account.
+    /// Ask an applicant whether an existing account is theirs. Their second login is then linked to that account.
     Offer(OfferArgs),
 }
 
-/// How far a registration is.
+/// The status of a registration request.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Status {
-    /// The applicant has not confirmed the address yet.
+    /// The applicant has not confirmed their email address yet.
     New,
-    /// Somebody has to decide.
+    /// Awaiting a decision.
     Confirmed,
-    /// They have an account.
+    /// Approved: the applicant has an account.
     Approved,
-    /// They get none.
+    /// Rejected.
     Refused,
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those with this status.
+    /// Only the requests with this status.
     #[arg(long, value_enum)]
     status: Option<Status>,
 }
 
 #[derive(Args)]
 pub(crate) struct RegistrationArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The registration, by id, user name or e-mail address.
+    /// Registration request, by ID, user name or email address.
     registration: String,
 }
 
-/// One registration, or all that are confirmed.
+/// Selects one registration request, or all confirmed ones.
 #[derive(Args)]
 struct SeveralArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The registration, by id, user name or e-mail address.
+    /// Registration request, by ID, user name or email address.
     #[arg(required_unless_present = "all")]
     registration: Option<String>,
-    /// All whose address is confirmed, in place of one.
+    /// Apply to all requests with a confirmed email address, instead of one.
     #[arg(long, conflicts_with = "registration")]
     all: bool,
 }
@@ -78,7 +78,7 @@ struct SeveralArgs {
 pub(crate) struct ApproveArgs {
     #[command(flatten)]
     which: SeveralArgs,
-    /// A label of the account, as NAME, NAME=VALUE or PREFIX/NAME=VALUE; may repeat.
+    /// Label for the account, as NAME, NAME=VALUE or PREFIX/NAME=VALUE; can be repeated.
     #[arg(long = "label", value_name = "LABEL", value_parser = label)]
     labels: Vec<Label>,
 }
@@ -87,10 +87,10 @@ pub(crate) struct ApproveArgs {
 pub(crate) struct RefuseArgs {
     #[command(flatten)]
     which: SeveralArgs,
-    /// Why; the person is told.
+    /// Reason for the rejection, which is sent to the applicant.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     reason: String,
-    /// Send no mail.
+    /// Do not send an email.
     #[arg(long)]
     silent: bool,
 }
@@ -99,7 +99,7 @@ pub(crate) struct RefuseArgs {
 pub(crate) struct ResendArgs {
     #[command(flatten)]
     registration: RegistrationArgs,
-    /// The right address, if the first one was wrong.
+    /// Corrected email address, if the first one was wrong.
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
 }
@@ -108,7 +108,7 @@ pub(crate) struct ResendArgs {
 pub(crate) struct OfferArgs {
     #[command(flatten)]
     registration: RegistrationArgs,
-    /// The member, by id or user name.
+    /// Existing user, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: String,
 }
@@ -146,7 +146,7 @@ impl RegistrationArgs {
     }
 }
 
-/// Decides on one registration, or on all that are confirmed, one after the other. What is refused doesn't stop the others.
+/// Decides one registration request, or all confirmed ones in turn. An error for one request does not stop the others.
 async fn decide(operator: &Operator, which: SeveralArgs, call: impl Fn(&[&str]) -> Call) -> Result<(), Failure> {
     let SeveralArgs { realm, registration, .. } = which;
     if let Some(registration) = registration {

@@ -1,4 +1,4 @@
-//! `woadctl access` and `woadctl report …`, and how every report is fetched and shown.
+//! `woadctl access` and `woadctl report`, and the code that fetches and prints every report.
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
@@ -14,7 +14,7 @@ use crate::table::{columns, list, printable};
 
 #[derive(Args, Clone, Copy, Default)]
 pub(crate) struct Form {
-    /// Write CSV, for a spreadsheet.
+    /// Output CSV, for a spreadsheet.
     #[arg(long)]
     csv: bool,
 }
@@ -22,30 +22,30 @@ pub(crate) struct Form {
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 struct About {
-    /// The groups, roles and scopes of this person, by id or user name.
+    /// Show the groups, roles and scopes of this user, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Everybody in this group, by id or full name.
+    /// Show all members of this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// Everybody with a role in this client.
+    /// Show all users with a role in this client.
     #[arg(long, value_name = "CLIENT")]
     application: Option<String>,
-    /// Everybody with this role, as wiki/editor.
+    /// Show all users with this role, such as wiki/editor.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
-    /// Everybody who may have this scope.
+    /// Show all users who may have this scope.
     #[arg(long, value_name = "SCOPE")]
     scope: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct AccessArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     about: About,
-    /// Groups and roles of applications as they were then, or at the end of that day.
+    /// Show groups and application roles as they were at this time, or at the end of this date.
     #[arg(long, value_name = "MOMENT", value_parser = until)]
     at: Option<Moment>,
     #[command(flatten)]
@@ -54,7 +54,7 @@ pub(crate) struct AccessArgs {
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     form: Form,
@@ -64,26 +64,26 @@ pub(crate) struct RealmArgs {
 pub(crate) struct DaysArgs {
     #[command(flatten)]
     of: RealmArgs,
-    /// Over how many days. Default: 30, and 180 for what is unused.
+    /// Number of days to cover. Default: 30, or 180 for unused accounts and clients.
     #[arg(long, value_name = "DAYS")]
     days: Option<u32>,
 }
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// People who signed in, sign-ins and tokens, day by day.
+    /// Report active users, sign-ins and tokens per day.
     Usage(DaysArgs),
-    /// Tokens by client. Nodes write their counts once an hour.
+    /// Report tokens per client. Nodes save their counts once an hour.
     Tokens(DaysArgs),
-    /// Accounts that nobody has used.
+    /// Report unused accounts.
     UnusedAccounts(DaysArgs),
-    /// Clients that nobody has used.
+    /// Report unused clients.
     UnusedClients(DaysArgs),
-    /// Clients and settings that are weaker than they need to be, each with its cure.
+    /// Report clients and settings that are less secure than they could be, each with a remedy.
     Weak(RealmArgs),
 }
 
-/// All pages of a report as one.
+/// Fetches all pages of a report and merges them.
 pub(super) async fn whole(operator: &Operator, call: impl Fn() -> Call) -> Result<Value, Failure> {
     let (mut rows, mut after) = (Vec::new(), None);
     loop {
@@ -103,7 +103,7 @@ pub(super) async fn whole(operator: &Operator, call: impl Fn() -> Call) -> Resul
     }
 }
 
-/// Shows a report. One that is not complete ends with exit code 1, so that no script takes it for the whole.
+/// Prints a report. An incomplete report exits with code 1, so that no script mistakes it for a complete one.
 pub(super) async fn show(operator: &Operator, form: Form, call: impl Fn() -> Call) -> Result<(), Failure> {
     let report = whole(operator, call).await?;
     let names: Vec<String> = list(&report, "columns").iter().map(csv::text).collect();
@@ -123,10 +123,10 @@ pub(super) async fn show(operator: &Operator, form: Form, call: impl Fn() -> Cal
         })?;
     }
     if let Some(why) = report.get("missing").and_then(Value::as_str) {
-        return Err(Failure::Stopped(format!("the report is not complete: {why}")));
+        return Err(Failure::Stopped(format!("the report is incomplete: {why}")));
     }
     if operator.output.is_table() {
-        note(&format!("{} in all", rows.len()));
+        note(&format!("{} in total", rows.len()));
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! `woadctl review …`
+//! `woadctl review`: manages access reviews.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -18,56 +18,57 @@ use crate::table::{cell, columns, list, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Begin a campaign. It opens when its list is complete.
+    /// Start an access review. It opens once its list of entries is complete.
     Create(CreateArgs),
-    /// List the campaigns.
+    /// List the access reviews.
     List(RealmArgs),
-    /// List each access of a campaign with its answer.
+    /// List the entries of an access review, with the decision on each.
     Show(ShowArgs),
     /// Confirm an access.
     Keep(AnswerArgs),
-    /// Withdraw an access, at once.
+    /// Revoke an access immediately.
     Withdraw(AnswerArgs),
-    /// Give a campaign a later end. A held campaign takes answers again.
+    /// Extend the deadline of an access review. A held review accepts decisions again.
     Extend(ExtendArgs),
-    /// Close a campaign without withdrawing what is unanswered.
+    /// Close an access review without revoking the unanswered entries.
     Cancel(ConfirmedArgs),
-    /// Let a held campaign withdraw what is unanswered.
+    /// Allow a held access review to revoke its unanswered entries.
     Approve(ConfirmedArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// What it is called.
+    /// Name of the access review.
     #[arg(long, value_name = "TEXT")]
     name: String,
     /// Review the roles of this client. Default: the roles of the realm.
     #[arg(long, value_name = "CLIENT", conflicts_with = "group")]
     application: Option<String>,
-    /// Review the members of this group. Its managers can answer, too.
+    /// Review the members of this group. Its managers can also decide.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
-    /// Until when it takes answers; a day is meant with all of it.
+    /// Deadline for decisions; a date includes that whole day.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Moment,
-    /// Withdraw what nobody has confirmed by then. If that is more than 5 % and more than ten, it waits for approval.
+    /// Revoke the entries that are not confirmed by the deadline. If these are more than 5 % and more than ten, the
+    /// review is held for approval.
     #[arg(long)]
     withdraw_unanswered: bool,
 }
 
 #[derive(Args)]
 struct Campaign {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The campaign's number.
+    /// Number of the access review.
     id: u64,
 }
 
@@ -85,7 +86,7 @@ pub(crate) struct AnswerArgs {
     campaign: Campaign,
     #[command(flatten)]
     holder: HolderArgs,
-    /// The role, as wiki/editor; none in a campaign about a group.
+    /// Role, such as wiki/editor. Omit it in the review of a group.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
 }
@@ -94,7 +95,7 @@ pub(crate) struct AnswerArgs {
 pub(crate) struct ExtendArgs {
     #[command(flatten)]
     campaign: Campaign,
-    /// The new end; a day is meant with all of it.
+    /// New deadline; a date includes that whole day.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Moment,
 }
@@ -108,11 +109,11 @@ pub(crate) struct ConfirmedArgs {
 }
 
 impl ConfirmedArgs {
-    /// Asks before a campaign is changed, if it exists.
+    /// Checks that the access review exists, then asks for confirmation.
     async fn confirm(&self, operator: &Operator, question: &str) -> Result<(), Failure> {
         let Campaign { realm, id } = &self.campaign;
         let is_it = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
-        let (look, what) = (Call::ask(&REVIEWS, &[realm]), format!("campaign {id}"));
+        let (look, what) = (Call::ask(&REVIEWS, &[realm]), format!("access review {id}"));
         operator.confirm_listed(&self.confirmation, (look, "reviews"), is_it, (&what, "review list"), question).await
     }
 }
@@ -125,11 +126,11 @@ fn held_counts(review: &Value) -> String {
     format!("unanswered entries: {}, users affected: {}", cell(review, "held"), cell(review, "held_users"))
 }
 
-/// A line for each held campaign, with the ways to continue.
+/// Renders a line for each held access review, with the commands that resolve it.
 fn held_notes(answer: &Value) -> String {
     let note = |review: &Value| {
         let (id, counts) = (cell(review, "id"), held_counts(review));
-        format!("campaign {id} is held ({counts}): woadctl review approve, extend or cancel\n")
+        format!("access review {id} is held ({counts}): woadctl review approve, extend or cancel\n")
     };
     held(answer).map(note).collect()
 }
@@ -140,7 +141,7 @@ async fn answer(
     keep: bool,
 ) -> Result<(), Failure> {
     let body = ReviewAnswer { user: holder.user, group: holder.group, role, keep };
-    let done = if keep { "the access is confirmed" } else { "the access is withdrawn" };
+    let done = if keep { "the access is confirmed" } else { "the access is revoked" };
     operator.order(Call::send(&ANSWER, &[&campaign.realm, &campaign.id.to_string()], &body), done.to_owned()).await
 }
 
@@ -152,7 +153,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             });
             operator
                 .tell(Call::send(&CREATE_REVIEW, &[&realm], &body), |answer| {
-                    format!("campaign {} has begun\n", cell(answer, "id"))
+                    format!("access review {} has started\n", cell(answer, "id"))
                 })
                 .await
         }
@@ -163,7 +164,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                     "reviews",
                     &["id", "state", "application", "group", "ends_ms", "withdraw_unanswered", "name"],
                 );
-                columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "WITHDRAWS UNANSWERED", "NAME"], &rows)
+                columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "REVOKES UNANSWERED", "NAME"], &rows)
                     + &held_notes(answer)
             };
             operator.tell(Call::ask(&REVIEWS, &[&realm]), table).await
@@ -176,13 +177,13 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::Withdraw(args) => answer(operator, args, false).await,
         Command::Extend(ExtendArgs { campaign: Campaign { realm, id }, ends }) => {
             let call = Call::send(&EXTEND_REVIEW, &[&realm, &id.to_string()], &ExtendReviewRequest { ends_ms: ends.0 });
-            operator.order(call, format!("campaign {id} is extended")).await
+            operator.order(call, format!("access review {id} is extended")).await
         }
         Command::Cancel(args) => {
             let Campaign { realm, id } = &args.campaign;
-            args.confirm(operator, &format!("Cancel campaign {id}? It can't be opened again.")).await?;
+            args.confirm(operator, &format!("Cancel access review {id}? It cannot be reopened.")).await?;
             operator
-                .order(Call::ask(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("campaign {id} is cancelled"))
+                .order(Call::ask(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("access review {id} is cancelled"))
                 .await
         }
         Command::Approve(args) => {
@@ -190,9 +191,9 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             let answer = operator.call(Call::ask(&REVIEWS, &[realm])).await?;
             let review = held(&answer).find(|review| cell(review, "id") == id.to_string());
             let counts = review.map(|review| format!(" ({})", held_counts(review))).unwrap_or_default();
-            args.confirm(operator, &format!("Withdraw every access that is unanswered in campaign {id}{counts}?"))
+            args.confirm(operator, &format!("Revoke every unanswered entry of access review {id}{counts}?"))
                 .await?;
-            let done = format!("campaign {id} withdraws what is unanswered");
+            let done = format!("access review {id} is revoking its unanswered entries");
             operator.order(Call::ask(&APPROVE_REVIEW, &[realm, &id.to_string()]), done).await
         }
     }

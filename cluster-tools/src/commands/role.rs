@@ -1,4 +1,4 @@
-//! `woadctl role …`
+//! `woadctl role`: grants and revokes the roles that give permissions in a realm.
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -12,36 +12,36 @@ use crate::table::{cell, columns, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Give a role to a person, or to everybody in a group. Again with another end, it ends then.
+    /// Grant a role to a user, or to all members of a group. Granting it again replaces the end time.
     Grant(GrantArgs),
-    /// List who has which role in a realm; or the roles of a person or of a group.
+    /// List the role assignments of a realm, a user or a group.
     List(ListArgs),
-    /// Take a role from a person or from a group. It is gone at once, at all nodes.
+    /// Revoke a role from a user or a group. Takes effect immediately on all nodes.
     Withdraw(RoleArgs),
 }
 
-/// Who has a role.
+/// The user or group that holds a role.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
 pub(super) struct HolderArgs {
-    /// A person, by id or user name.
+    /// User, by ID or user name.
     #[arg(long, value_name = "USER")]
     pub(super) user: Option<String>,
-    /// Everybody in this group, by id or full name.
+    /// All members of this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     pub(super) group: Option<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct RoleArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// What they may do.
+    /// Name of the role.
     #[arg(value_enum)]
     role: RoleName,
     #[command(flatten)]
     holder: HolderArgs,
-    /// The group that a manager manages, by id or full name.
+    /// For the manager role: the managed group, by ID or full name.
     #[arg(long, value_name = "GROUP", required_if_eq("role", "manager"))]
     of: Option<String>,
 }
@@ -50,19 +50,19 @@ pub(crate) struct RoleArgs {
 pub(crate) struct GrantArgs {
     #[command(flatten)]
     role: RoleArgs,
-    /// When it ends; a day is meant with all of it. Default: never.
+    /// End time of the assignment; a date includes that whole day. Default: never.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those of this person, by id or user name; also those that come by a group.
+    /// Only the roles of this user, by ID or user name, including those held through a group.
     #[arg(long, value_name = "USER", conflicts_with = "group")]
     user: Option<String>,
-    /// Only those of this group, by id or full name.
+    /// Only the roles of this group, by ID or full name.
     #[arg(long, value_name = "GROUP")]
     group: Option<String>,
 }
@@ -92,13 +92,13 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             operator.call(with(Call::ask(&WITHDRAW, &[&realm]), &named)).await?;
             let withdrawn = json!({ "withdrawn": role, "from": whom });
             operator.output.show(&withdrawn, |withdrawn| {
-                format!("{} is no {} any more\n", cell(withdrawn, "from"), cell(withdrawn, "withdrawn"))
+                format!("{} no longer has the role {}\n", cell(withdrawn, "from"), cell(withdrawn, "withdrawn"))
             })
         }
     }
 }
 
-/// The request with those parameters that have a value.
+/// Adds the query parameters that have a value.
 fn with(call: Call, parameters: &[(&str, Option<String>)]) -> Call {
     let given = parameters.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
     given.fold(call, |call, (name, value)| call.with(name, value))

@@ -1,4 +1,4 @@
-//! `woadctl rules …`
+//! `woadctl rules`: manages the acceptable use policy (AUP) of a realm and its signatures.
 
 use std::path::PathBuf;
 
@@ -18,50 +18,50 @@ use crate::units;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Show the rules of use.
+    /// Show the acceptable use policy (AUP).
     Show(RealmArgs),
-    /// Give the realm rules of use, or change what is named. Says before how many people have to sign, and by when.
+    /// Create the AUP, or update the given fields. First shows how many users will have to sign, and by when.
     Set(SetArgs),
-    /// Have everybody, or one person, sign again. Until they do, they can't sign in, and get no tokens.
+    /// Require all users, or one user, to sign again. Until they do, they cannot sign in or get tokens.
     Touch(TouchArgs),
-    /// Take the rules away: nobody has to sign any more.
+    /// Remove the AUP, so that users no longer have to sign it.
     Remove(RemoveArgs),
-    /// Note that a person signed, on paper or elsewhere.
+    /// Record that a user has signed the AUP, on paper or elsewhere.
     Sign(SignArgs),
-    /// List who signed, and from when they are stopped.
+    /// List the users' signatures, and from when each user is blocked.
     Signatures(ListArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct SetArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The address where the rules stand; an empty text unsets.
+    /// URL at which the AUP is published; an empty value removes it.
     #[arg(long, value_name = "URL")]
     page: Option<String>,
-    /// File with the rules as plain text, which our own page shows; - for standard input.
+    /// File with the AUP as plain text, which Woad shows on its own page; - for standard input.
     #[arg(long, value_name = "FILE")]
     text_file: Option<PathBuf>,
-    /// What they are about, in a line.
+    /// One-line description of the AUP.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// For how many days a signature counts; 0: until there is a new version.
+    /// Number of days for which a signature is valid; 0 means until there is a new version.
     #[arg(long, value_name = "DAYS")]
     validity_days: Option<u32>,
-    /// How many days before a signature ends its person gets a mail. Default: 30,15,1.
+    /// Days before a signature expires on which to email the user a reminder. Default: 30,15,1.
     #[arg(long, value_name = "DAYS", value_delimiter = ',')]
     remind: Option<Vec<u32>>,
-    /// By when everybody signs again; a day is meant with all of it. Default: in 14 days where address or text change, otherwise
-    /// signatures stay.
+    /// Deadline by which all users must sign again; a date includes that whole day. Default: in 14 days if the URL or
+    /// text changes; otherwise signatures stay valid.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     sign_by: Option<Moment>,
-    /// Keep signatures although address or text change: a slip was mended.
+    /// Keep the signatures although the URL or text changes, for example to fix a typo.
     #[arg(long, conflicts_with = "sign_by")]
     keep_signatures: bool,
     #[command(flatten)]
@@ -70,9 +70,9 @@ pub(crate) struct SetArgs {
 
 #[derive(Args)]
 pub(crate) struct TouchArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only this person, by id or user name. They get a mail.
+    /// Only this user, by ID or user name. They are notified by email.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
     #[command(flatten)]
@@ -81,7 +81,7 @@ pub(crate) struct TouchArgs {
 
 #[derive(Args)]
 pub(crate) struct RemoveArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -91,16 +91,16 @@ pub(crate) struct RemoveArgs {
 pub(crate) struct SignArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// When they signed. Default: now.
+    /// Time of the signature. Default: now.
     #[arg(long, value_name = "MOMENT", value_parser = moment)]
     at: Option<Moment>,
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those who have not signed the present version, or whose signature has ended.
+    /// Only the users who have not signed the current version, or whose signature has expired.
     #[arg(long)]
     unsigned: bool,
 }
@@ -108,11 +108,11 @@ pub(crate) struct ListArgs {
 const FIELDS: [(&str, &str); 7] = [
     ("address", "url"),
     ("description", "description"),
-    ("signature counts for days", "validity_days"),
-    ("reminders, days before", "reminder_days"),
-    ("this version since", "since_ms"),
-    ("signed by", "sign_by_ms"),
-    ("first rules", "created_ms"),
+    ("signature validity (days)", "validity_days"),
+    ("reminders (days before)", "reminder_days"),
+    ("current version since", "since_ms"),
+    ("signing deadline", "sign_by_ms"),
+    ("created", "created_ms"),
 ];
 
 fn table(rules: &Value) -> String {
@@ -133,38 +133,38 @@ fn signature(one: &Value) -> Vec<String> {
     } else if is(one, "is_present") {
         "signed"
     } else {
-        "to sign"
+        "must sign"
     };
     vec![cell(one, "user_name"), state.to_owned(), cell(one, "signed_ms"), cell(one, "stop_ms")]
 }
 
 fn signatures(all: &[Value]) -> String {
-    columns(&["USER NAME", "STATE", "SIGNED", "STOPPED FROM"], &all.iter().map(signature).collect::<Vec<_>>())
+    columns(&["USER NAME", "STATE", "SIGNED", "BLOCKED FROM"], &all.iter().map(signature).collect::<Vec<_>>())
 }
 
-/// What a change does to people, in words; `None`: nothing.
+/// Describes the effect of a change on users; `None` if it has none.
 fn effect(answer: &Value) -> Option<String> {
     let number = |name: &str| answer.get(name).and_then(Value::as_u64);
-    let people = |count: u64| if count == 1 { "1 person".to_owned() } else { format!("{count} people") };
+    let people = |count: u64| if count == 1 { "1 person".to_owned() } else { format!("{count} users") };
     match (number("stopped"), number("to_sign")) {
         (Some(0), Some(0)) => None,
         (Some(0), Some(to_sign)) => {
             let by = number("sign_by_ms").and_then(units::moment).unwrap_or_default();
-            Some(format!("{} will have to sign by {by}; until then they go on.", people(to_sign)))
+            Some(format!("{} will have to sign by {by}; until then they keep their access.", people(to_sign)))
         }
         (Some(stopped), _) => {
-            Some(format!("{} can't sign in and get no tokens until they have signed.", people(stopped)))
+            Some(format!("{} cannot sign in or get tokens until they have signed.", people(stopped)))
         }
-        _ => Some("There are too many people to count whom this stops.".to_owned()),
+        _ => Some("There are too many users to count how many this blocks.".to_owned()),
     }
 }
 
-/// Changes the rules, after the operator has heard whom that stops.
+/// Updates the AUP, after the operator has confirmed its effect on users.
 async fn set(operator: &Operator, realm: &str, body: &SetRules, confirmation: &Confirmation) -> Result<(), Failure> {
     if !confirmation.yes {
         let answer = operator.call(Call::send(&EFFECT, &[realm], body)).await?;
         if let Some(effect) = effect(&answer) {
-            confirmation.ask(&format!("{effect} Change the rules of realm {realm}?"))?;
+            confirmation.ask(&format!("{effect} Change the AUP of realm {realm}?"))?;
         }
     }
     operator.tell(Call::send(&SET, &[realm], body), table).await
@@ -196,17 +196,18 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Touch(TouchArgs { realm, user: Some(user), confirmation }) => {
             let question =
-                format!("{user} can't sign in and gets no tokens until they have signed again. Ask them to?");
+                format!("{user} will not be able to sign in or get tokens until they have signed again. Require a \
+                    new signature?");
             operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
             let call = Call::ask(&ASK, &[&realm, &reference(&user)]);
             operator.tell(call, |one| signatures(std::slice::from_ref(one))).await
         }
         Command::Remove(RemoveArgs { realm, confirmation }) => {
-            let question = format!("Remove the rules of use of realm {realm}? Nobody has to sign them any more.");
+            let question = format!("Remove the AUP of realm {realm}? Users will no longer have to sign it.");
             operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
             operator.call(Call::ask(&REMOVE, &[&realm])).await?;
             let removed = json!({ "removed": realm });
-            operator.output.show(&removed, |_| format!("realm {realm} has no rules of use any more\n"))
+            operator.output.show(&removed, |_| format!("realm {realm} no longer has an AUP\n"))
         }
         Command::Sign(SignArgs { user: UserArgs { realm, user }, at }) => {
             let body = SignFor { signed_ms: at.map(|Moment(millis)| millis) };

@@ -1,4 +1,4 @@
-//! `woadctl scope …`
+//! `woadctl scope`: manages the custom scopes of a realm.
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
@@ -13,32 +13,32 @@ use crate::table::{cell, columns, fields, list, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Add a scope to a realm, or say something else of one that every realm has.
+    /// Add a custom scope to a realm, or override a built-in one.
     Create(CreateArgs),
-    /// List the scopes that a realm has of its own.
+    /// List the custom scopes of a realm.
     List(ListArgs),
-    /// Change what is said of a scope. What is not named stays.
+    /// Update the given fields of a scope.
     Update(UpdateArgs),
-    /// Remove a scope. Clients that have it keep it.
+    /// Delete a scope. Clients that have it keep it.
     Delete(DeleteArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Its name, as compute.read; of one with paths what stands before `:/`.
+    /// Name of the scope, such as compute.read. For a scope with paths, the part before `:/`.
     scope: String,
-    /// What it lets an application do, as the consent page says it.
+    /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
-    /// Only operators can give it to a client.
+    /// Only operators can assign the scope to a client.
     #[arg(long)]
     restricted: bool,
-    /// Clients have it that are made without naming scopes.
+    /// Assign the scope to clients that are created without a list of scopes.
     #[arg(long)]
     default: bool,
-    /// A path follows, as in `storage.read:/data`: a client that has one path has those below it.
+    /// The scope takes a path, as in `storage.read:/data`. A client that has a path also has the paths below it.
     #[arg(long)]
     path: bool,
     #[command(flatten)]
@@ -47,35 +47,35 @@ pub(crate) struct CreateArgs {
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct UpdateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The scope's id.
+    /// Scope ID.
     id: u64,
-    /// What it lets an application do, as the consent page says it.
+    /// Description of what the scope allows, as shown on the consent page.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
-    /// Whether only operators can give it to a client.
+    /// Whether only operators can assign the scope to a client.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     restricted: Option<bool>,
-    /// Whether clients have it that are made without naming scopes.
+    /// Whether the scope is assigned to clients that are created without a list of scopes.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     default: Option<bool>,
-    /// Whether a path follows.
+    /// Whether the scope takes a path.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     path: Option<bool>,
 }
 
 #[derive(Args)]
 pub(crate) struct DeleteArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The scope's id.
+    /// Scope ID.
     id: u64,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -111,7 +111,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Update(args) => update(operator, args).await,
         Command::Delete(DeleteArgs { realm, id, confirmation }) => {
-            let question = format!("Remove scope {id} of realm {realm}? Clients that have it keep it.");
+            let question = format!("Delete scope {id} of realm {realm}? Clients that have it keep it.");
             let what = format!("scope {id} in realm {realm}");
             let is_it = |scope: &Value| scope.get("id").and_then(Value::as_u64) == Some(id);
             let all = (Call::ask(&LIST, &[&realm]), "scopes");

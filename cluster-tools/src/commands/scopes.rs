@@ -1,6 +1,6 @@
-//! Scopes on the command line.
+//! Validates lists of scopes on the command line.
 
-/// The beginnings of common scopes. One of them after a comma shows that the comma was meant to separate scopes.
+/// Common scopes, without their paths. One of them after a comma shows that the comma was meant as a separator.
 const KNOWN: [&str; 21] = [
     "openid",
     "profile",
@@ -25,8 +25,8 @@ const KNOWN: [&str; 21] = [
     "compute.cancel",
 ];
 
-/// Scopes, separated by spaces. A scope may hold a comma, as a path may, so that two with one between them would be one
-/// that nobody asks for.
+/// Validates a space-separated list of scopes. A scope may contain a comma, for example in a path, so two scopes joined
+/// by a comma would otherwise become one scope that no client requests.
 pub(crate) fn scopes(text: &str) -> Result<String, String> {
     let known = |part: &str| part.is_empty() || KNOWN.contains(&part.split(':').next().unwrap_or_default());
     let joined = |word: &str| word.split(',').skip(1).any(known);

@@ -1,4 +1,5 @@
-//! Searching a list that is here whole: there are few groups and clients.
+//! Client-side search and pagination for lists that are fetched whole, which works because there are few groups and
+//! clients.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -7,7 +8,7 @@ use crate::output::note;
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     pub(super) realm: String,
     #[command(flatten)]
     pub(super) search: SearchArgs,
@@ -15,28 +16,29 @@ pub(crate) struct ListArgs {
 
 #[derive(Args)]
 pub(crate) struct SearchArgs {
-    /// Only those whose names or descriptions hold each of these words.
+    /// Only the entries whose name or description contains each of these words.
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
-    /// List so many at most. What to say for the next ones is told beside them.
+    /// Maximum number of entries. The option for the next page is printed with the list.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
-    /// Go on behind this one, as the last list told.
+    /// Start after this entry, as printed with the previous page.
     #[arg(long, value_name = "NAME")]
     after: Option<String>,
 }
 
-/// What a search found.
+/// One page of search results.
 pub(super) struct Found {
     entries: Vec<Value>,
-    /// How many fit the search, on all pages.
+    /// The number of matches on all pages.
     total: usize,
-    /// Behind which name more follow.
+    /// The name after which the next page starts.
     next: Option<String>,
 }
 
 impl SearchArgs {
-    /// Keeps what is searched for, in the order of the first of these members.
+    /// Filters the entries by the fields in `members`, sorts them by the first of those, and returns the requested
+    /// page.
     pub(super) fn apply(&self, mut entries: Vec<Value>, members: &[&str]) -> Found {
         let text =
             |entry: &Value, member: &str| entry.get(member).and_then(Value::as_str).unwrap_or_default().to_lowercase();
@@ -51,7 +53,7 @@ impl SearchArgs {
             entries.retain(|entry| first(entry).is_some_and(|name| name > after));
         }
         let mut limit = self.limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(usize::MAX);
-        // The next part begins behind a name, so those that share one stay together.
+        // The next page starts after a name, so entries with the same name must stay on one page.
         while entries.get(limit).is_some_and(|next| entries.get(limit - 1).and_then(first) == first(next)) {
             limit += 1;
         }
@@ -63,7 +65,7 @@ impl SearchArgs {
 }
 
 impl Found {
-    /// The answer that is shown, with the entries in this member.
+    /// Returns the JSON output, with the entries under the key `member`.
     pub(super) fn answer(&self, member: &str) -> Value {
         match &self.next {
             Some(next) => json!({ member: self.entries, "next": next, "total": self.total }),
@@ -71,11 +73,11 @@ impl Found {
         }
     }
 
-    /// Says how to get the next ones, if there are any.
+    /// Prints how to get the next page, if there is one.
     pub(super) fn tell_rest(&self, what: &str) {
         if let Some(next) = &self.next {
             let (count, total) = (self.entries.len(), self.total);
-            note(&format!("{count} of {total} {what}; for the next ones, add --after '{next}'"));
+            note(&format!("{count} of {total} {what}; for the next page, add --after '{next}'"));
         }
     }
 }

@@ -15,23 +15,25 @@ use crate::units::duration;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a token.
+    /// Create a token.
     #[command(subcommand)]
     Create(Kind),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum Kind {
-    /// A token by which one new node may join: single-use, and a secret, for whoever joins reads everything.
+    /// Create a single-use token that lets one new node join the cluster. Keep it secret: a node that joins can read
+    /// all data.
     Join(JoinTokenArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct JoinTokenArgs {
-    /// How long it is good for: 30m, 2h; at most 7d.
+    /// Token lifetime, such as 30m or 2h; at most 7d.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = up_to_a_week)]
     ttl: Duration,
-    /// The node becomes a read replica: it has all data and answers every request, and never votes, however many there are.
+    /// Join the node as a read replica. Read replicas hold all data and serve every request, but never vote, however
+    /// many there are.
     #[arg(long)]
     reader: bool,
 }
@@ -51,7 +53,7 @@ pub(crate) fn up_to(most: Duration, text: &str) -> Result<Duration, String> {
 pub(crate) fn whole_seconds(text: &str) -> Result<Duration, String> {
     let time = span(text)?;
     if time.as_secs() == 0 || time.subsec_nanos() != 0 {
-        return Err("must be whole seconds, one at least".to_owned());
+        return Err("must be a whole number of seconds, at least 1".to_owned());
     }
     Ok(time)
 }
@@ -59,20 +61,21 @@ pub(crate) fn whole_seconds(text: &str) -> Result<Duration, String> {
 pub(crate) async fn run(operator: &Operator, Command::Create(Kind::Join(args)): Command) -> Result<(), Failure> {
     let wanted = JoinToken {
         valid_seconds: Some(args.ttl.as_secs()),
-        // An earlier version doesn't know the field.
+        // Omitted unless set, because older versions do not know the field.
         reader: args.reader.then_some(true),
         replaces: None,
     };
     let call = Call::send(&CREATE_JOIN_TOKEN, &[], &wanted);
     let answer = operator.call(call).await?;
     operator.output.show(&answer, |answer| format!("{}\n", cell(answer, "token")))?;
-    note(&format!("good for one node until {}; give it to that node alone", cell(&answer, "expires_ms")));
+    note(&format!("valid for one node until {}; give it only to that node", cell(&answer, "expires_ms")));
     if !args.reader
         && let Ok(status) = operator.call(Call::ask(&STATUS, &[])).await
         && !cluster::voters(&status).is_multiple_of(2)
         && cluster::voters(&status) > 1
     {
-        note("the cluster will have an even number of voters, which tolerates no more failures than one less: add two");
+        note("the cluster will have an even number of voters, which tolerates no more failures than one voter \
+            fewer: add two nodes");
     }
     Ok(())
 }

@@ -9,24 +9,24 @@ use super::oauth::causes;
 use super::people::Person;
 use super::site::Site;
 
-/// Redirects and forms of one sign-in: there are six.
+/// Maximum number of redirects and forms in one sign-in. A normal sign-in takes six.
 const STEPS: usize = 15;
 /// The name of these requests in errors.
-const WHAT: &str = "the sign-in by browser";
-/// The button that refuses.
+const WHAT: &str = "browser sign-in";
+/// The name of the button that denies consent, which is never submitted.
 const REFUSES: &str = "abort";
 
-/// A browser in front of one node.
+/// A browser session with one node.
 pub(super) struct Browser<'a> {
     site: &'a Site,
     person: &'a Person,
     cookies: Vec<(String, String)>,
-    /// The paths it has seen, for the story.
+    /// The requests made so far, for the demo's output.
     pub(super) seen: Vec<String>,
 }
 
 impl<'a> Browser<'a> {
-    /// A person at a node.
+    /// Creates a browser for a user at a node.
     pub(super) fn new(site: &'a Site, person: &'a Person) -> Self {
         Self { site, person, cookies: Vec::new(), seen: Vec::new() }
     }
@@ -35,7 +35,8 @@ impl<'a> Browser<'a> {
         Fault::Answer { number: self.site.number, what: WHAT, seen: seen.into() }
     }
 
-    /// Goes on from a URL, signing in and agreeing, until it would leave for `end`. Answers with the URL it would go to.
+    /// Follows redirects from a URL, signing in and giving consent, until a redirect points to `end`. Returns that
+    /// redirect's URL without following it.
     pub(super) async fn until(&mut self, from: Url, end: &str) -> Result<Url, Fault> {
         let mut url = from;
         let mut form: Option<Vec<(String, String)>> = None;
@@ -43,18 +44,18 @@ impl<'a> Browser<'a> {
             self.seen.push(format!("{} {}", if form.is_some() { "POST" } else { "GET" }, url.path()));
             let (status, location, page) = self.send(&url, form.take()).await?;
             if let Some(location) = location.filter(|_| status.is_redirection()) {
-                url = url.join(&location).map_err(|_| self.wrong("it leads to no URL"))?;
+                url = url.join(&location).map_err(|_| self.wrong("the redirect target is not a valid URL"))?;
                 if url.as_str().starts_with(end) {
                     return Ok(url);
                 }
                 continue;
             }
             let found = first_form(&page).filter(|_| status == StatusCode::OK);
-            let found = found.ok_or_else(|| self.wrong(format!("{status} at {}, and no form", url.path())))?;
-            url = url.join(&found.action).map_err(|_| self.wrong("a form leads to no URL"))?;
+            let found = found.ok_or_else(|| self.wrong(format!("{status} at {} without a form", url.path())))?;
+            url = url.join(&found.action).map_err(|_| self.wrong("the form action is not a valid URL"))?;
             form = Some(self.filled(found.fields));
         }
-        Err(self.wrong(format!("no end after {STEPS} pages: {}", self.seen.join(", "))))
+        Err(self.wrong(format!("not finished after {STEPS} pages: {}", self.seen.join(", "))))
     }
 
     /// Opens a page, which must be shown without a redirect or an error.
@@ -79,9 +80,9 @@ impl<'a> Browser<'a> {
         url: &Url,
         form: Option<Vec<(String, String)>>,
     ) -> Result<(StatusCode, Option<String>, String), Fault> {
-        // A page that leads elsewhere must not get this node's cookies, nor anybody's password.
-        if url.origin() != Url::parse(&self.site.url).map_err(|_| self.wrong("no URL"))?.origin() {
-            return Err(self.wrong(format!("it leads to {}", url.origin().ascii_serialization())));
+        // Another origin must never receive this node's cookies or a user's password.
+        if url.origin() != Url::parse(&self.site.url).map_err(|_| self.wrong("invalid URL"))?.origin() {
+            return Err(self.wrong(format!("the page leads to another origin, {}", url.origin().ascii_serialization())));
         }
         let method = if form.is_some() { Method::POST } else { Method::GET };
         let mut request = self.site.client.request(method, url.clone());

@@ -1,4 +1,4 @@
-//! An authority of the demo's own, with certificates for nodes, for a person, and for a VO.
+//! The demo's own CA, which issues certificates for the nodes, a user and a VO.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -12,28 +12,29 @@ use time::{Duration, OffsetDateTime};
 
 use super::fault::Fault;
 
-/// The authority's common name, which is its whole name.
+/// The CA's common name, which is its entire distinguished name.
 const NAME: &str = "Woad demo CA";
-/// The names under which clients look for its files: two hashes of its name. OpenSSL takes the first, Java's library the
+/// The two hashes of the CA's name under which clients look up its files. OpenSSL uses the first, the Java library the
 /// second.
 pub(super) const HASHES: [&str; 2] = ["40424841", "a35518d6"];
-/// How long certificates are good for: longer than anyone leaves a demo running, and than operators are warned before the
-/// end of a VO's certificate.
+/// Certificate lifetime. It is longer than any demo run, and longer than the period in which operators are warned that
+/// a VO's certificate expires.
 const LIFETIME: Duration = Duration::days(90);
-/// Clocks of browsers in other machines of this machine may be a little behind.
+/// Certificates are backdated, because a browser in a virtual machine on this host may have a clock that is slightly
+/// behind.
 const SLACK: Duration = Duration::hours(1);
 
 /// The host name of [`Ipv4Addr::LOCALHOST`].
 pub(super) const LOCALHOST: &str = "localhost";
 
-/// Signs all certificates of the demo. Its key is nowhere but here.
+/// The CA that signs all certificates of the demo. Its key exists only in memory.
 pub(super) struct Authority {
     issuer: Issuer<'static, KeyPair>,
-    /// Its certificate.
+    /// The CA certificate in PEM.
     pub(super) pem: String,
 }
 
-/// PEM texts of a node or a person.
+/// The certificate and private key of a node or a user, in PEM.
 pub(super) struct Certified {
     pub(super) certificate: String,
     pub(super) key: String,
@@ -48,9 +49,9 @@ fn params(name: &str) -> Result<CertificateParams, rcgen::Error> {
 }
 
 impl Authority {
-    /// Makes one.
+    /// Generates a key and a self-signed CA certificate.
     pub(super) fn new() -> Result<Self, Fault> {
-        // Clients of the grid sign a person's proxies as the authority has signed the person's certificate.
+        // Grid clients sign a user's proxies with the algorithm that the CA used for the user's certificate.
         let key = KeyPair::generate_for(&PKCS_RSA_SHA256)?;
         let mut params = params(NAME)?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -59,7 +60,7 @@ impl Authority {
         Ok(Self { issuer: Issuer::new(params, key), pem })
     }
 
-    /// A certificate for https on one address.
+    /// Issues an HTTPS server certificate for one IP address.
     pub(super) fn certify(&self, address: Ipv4Addr) -> Result<Certified, Fault> {
         let key = KeyPair::generate()?;
         let mut params = params("Woad demo node")?;
@@ -73,33 +74,33 @@ impl Authority {
         let certificate = params.signed_by(&key, &self.issuer)?.pem();
         Ok(Certified { certificate, key: key.serialize_pem() })
     }
-    /// A certificate for a person. The key is RSA, as clients of the grid make and expect it.
+    /// Issues a user certificate. The key is RSA, which grid clients generate and expect.
     pub(super) fn certify_person(&self, name: &str) -> Result<Certified, Fault> {
         let key = KeyPair::generate_for(&PKCS_RSA_SHA256)?;
         let mut params = params(name)?;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature, KeyUsagePurpose::KeyEncipherment];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-        // With it comes the key's identifier, without which `voms-proxy-init2` makes no proxy.
+        // This also adds the subject key identifier, which `voms-proxy-init2` requires to create a proxy.
         params.is_ca = IsCa::ExplicitNoCa;
         params.use_authority_key_identifier_extension = true;
         let certificate = params.signed_by(&key, &self.issuer)?.pem();
         Ok(Certified { certificate, key: key.serialize_pem() })
     }
 
-    /// The certificate that a request in PEM asks for.
+    /// Issues the certificate for a certificate signing request in PEM.
     pub(super) fn answer(&self, request: &str) -> Result<String, Fault> {
         let mut request = CertificateSigningRequestParams::from_pem(request)?;
         let key_id = digest(&SHA1_FOR_LEGACY_USE_ONLY, request.public_key.der_bytes());
         let (asked, times) = (&mut request.params, params("")?);
         (asked.not_before, asked.not_after) = (times.not_before, times.not_after);
-        // Sites find a VO's signer by this identifier, which is written only beside `CA:FALSE`.
+        // Sites find a VO's signer by this identifier, which is written only together with `CA:FALSE`.
         asked.key_identifier_method = KeyIdMethod::PreSpecified(key_id.as_ref().to_vec());
         asked.is_ca = IsCa::ExplicitNoCa;
         asked.use_authority_key_identifier_extension = true;
         Ok(request.signed_by(&self.issuer)?.pem())
     }
 
-    /// A list that revokes nothing, in PEM.
+    /// Builds an empty certificate revocation list in PEM.
     pub(super) fn revocation_list(&self) -> Result<String, Fault> {
         let times = params("")?;
         let list = CertificateRevocationListParams {
@@ -127,7 +128,7 @@ mod tests {
         std::fs::write(&file, Authority::new().unwrap().pem).unwrap();
         let mut openssl = Command::new("openssl");
         openssl.args(["x509", "-noout", "-subject_hash", "-subject_hash_old", "-in"]).arg(file);
-        // Where there is no OpenSSL, no client looks either.
+        // Without OpenSSL installed, no client looks up these hashes either.
         let Ok(output) = openssl.output() else { return };
         assert_eq!(String::from_utf8(output.stdout).unwrap().lines().collect::<Vec<_>>(), HASHES);
     }

@@ -1,4 +1,4 @@
-//! What a shell needs to use the demo's cluster.
+//! The environment file with which a shell can use the demo cluster.
 
 use std::fmt::Write as _;
 use std::io;
@@ -13,21 +13,21 @@ use super::steps::Story;
 use super::world::World;
 use crate::private_file;
 
-/// The file's name in the demo's folder, unless another is asked for.
+/// The default file name in the demo's directory.
 const NAME: &str = "env";
-/// Every file of ours exports it.
+/// Every file written by the demo exports this variable, which is how such a file is recognised.
 const FOLDER: &str = ShellVariable::Folder.name();
-/// Chooses a node for `woadctl`. It is a node's setting, too, and so no [`ShellVariable`].
+/// Selects the node for `woadctl`. It is also a node setting, so it is not a [`ShellVariable`].
 const SOCKET: &str = "WOAD_OPERATIONS_SOCKET";
 
-/// Where the file is.
+/// Returns the path of the file: the requested one, or the default in the demo's directory.
 pub(super) fn place(asked: Option<&Path>, folder: &Path) -> io::Result<PathBuf> {
-    // The watchdog and the lines that name it may be used in another folder.
+    // The path must be absolute, because the watchdog and the printed commands may use it from another directory.
     asked.map_or_else(|| Ok(folder.join(NAME)), std::path::absolute)
 }
 
-/// Removes what an earlier demo left: a script that waits for the file must not find that. A file that is no demo's is left
-/// alone.
+/// Removes the file left by an earlier demo, so that a script waiting for the file does not find a stale one. A file
+/// that no demo wrote is left untouched.
 pub(super) fn clear(path: &Path) -> Result<(), Fault> {
     let failed = |source| Fault::File { path: path.to_owned(), source };
     match std::fs::read(path) {
@@ -40,12 +40,12 @@ pub(super) fn clear(path: &Path) -> Result<(), Fault> {
     }
 }
 
-/// Removes the file of the demo in this folder: its secrets are of no use any more. That of another demo, which may have begun
-/// since, stays.
+/// Removes the file of the demo in this directory, whose secrets are no longer useful. Keeps the file if another demo
+/// has replaced it since.
 pub(super) fn remove(path: &Path, folder: &Path) {
     let mine = line(FOLDER, &folder.to_string_lossy());
     if std::fs::read_to_string(path).is_ok_and(|text| text.contains(&mine)) {
-        // Somebody else may have been faster.
+        // Another process may have removed it first.
         let _ = std::fs::remove_file(path);
     }
 }
@@ -101,15 +101,15 @@ fn quoted(value: &str) -> String {
     format!("'{}'", value.replace('\'', r"'\''"))
 }
 
-/// A line that exports a variable.
+/// Formats a shell line that exports a variable.
 pub(super) fn line(name: &str, value: &str) -> String {
     format!("export {name}={}\n", quoted(value))
 }
 
-/// The variables, and the folder of `woadctl` at the head of the search path, unless it is there.
+/// Renders the exports, and a line that prepends the directory of `woadctl` to `PATH` unless it is already there.
 fn text(values: &[(&str, String)], programs: &Path) -> String {
-    let mut text = "# For the shell of somebody who tries `woadctl demo`. A node that is started from it needs\n\
-                    # `env -u WOAD_OPERATIONS_SOCKET`, or it would want the socket of the demo's first node.\n"
+    let mut text = "# Shell variables for trying `woadctl demo`. Start a node from this shell only with\n# `env -u \
+        WOAD_OPERATIONS_SOCKET`, or it tries to use the socket of the demo's first node.\n"
         .to_owned();
     text.extend(values.iter().map(|(name, value)| line(name, value)));
     let programs = quoted(&programs.to_string_lossy());

@@ -1,4 +1,4 @@
-//! What may go wrong in a demo.
+//! Errors of `woadctl demo`.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,26 +6,26 @@ use std::path::PathBuf;
 use super::processor::Share;
 use crate::failure::Failure;
 
-/// A step that did not hold.
+/// The error of a demo step, with the step's name.
 #[derive(Debug, thiserror::Error)]
 #[error("{}{why}", begin(step, why))]
 pub(crate) struct Failed {
-    /// Its name.
+    /// The name of the step.
     pub(crate) step: &'static str,
-    /// Why.
+    /// The cause of the failure.
     pub(crate) why: Fault,
 }
 
 fn begin(step: &str, why: &Fault) -> String {
     match why {
         _ if step.is_empty() => String::new(),
-        Fault::TooBusy { .. } => format!("the demo can't be judged. At “{step}” "),
+        Fault::TooBusy { .. } => format!("the demo is inconclusive. At “{step}” "),
         _ => format!("the demo failed at “{step}”: "),
     }
 }
 
 impl Failed {
-    /// 3 where it is not known whether the cluster would have held.
+    /// Returns 3 if the machine was too busy to tell whether the cluster would have passed, and 1 otherwise.
     pub(crate) const fn exit_code(&self) -> u8 {
         if matches!(self.why, Fault::TooBusy { .. }) { 3 } else { 1 }
     }
@@ -35,129 +35,130 @@ impl Failed {
     }
 }
 
-/// Why a step did not hold.
+/// The cause of a failed demo step.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Fault {
-    /// A file of the demo's.
+    /// An operation on one of the demo's files failed.
     #[error("{}: {source}", path.display())]
     File {
-        /// Which.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         source: io::Error,
     },
-    /// There is nothing to start.
-    #[error("{} is not there: build it (cargo build -p woad), or name it with --node-binary", .0.display())]
+    /// The node binary does not exist.
+    #[error("{} does not exist: build it (cargo build -p woad), or pass its path with --node-binary", .0.display())]
     NoBinary(PathBuf),
     /// No port is free on all three addresses.
     #[error("no port is free on 127.0.0.1, 127.0.0.2 and 127.0.0.3 (last: {0})")]
     NoPort(io::Error),
-    /// Keys and certificates.
+    /// Generating a key or certificate failed.
     #[error("certificates: {0}")]
     Certificates(#[from] rcgen::Error),
-    /// A client for https.
+    /// The HTTPS client could not be built.
     #[error("https client: {0}")]
     Client(#[source] reqwest::Error),
-    /// The system, when asked for something the demo itself needs.
-    #[error("this machine: {0}")]
+    /// A system call that the demo itself needs failed.
+    #[error("system error: {0}")]
     Machine(#[from] io::Error),
-    /// A node ended by itself.
-    #[error("node {number} ended by itself ({status}); its log is above")]
+    /// A node exited unexpectedly.
+    #[error("node {number} exited unexpectedly ({status}); its log is above")]
     Ended {
-        /// Which.
+        /// The node's number.
         number: u8,
-        /// How.
+        /// The exit status.
         status: String,
     },
     /// A command on a stopped node failed.
     #[error("node {number}, woad {name}: {status}: {words}")]
     Command {
-        /// Which node.
+        /// The node's number.
         number: u8,
-        /// Which command.
+        /// The name of the command.
         name: &'static str,
-        /// How it ended.
+        /// The exit status.
         status: String,
-        /// What it said.
+        /// The command's standard error output.
         words: String,
     },
-    /// Something did not come about in time.
-    #[error("{what} did not come about in {seconds} s (last seen: {seen})")]
+    /// A condition was not met in time.
+    #[error("timed out after {seconds} s waiting for: {what} (last seen: {seen})")]
     Late {
-        /// What.
+        /// The condition that was awaited.
         what: String,
-        /// Within which time.
+        /// How long the demo waited.
         seconds: u64,
-        /// What was there instead.
+        /// The state that was last observed.
         seen: String,
     },
-    /// The administration refused or did not answer.
-    #[error("node {number}, administration: {failure}")]
+    /// The admin API rejected a request or did not respond.
+    #[error("node {number}, admin API: {failure}")]
     Admin {
-        /// Which node.
+        /// The node's number.
         number: u8,
-        /// Why.
+        /// The error of the request.
         failure: Box<Failure>,
     },
-    /// A request over https got no answer.
+    /// An HTTPS request got no response.
     #[error("node {number}, {what}: {why}")]
     NoAnswer {
-        /// Which node.
+        /// The node's number.
         number: u8,
-        /// Which request.
+        /// A label for the request.
         what: &'static str,
-        /// Why.
+        /// The reason why no response arrived.
         why: String,
     },
-    /// A request over https got another answer than it should.
+    /// An HTTPS request got an unexpected response.
     #[error("node {number}, {what}: {seen}")]
     Answer {
-        /// Which node.
+        /// The node's number.
         number: u8,
-        /// Which request.
+        /// A label for the request.
         what: &'static str,
-        /// What it answered; holds no secret.
+        /// A description of the response, without secrets.
         seen: String,
     },
-    /// A token that must not be relied on.
-    #[error("a token of node {number} does not verify: {why}")]
+    /// A token failed verification.
+    #[error("a token from node {number} failed verification: {why}")]
     Token {
-        /// Who issued it.
+        /// The number of the node that issued the token.
         number: u8,
-        /// Why.
+        /// The reason why verification failed.
         why: String,
     },
     /// The cluster, or the machine, was too slow.
     #[error("{0}")]
     Short(String),
-    /// Nobody can say which of the two it was.
-    #[error("this machine was too busy: {share}. What was seen: {seen}")]
+    /// The machine was overloaded, so it is unknown whether the cluster or the machine was too slow.
+    #[error("this machine was too busy: {share}. Original error: {seen}")]
     TooBusy {
-        /// How much of the processor there was.
+        /// The CPU time that the processes got and waited for.
         share: Share,
-        /// What would have been a failure else.
+        /// The error that would otherwise have failed the step.
         seen: Box<Self>,
     },
-    /// What was promised is not so.
+    /// A guarantee that the demo checks did not hold.
     #[error("{0}")]
     NotHeld(String),
-    /// The file for the shell's variables holds something else.
-    #[error("--env-file {}: this file was not written by a demo, and is left alone. Name another, or remove it", .0.display())]
+    /// The path of the environment file holds a file that no demo wrote.
+    #[error("--env-file {}: this file was not written by a demo, and is left untouched. Specify another file, or \
+        remove this one", .0.display())]
     ForeignFile(PathBuf),
-    /// All nodes have ended while the user tried the cluster.
-    #[error("no node is left, so the demo is over")]
+    /// All nodes exited while the user was trying the cluster.
+    #[error("all nodes have exited, so the demo is over")]
     NoneLeft,
-    /// A signal.
+    /// The demo was stopped by a signal.
     #[error("stopped by {0}")]
     Stopped(&'static str),
 }
 
 impl Fault {
-    /// Whether a machine with too little of a processor can be the cause.
+    /// Returns whether a lack of CPU time can cause this error.
     fn is_of_time(&self) -> bool {
         match self {
             Self::Late { .. } | Self::NoAnswer { .. } | Self::Short(_) => true,
-            // Nodes refuse what they can't do in time.
+            // Nodes reject requests that they cannot complete in time.
             Self::Answer { seen, .. } => seen.starts_with("503"),
             Self::Admin { failure, .. } => {
                 matches!(**failure, Failure::Unreachable { .. } | Failure::Unavailable(_) | Failure::Unknown(_))
@@ -166,7 +167,8 @@ impl Fault {
         }
     }
 
-    /// The same, held against nobody if this is all that there was of the processor.
+    /// Wraps a timing-related error in [`Self::TooBusy`] if the processes got too little CPU time, so that it does not
+    /// count against the cluster.
     pub(super) fn with(self, share: Share) -> Self {
         if self.is_of_time() && share.is_too_small() { Self::TooBusy { share, seen: Box::new(self) } } else { self }
     }

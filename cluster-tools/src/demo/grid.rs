@@ -1,4 +1,4 @@
-//! The files of a grid user and of a site: a certificate, the authorities, and the addresses of a VO.
+//! The files that a grid user and a grid site need: a user certificate, the trusted CAs, and the addresses of a VO.
 
 use std::fs::{self, DirBuilder};
 use std::io;
@@ -13,19 +13,19 @@ use super::fault::Fault;
 use super::site::Site;
 use crate::private_file;
 
-/// The VO: one of the groups at the top, and the one that alice is in.
+/// The demo's VO: the top-level group that alice belongs to.
 pub(super) const VO: &str = "atlas";
-/// Where clients and sites know it. It is the first node; the others serve it, too.
+/// The VO's host name for clients and sites. It points to the first node, but the other nodes serve the VO too.
 pub(super) const HOST: &str = LOCALHOST;
-/// The authority may sign for everybody.
+/// A signing policy that lets the CA sign any subject.
 const POLICY: &str = "access_id_CA X509 '/CN=Woad demo CA'\npos_rights globus CA:sign\ncond_subjects globus '\"/*\"'\n";
 
-/// The folder with all of it.
+/// The directory with the grid files.
 pub(super) struct Grid {
     pub(super) folder: PathBuf,
-    /// The VO's port at every node.
+    /// The VO's port on every node.
     pub(super) port: u16,
-    /// The person's certificate in PEM.
+    /// The user's certificate in PEM.
     pub(super) certificate: String,
 }
 
@@ -34,7 +34,7 @@ fn written(path: &Path, done: io::Result<()>) -> Result<(), Fault> {
 }
 
 impl Grid {
-    /// Makes the folder, with all that needs no VO.
+    /// Creates the directory and all files that do not depend on the VO.
     pub(super) fn prepare(parent: &Path, port: u16, authority: &Authority) -> Result<Self, Fault> {
         let person = authority.certify_person("Alice")?;
         let grid = Self { folder: parent.join("voms"), port, certificate: person.certificate };
@@ -57,17 +57,17 @@ impl Grid {
         Ok(grid)
     }
 
-    /// The authorities that nodes, clients and sites trust.
+    /// Returns the directory of the CAs that nodes, clients and sites trust.
     pub(super) fn authorities(&self) -> PathBuf {
         self.folder.join("certificates")
     }
 
-    /// The sites' `.lsc` files.
+    /// Returns the directory of the sites' `.lsc` files.
     pub(super) fn vomsdir(&self) -> PathBuf {
         self.folder.join("vomsdir")
     }
 
-    /// Where clients look for the VO's servers.
+    /// Returns the path of the file in which clients look up the VO's servers.
     pub(super) fn vomses(&self) -> PathBuf {
         self.folder.join("vomses")
     }
@@ -80,17 +80,17 @@ impl Grid {
         self.folder.join("userkey.pem")
     }
 
-    /// The newest proxy of the client.
+    /// Returns the path of the client's latest proxy.
     pub(super) fn proxy(&self) -> PathBuf {
         self.folder.join("proxy.pem")
     }
 
-    /// A file that tells a shell's clients of all these.
+    /// Returns the path of the shell script that points grid clients to these files.
     pub(super) fn variables(&self) -> PathBuf {
         self.folder.join("env")
     }
 
-    /// Names and values of the variables that clients of the grid read.
+    /// Returns the environment variables that grid clients read.
     pub(super) fn environment(&self) -> [(&'static str, PathBuf); 6] {
         [
             ("X509_USER_CERT", self.user_certificate()),
@@ -106,13 +106,13 @@ impl Grid {
         self.environment().iter().map(|(name, path)| line(name, &path.to_string_lossy())).collect()
     }
 
-    /// Gives sites the VO's `.lsc` file.
+    /// Writes the VO's `.lsc` file for sites.
     pub(super) fn put_lsc(&self, text: &str) -> Result<(), Fault> {
         let path = self.vomsdir().join(VO).join(format!("{HOST}.lsc"));
         written(&path, fs::write(&path, text))
     }
 
-    /// Names these nodes to clients, who go on to the next when one does not answer.
+    /// Writes the `vomses` file with these nodes. Clients try the next node if one does not respond.
     pub(super) fn put_vomses<'a>(&self, sites: impl IntoIterator<Item = &'a Site>) -> Result<(), Fault> {
         let signer = Name::parse(&format!("/CN={HOST}")).map_err(|fault| Fault::NotHeld(fault.to_string()))?;
         let line = |site: &Site| vomses_line(VO, &site.https.ip().to_string(), self.port, &signer);

@@ -1,4 +1,4 @@
-//! A client of the grid that gets a proxy: Debian's own where it is installed, else that of `woadctl voms check`.
+//! Obtains a VOMS proxy with Debian's grid client if it is installed, and otherwise with `woadctl voms check`.
 
 use std::fs;
 use std::io;
@@ -18,22 +18,22 @@ use super::grid::{Grid, VO};
 use super::site::Site;
 use crate::commands::voms::check::{self, CheckArgs, CredentialArgs, Place};
 
-/// From the package `voms-clients`.
+/// The client from the Debian package `voms-clients`.
 pub(super) const DEBIANS: &str = "voms-proxy-init2";
-/// What stands for it.
+/// The name of the fallback client.
 const OURS: &str = "woadctl voms check";
-/// It makes an RSA key, which takes a while on a busy machine.
+/// The client generates an RSA key, which takes a while on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// What a client got.
+/// A summary of the proxy that a client obtained.
 pub(super) struct Proxy {
-    /// The client.
+    /// The name of the client.
     pub(super) by: &'static str,
     /// Groups and roles in the attribute certificate.
     pub(super) fqans: Vec<String>,
 }
 
-/// Whether Debian's client is on the search path.
+/// Returns whether Debian's client is on the search path.
 pub(super) fn is_installed() -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();
     std::env::split_paths(&path).any(|folder| folder.join(DEBIANS).is_file())
@@ -67,7 +67,7 @@ async fn debians(grid: &Grid, site: &Site) -> Result<(), Fault> {
     command.envs(std::env::var_os("PATH").map(|path| ("PATH", path)));
     command.stdin(Stdio::null()).kill_on_drop(true);
     let ended = timeout(PATIENCE, command.output()).await;
-    let output = ended.map_err(|_| wrong(site, DEBIANS, "it did not end".to_owned()))??;
+    let output = ended.map_err(|_| wrong(site, DEBIANS, "timed out".to_owned()))??;
     if output.status.success() {
         return Ok(());
     }
@@ -89,7 +89,7 @@ async fn ours(grid: &Grid, site: &Site) -> Result<(), Fault> {
     if findings.is_empty() { Ok(()) } else { Err(wrong(site, OURS, findings.join("; "))) }
 }
 
-/// The groups and roles that a site reads in a proxy.
+/// Reads the groups and roles in a proxy as a site does.
 fn fqans(proxy: &Path, authorities: &Path) -> Result<Vec<String>, String> {
     let chain: Result<Vec<_>, _> = CertificateDer::pem_file_iter(proxy).and_then(Iterator::collect);
     let now = UnixTime::now();

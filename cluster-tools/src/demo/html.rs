@@ -1,15 +1,15 @@
-//! Just enough of HTML to fill in the forms of our own pages, which are well-formed.
+//! Just enough HTML parsing to fill in the forms of Woad's own pages, which are well-formed.
 
-/// A form that is posted.
+/// A form with the method POST.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Form {
-    /// Where to; empty: to the page itself.
+    /// The target URL; empty for the page itself.
     pub(super) action: String,
-    /// Its inputs and buttons with names, as they stand there.
+    /// The named inputs and buttons with their initial values, in document order.
     pub(super) fields: Vec<(String, String)>,
 }
 
-/// The first form of a page that is posted.
+/// Returns the first POST form of a page.
 pub(super) fn first_form(page: &str) -> Option<Form> {
     let mut rest = page;
     while let Some((tag, after)) = next_tag(rest, &["form"]) {
@@ -38,7 +38,7 @@ fn fields(form: &str) -> Vec<(String, String)> {
     fields
 }
 
-/// The inside of the next tag of these names, and what comes after it.
+/// Returns the content of the next tag with one of these names, and the text after it.
 fn next_tag<'a>(text: &'a str, names: &[&str]) -> Option<(&'a str, &'a str)> {
     let mut rest = text;
     loop {
@@ -51,12 +51,12 @@ fn next_tag<'a>(text: &'a str, names: &[&str]) -> Option<(&'a str, &'a str)> {
     }
 }
 
-/// Whether an attribute without value is there.
+/// Returns whether a tag has this attribute without a value.
 fn has_word(tag: &str, word: &str) -> bool {
     tag.split([' ', '\n']).any(|part| part == word)
 }
 
-/// An attribute's value, decoded.
+/// Returns the decoded value of an attribute.
 fn attribute(tag: &str, name: &str) -> Option<String> {
     let mut rest = tag;
     loop {
@@ -69,7 +69,7 @@ fn attribute(tag: &str, name: &str) -> Option<String> {
     }
 }
 
-/// The five characters that are written by name or number.
+/// Decodes the named and numeric references of the five characters that HTML escapes.
 fn decode(text: &str) -> String {
     let mut out = text.to_owned();
     for (written, meant) in

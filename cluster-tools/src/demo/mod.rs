@@ -1,4 +1,4 @@
-//! `woadctl demo`: starts three nodes on this machine and shows, step by step, what a cluster does (the story).
+//! `woadctl demo`: starts three nodes on this machine and demonstrates a cluster step by step.
 
 mod browser;
 mod certificates;
@@ -37,35 +37,35 @@ use report::Report;
 pub(crate) use watchdog::Watchdog;
 use world::World;
 
-/// What `woadctl demo` is told.
+/// Arguments of `woadctl demo`.
 #[derive(Args)]
 pub(crate) struct DemoArgs {
-    /// End after the story, with exit code 0 only if every step held, and in good time; 3 if this machine was too busy to judge
-    /// that.
+    /// Exit after the last step. The exit code is 0 only if every step passed in time, and 3 if this machine was too
+    /// busy to tell.
     #[arg(long)]
     check: bool,
-    /// Tell of every request, with its answer and how long it took.
+    /// Print every request with its response and duration.
     #[arg(long, short)]
     verbose: bool,
-    /// When the story has been told, write what a shell needs to this file, mode 0600. It is removed when the demo ends.
-    /// Default: a file in the demo's folder.
+    /// After the last step, write the demo's shell variables to this file, mode 0600. The file is removed when the demo
+    /// exits. Default: a file in the demo's directory.
     #[arg(long, value_name = "FILE")]
     env_file: Option<PathBuf>,
-    /// The node's program. Default: `woad` beside this program.
+    /// Path of the node binary. Default: `woad` in the same directory as this program.
     #[arg(long, value_name = "PATH")]
     node_binary: Option<PathBuf>,
-    /// Leave the folder with data and logs behind.
+    /// Keep the directory with the data and logs after the demo exits.
     #[arg(long)]
     keep: bool,
-    /// Ends the nodes of a demo that was killed: started by the demo itself.
+    /// Run as the watchdog that stops the nodes if the demo is killed. Used only by the demo itself.
     #[arg(long, hide = true, value_name = "FOLDER", exclusive = true)]
     watchdog: Option<PathBuf>,
     #[command(flatten)]
     unused: Unused,
 }
 
-/// The options that choose a node, which every other command has: the demo speaks to its own nodes. Declared here so that its
-/// help does not show them; clap takes these in the place of the global ones.
+/// The connection options that every other command has. The demo ignores them, because it talks to its own nodes. They
+/// are declared here to hide them from its help: clap uses them instead of the global ones.
 #[derive(Args)]
 struct Unused {
     #[arg(long, hide = true)]
@@ -78,10 +78,10 @@ struct Unused {
     ca_file: Option<PathBuf>,
 }
 
-/// Runs the story, then keeps the nodes running until a signal.
+/// Runs the demo steps, then keeps the nodes running until a signal arrives.
 ///
 /// # Errors
-/// The step that failed, and why.
+/// The step that failed, with the cause.
 pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<Failed>> {
     if let Some(folder) = &args.watchdog {
         watchdog::watch(folder);
@@ -89,14 +89,15 @@ pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<Failed>> {
     }
     let report = Report::new(args.verbose, args.check);
     let mut world = World::new(&args, &report).map_err(|why| Failed::boxed("preparing", why))?;
-    report.say("Three nodes on this machine become a cluster, lose their leader, and then all their data. It takes about 25 seconds.");
-    report.line(&format!("Everything they keep is in {}", world.path().display()));
+    report.say("Three nodes on this machine form a cluster, lose their leader, and then lose all their data. This \
+        takes about 25 seconds.");
+    report.line(&format!("All their files are in {}", world.path().display()));
     let staying = Cell::new(false);
     let outcome = tokio::select! {
         outcome = told(&args, &mut world, &report, &staying) => outcome,
         name = told_to_stop() => stopped(name, staying.get()),
     };
-    // Print the ends of the nodes' logs before their folder is removed.
+    // Print the last lines of the nodes' logs before their directory is removed.
     if let Err(failed) = &outcome
         && (matches!(failed.why, Fault::Ended { .. })
             || (args.check && !matches!(failed.why, Fault::Stopped(_) | Fault::NoneLeft | Fault::TooBusy { .. })))
@@ -108,20 +109,19 @@ pub(crate) async fn run(args: DemoArgs) -> Result<(), Box<Failed>> {
     outcome
 }
 
-/// A signal is a failure only before the story has been told to the end.
+/// Treats a signal as an error only if it arrives before the last step has finished.
 fn stopped(signal: &'static str, staying: bool) -> Result<(), Box<Failed>> {
     if staying { Ok(()) } else { Err(Failed::boxed("", Fault::Stopped(signal))) }
 }
 
-/// Runs the story, then keeps the nodes running and sets `staying`. Returns by itself only after `--check`, or when
-/// something is wrong.
+/// Runs the demo steps, then sets `staying` and keeps the nodes running. Returns only with `--check` or on an error.
 async fn told(args: &DemoArgs, world: &mut World, report: &Report, staying: &Cell<bool>) -> Result<(), Box<Failed>> {
     let story = steps::tell(world, report).await?;
     let env_file: &Path = &world.env_file;
     env_file::write(env_file, world, &story).map_err(|why| Failed::boxed("writing the environment file", why))?;
     match &story.unfinished {
         None => report.verdict(),
-        Some(failed) => report.say(&format!("\nThe story ends here: {failed}.")),
+        Some(failed) => report.say(&format!("\nThe remaining steps are skipped: {failed}.")),
     }
     if args.check {
         return Ok(());
@@ -129,7 +129,7 @@ async fn told(args: &DemoArgs, world: &mut World, report: &Report, staying: &Cel
     world.learn_numbers().await;
     staying.set(true);
     stay::guide(world, &story, env_file, report).await;
-    Err(Failed::boxed("staying up", stay::watch(world, report).await))
+    Err(Failed::boxed("keeping the nodes running", stay::watch(world, report).await))
 }
 
 /// Waits for SIGINT, SIGTERM or SIGHUP, and returns its name.

@@ -1,4 +1,4 @@
-//! What the demo asks over https. Nothing here is sent twice.
+//! The demo's OAuth requests over HTTPS. None of these functions retries.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -10,24 +10,25 @@ use super::fault::Fault;
 use super::site::{ANSWER, Site};
 use super::steps::Credentials;
 
-/// Scope of the tokens that are asked for.
+/// The scope of the tokens that the demo requests.
 pub(super) const SCOPE: &str = "storage.read:/demo";
 
-/// An answer's content, and how long it took to come.
+/// The content of a response, and how long the request took.
 pub(super) struct Timed<T> {
     pub(super) value: T,
     pub(super) took: Duration,
 }
 
-/// What came of a revocation.
+/// The outcome of a revocation request.
 pub(super) enum Revoked {
-    /// It is durable.
+    /// The revocation is durable.
     Acknowledged,
-    /// It may or may not have happened.
+    /// The revocation may or may not have happened.
     NotNow(String),
 }
 
-/// Why there was no answer, with the causes that reqwest keeps apart. Holds no part of a request but its URL.
+/// Formats a request error with its chain of causes, which reqwest does not print. Includes no part of the request
+/// except its URL.
 pub(super) fn causes(error: &reqwest::Error) -> String {
     let mut text = error.to_string();
     let mut source = std::error::Error::source(error);
@@ -39,7 +40,7 @@ pub(super) fn causes(error: &reqwest::Error) -> String {
     text
 }
 
-/// What an answer said, without anything that may be secret.
+/// Describes a response without including anything that may be secret.
 pub(super) fn describe(status: StatusCode, body: &[u8]) -> String {
     let body: Value = serde_json::from_slice(body).unwrap_or_default();
     let field = |name: &str| body.get(name).and_then(Value::as_str).map(str::to_owned);
@@ -61,19 +62,19 @@ async fn form(
     request.send().await.map_err(|error| no_answer(site, path, &error))
 }
 
-/// No answer came.
+/// Builds the error for a request that got no response.
 pub(super) fn no_answer(site: &Site, what: &'static str, error: &reqwest::Error) -> Fault {
     let why = if error.is_timeout() {
-        format!("no answer within {} s", ANSWER.as_secs())
+        format!("no response within {} s", ANSWER.as_secs())
     } else if is_closed(error) {
-        "the node closed the connection without an answer".to_owned()
+        "the node closed the connection without a response".to_owned()
     } else {
         causes(error)
     };
     Fault::NoAnswer { number: site.number, what, why }
 }
 
-/// Whether the other side has ended the connection.
+/// Returns whether the peer closed the connection.
 fn is_closed(error: &reqwest::Error) -> bool {
     let mut causes = std::iter::successors(std::error::Error::source(error), |cause| cause.source());
     causes.any(|cause| {
@@ -83,7 +84,7 @@ fn is_closed(error: &reqwest::Error) -> bool {
     })
 }
 
-/// The JSON of a 200; anything else is a fault.
+/// Reads the JSON body of a 200 response. Any other status is an error.
 async fn json(site: &Site, what: &'static str, response: Response) -> Result<Value, Fault> {
     let status = response.status();
     let body = response.bytes().await.map_err(|error| no_answer(site, what, &error))?;
@@ -91,23 +92,23 @@ async fn json(site: &Site, what: &'static str, response: Response) -> Result<Val
     if status != StatusCode::OK {
         return Err(wrong(describe(status, &body)));
     }
-    serde_json::from_slice(&body).map_err(|_| wrong("200, and no JSON".to_owned()))
+    serde_json::from_slice(&body).map_err(|_| wrong("200 without a JSON body".to_owned()))
 }
 
-/// A token of a client.
+/// An access token issued to a client.
 pub(super) struct Issued {
     pub(super) token: String,
-    /// Seconds.
+    /// The token's lifetime in seconds.
     pub(super) lifetime: u64,
 }
 
-/// Asks for a token of the demo's scope.
+/// Requests a token with the demo's scope.
 pub(super) async fn token(site: &Site, credentials: &Credentials) -> Result<Timed<String>, Fault> {
     let Timed { value, took } = token_of(site, credentials, SCOPE).await?;
     Ok(Timed { value: value.token, took })
 }
 
-/// Asks for a token of exactly this scope.
+/// Requests a token with exactly this scope.
 pub(super) async fn token_of(site: &Site, credentials: &Credentials, scope: &str) -> Result<Timed<Issued>, Fault> {
     const PATH: &str = "/token";
     let started = Instant::now();
@@ -123,12 +124,12 @@ pub(super) async fn token_of(site: &Site, credentials: &Credentials, scope: &str
         _ => Err(Fault::Answer {
             number: site.number,
             what: PATH,
-            seen: "200, and no bearer token of the scope that was asked for".to_owned(),
+            seen: "200 without a bearer token for the requested scope".to_owned(),
         }),
     }
 }
 
-/// What a node says of a token.
+/// Introspects a token on a node.
 pub(super) async fn introspect(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<Value>, Fault> {
     const PATH: &str = "/introspect";
     let started = Instant::now();
@@ -136,7 +137,7 @@ pub(super) async fn introspect(site: &Site, credentials: &Credentials, token: &s
     Ok(Timed { value, took: started.elapsed() })
 }
 
-/// Asks whether a token of the credentials' client is active.
+/// Checks whether a token of the credentials' client is active.
 pub(super) async fn active(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<bool>, Fault> {
     const PATH: &str = "/introspect";
     let Timed { value: answer, took } = introspect(site, credentials, token).await?;
@@ -147,18 +148,18 @@ pub(super) async fn active(site: &Site, credentials: &Credentials, token: &str) 
             if client == Some(&credentials.client) {
                 Ok(Timed { value: true, took })
             } else {
-                Err(wrong("200, about another client"))
+                Err(wrong("200, but for another client"))
             }
         }
         Some(Value::Bool(false)) if answer.as_object().is_some_and(|all| all.len() == 1) => {
             Ok(Timed { value: false, took })
         }
-        Some(Value::Bool(false)) => Err(wrong("200, inactive, and more is said of the token")),
-        _ => Err(wrong("200, and not whether it is active")),
+        Some(Value::Bool(false)) => Err(wrong("200 and inactive, but with further details about the token")),
+        _ => Err(wrong("200 without a boolean active field")),
     }
 }
 
-/// Revokes a token: a durable write.
+/// Revokes a token, which is a durable write.
 pub(super) async fn revoke(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<Revoked>, Fault> {
     const PATH: &str = "/revoke";
     let started = Instant::now();
@@ -176,7 +177,7 @@ pub(super) async fn revoke(site: &Site, credentials: &Credentials, token: &str) 
     }
 }
 
-/// Gets a public document.
+/// Fetches a public JSON document.
 pub(super) async fn document(site: &Site, path: &'static str) -> Result<Timed<Value>, Fault> {
     let started = Instant::now();
     let response = site.client.get(format!("{}{path}", site.url)).send().await;

@@ -1,23 +1,23 @@
-//! A thousand people in a tree of groups, made up.
+//! A thousand generated users in a tree of groups.
 
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
 use crate::import::records::{Kind, Line};
 
-/// People, the three who can sign in among them.
+/// The number of users, including the three who can sign in.
 pub(super) const PEOPLE: usize = 1_000;
-/// Groups at the top of the tree.
+/// The top-level groups.
 const TOP: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
-/// Groups below each of them.
+/// The subgroups of each top-level group.
 const BELOW: [&str; 9] =
     ["analysis", "calibration", "computing", "production", "pilot", "simulation", "software", "trigger", "upgrade"];
-/// Groups in all.
+/// The total number of groups.
 pub(super) const GROUPS: usize = TOP.len() * (1 + BELOW.len());
 const GIVEN: [&str; 8] = ["Ada", "Emmy", "Enrico", "Hedwig", "Lise", "Maria", "Niels", "Wolfgang"];
 const FAMILY: [&str; 7] = ["Bohr", "Fermi", "Kohn", "Lovelace", "Meitner", "Noether", "Pauli"];
 
-/// Somebody who can sign in. Has no `Debug`.
+/// A user who can sign in. Does not implement `Debug`, because it holds a password.
 #[derive(Clone)]
 pub(super) struct Person {
     pub(super) name: String,
@@ -27,21 +27,21 @@ pub(super) struct Person {
 impl Person {
     fn new(name: &str) -> Self {
         let random = Uuid::new_v4().simple().to_string();
-        // Four times four, for who types it.
+        // Four groups of four characters, so that the password is easy to type.
         let parts: Vec<&str> = [0..4, 4..8, 16..20, 28..32].into_iter().filter_map(|part| random.get(part)).collect();
         Self { name: name.to_owned(), password: parts.join("-") }
     }
 }
 
-/// Everybody, and what brings them into a realm.
+/// The generated users, and the records that import them into a realm.
 pub(super) struct People {
     /// The realm's administrator.
     pub(super) administrator: Person,
-    /// Stays, for whoever tries the demo.
+    /// Stays active, so that the demo's user can sign in as her.
     pub(super) alice: Person,
-    /// Is suspended in the course of the story.
+    /// Is suspended during the demo.
     pub(super) bob: Person,
-    /// The records, in the order of a file.
+    /// The import records, in file order.
     pub(super) lines: Vec<Line>,
 }
 
@@ -53,7 +53,8 @@ fn record(value: Value) -> Map<String, Value> {
 }
 
 impl People {
-    /// Makes them up. Only the three who sign in have passwords: hashing a thousand takes a while.
+    /// Generates the users and groups. Only the three users who sign in have passwords, because hashing a thousand
+    /// would be slow.
     pub(super) fn new() -> Self {
         let [alice, bob, administrator] = ["alice", "bob", "admin"].map(Person::new);
         let mut records = Vec::new();
@@ -63,7 +64,7 @@ impl People {
                 .push((Kind::Group, record(json!({ "full_name": top, "description": format!("Experiment {top}") }))));
             for below in BELOW {
                 let name = format!("{top}/{below}");
-                // Tokens carry an optional group only when it is asked for.
+                // Tokens include an optional group only on request.
                 let labels = if below == "pilot" { json!([{ "name": "wlcg.optional-group" }]) } else { json!([]) };
                 records.push((Kind::Group, record(json!({ "full_name": name, "labels": labels }))));
                 leaves.push(name);

@@ -1,4 +1,4 @@
-//! A person's tokens: from the browser's sign-in to what becomes of them.
+//! The demo's user flows: signing in with a browser, and using the resulting tokens.
 
 use std::time::Instant;
 
@@ -16,27 +16,26 @@ use super::people::Person;
 use super::site::Site;
 use super::steps::Credentials;
 
-/// Where the demo's browser comes back to: nobody listens there.
+/// The redirect URI of the demo's client. Nothing listens there.
 pub(super) const REDIRECT: &str = "http://127.0.0.1:9/callback";
-/// The scopes of the application.
+/// The scopes that the client requests.
 pub(super) const SCOPE: &str = "openid profile email offline_access wlcg.groups";
 
-/// What the application got.
+/// The tokens issued to the client for a user.
 pub(super) struct Tokens {
     pub(super) access: String,
     pub(super) refresh: String,
 }
 
-/// A node's answer to the token of a suspended person.
+/// A node's response to the refresh token of a suspended user.
 pub(super) enum Says {
-    /// It is still good.
+    /// The token is still valid.
     Good,
-    /// It is refused, in these words.
+    /// The token is rejected. Holds a description of the error.
     Refused(String),
 }
 
-/// Signs a person in at one node, by its pages. Answers with the code and what proves whose it is, and the paths on the
-/// way.
+/// Signs a user in through one node's pages. Returns the authorization code, the PKCE verifier, and the requests made.
 pub(super) async fn sign_in(
     site: &Site,
     client: &str,
@@ -58,49 +57,49 @@ pub(super) async fn sign_in(
         ("code_challenge", &challenge),
         ("code_challenge_method", "S256"),
     ];
-    let from = Url::parse_with_params(&format!("{}/authorize", site.url), parameters).map_err(|_| wrong("no URL"))?;
+    let from = Url::parse_with_params(&format!("{}/authorize", site.url), parameters).map_err(|_| wrong("invalid URL"))?;
     let mut browser = Browser::new(site, person);
     let back = browser.until(from, REDIRECT).await?;
     let answer = |name: &str| back.query_pairs().find(|(found, _)| found == name).map(|(_, value)| value.into_owned());
     if let Some(error) = answer("error") {
-        return Err(wrong(&format!("the application is told {error}")));
+        return Err(wrong(&format!("the client receives the error {error}")));
     }
     if answer("state").as_deref() != Some(&state) || answer("iss").is_none() {
-        return Err(wrong("the application gets another state, or no issuer"));
+        return Err(wrong("the client receives a different state, or no issuer"));
     }
-    let code = answer("code").ok_or_else(|| wrong("the application gets no code"))?;
+    let code = answer("code").ok_or_else(|| wrong("the client receives no code"))?;
     Ok(Timed { value: (code, verifier, browser.seen), took: started.elapsed() })
 }
 
-/// Signs a person in to their own page. Answers with the paths on the way.
+/// Signs a user in to the account page. Returns the requests made.
 pub(super) async fn account(site: &Site, person: &Person) -> Result<Timed<Vec<String>>, Fault> {
     let started = Instant::now();
     let url = format!("{}/account", site.url);
-    let no_url = |_| Fault::NotHeld(format!("{url} is no URL"));
+    let no_url = |_| Fault::NotHeld(format!("{url} is not a valid URL"));
     let from = Url::parse(&url).map_err(no_url)?;
     let mut browser = Browser::new(site, person);
-    // From there to the login page and back.
+    // The account page redirects to the login page, which redirects back.
     browser.until(from, &url).await?;
     Ok(Timed { value: browser.seen, took: started.elapsed() })
 }
 
-/// Signs an administrator in, and opens the admin console. Returns the paths on the way.
+/// Signs an administrator in and opens the admin console. Returns the requests made.
 pub(super) async fn console(site: &Site, administrator: &Person) -> Result<Timed<Vec<String>>, Fault> {
     let started = Instant::now();
     let url = console_url(site);
-    let from = Url::parse(&url).map_err(|_| Fault::NotHeld(format!("{url} is no URL")))?;
+    let from = Url::parse(&url).map_err(|_| Fault::NotHeld(format!("{url} is not a valid URL")))?;
     let mut browser = Browser::new(site, administrator);
     let back = browser.until(from, &url).await?;
     browser.open(&back).await?;
     Ok(Timed { value: browser.seen, took: started.elapsed() })
 }
 
-/// The admin console's first page at a node.
+/// Returns the URL of the admin console's start page on a node.
 pub(super) fn console_url(site: &Site) -> String {
     format!("{}/overview", site.url)
 }
 
-/// What a token endpoint answers.
+/// Sends a request to the token endpoint, and returns the status and body.
 async fn token(site: &Site, form: &[(&str, &str)]) -> Result<(StatusCode, Value), Fault> {
     const PATH: &str = "/token";
     let request = site.client.post(format!("{}{PATH}", site.url)).form(form);
@@ -110,7 +109,7 @@ async fn token(site: &Site, form: &[(&str, &str)]) -> Result<(StatusCode, Value)
     Ok((status, serde_json::from_slice(&body).unwrap_or_default()))
 }
 
-/// The tokens in an answer.
+/// Extracts the tokens from a token response.
 fn tokens(site: &Site, status: StatusCode, answer: &Value) -> Result<Tokens, Fault> {
     let text = |name: &str| answer.get(name).and_then(Value::as_str).map(str::to_owned);
     if let (Some(access), Some(refresh), Some(_)) = (text("access_token"), text("refresh_token"), text("id_token")) {
@@ -120,7 +119,7 @@ fn tokens(site: &Site, status: StatusCode, answer: &Value) -> Result<Tokens, Fau
     Err(Fault::Answer { number: site.number, what: "POST /token", seen })
 }
 
-/// Exchanges the code.
+/// Exchanges an authorization code for tokens.
 pub(super) async fn exchange(
     site: &Site,
     client: &str,
@@ -138,7 +137,7 @@ pub(super) async fn exchange(
     Ok(Timed { value: tokens(site, status, &answer)?, took: started.elapsed() })
 }
 
-/// Refreshes.
+/// Tries to use a refresh token.
 pub(super) async fn refresh(site: &Site, client: &str, refresh: &str) -> Result<Timed<Says>, Fault> {
     let started = Instant::now();
     let form = [("grant_type", "refresh_token"), ("client_id", client), ("refresh_token", refresh)];
@@ -155,7 +154,7 @@ pub(super) async fn refresh(site: &Site, client: &str, refresh: &str) -> Result<
     Ok(Timed { value, took: started.elapsed() })
 }
 
-/// Who a node says the token's person is; `None`: the token is refused.
+/// Fetches the userinfo for an access token. Returns `None` if the token is rejected.
 pub(super) async fn userinfo(site: &Site, access: &str) -> Result<Timed<Option<Value>>, Fault> {
     const PATH: &str = "/userinfo";
     let started = Instant::now();
@@ -171,7 +170,7 @@ pub(super) async fn userinfo(site: &Site, access: &str) -> Result<Timed<Option<V
     Ok(Timed { value, took: started.elapsed() })
 }
 
-/// Whether a node calls a token of a person active.
+/// Checks whether a node reports a user's token as active.
 pub(super) async fn active(site: &Site, credentials: &Credentials, token: &str) -> Result<Timed<bool>, Fault> {
     let answer = oauth::introspect(site, credentials, token).await?;
     Ok(Timed { value: answer.value.get("active") == Some(&Value::Bool(true)), took: answer.took })

@@ -9,10 +9,10 @@ use uuid::Uuid;
 use super::fault::Fault;
 use super::site::ADDRESSES;
 
-/// Ports are drawn from here: below those that Linux gives to outgoing connections (32768 and up), or one of these could
-/// take the port of a node that is just being restarted.
+/// Ports are chosen from this range, below Linux's ephemeral ports (32768 and up). Otherwise an outgoing connection
+/// could take the port of a node that is restarting.
 const RANGE: std::ops::Range<u16> = 20_000..32_000;
-/// After so many that are taken, something else is wrong.
+/// If this many random ports are all in use, something else is wrong.
 const TRIES: usize = 200;
 
 /// One port for each listener, the same on all three addresses.
@@ -42,7 +42,7 @@ impl Ports {
 
 impl PortReservation {
     fn add_port(&mut self) -> Result<u16, Fault> {
-        let mut last = io::Error::other("none was tried");
+        let mut last = io::Error::other("no port was tried");
         for _ in 0..TRIES {
             let port = random_port();
             let sockets = ADDRESSES.iter().map(|ip| reserve(SocketAddr::from((*ip, port))));
@@ -84,7 +84,7 @@ mod tests {
         let ports = [https, peer, operations, voms];
         let addresses: Vec<_> =
             ports.iter().flat_map(|port| ADDRESSES.map(|ip| SocketAddr::from((ip, *port)))).collect();
-        // The second round stands for a restart.
+        // The second round simulates a restart.
         for _ in 0..2 {
             for address in &addresses {
                 assert_eq!(reserve(*address).unwrap_err().kind(), io::ErrorKind::AddrInUse);

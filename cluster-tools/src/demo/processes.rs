@@ -1,4 +1,4 @@
-//! The node processes. None outlives the demo.
+//! The node processes. None of them outlives the demo.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
@@ -15,13 +15,14 @@ use super::fault::Fault;
 use super::site::Site;
 use super::watchdog::Watchdog;
 
-/// A node that has not stopped by then is killed; it promises to need less than 3 s.
+/// A node that has not stopped by then is killed. Nodes guarantee to stop in less than 3 s.
 const STOP: Duration = Duration::from_secs(5);
-/// Bytes of a log that are read for its last lines.
+/// Bytes to read from the end of a log.
 const TAIL: u64 = 16 * 1024;
-/// Lines that are shown of a node that ended by itself.
+/// Log lines to show for a node that exited unexpectedly.
 const TAIL_LINES: usize = 15;
-/// Variables that a node gets of ours; settings of other nodes in this shell are none of its business.
+/// The only environment variables that nodes inherit. Settings for other nodes in the user's shell must not affect
+/// them.
 const VARIABLES: [&str; 4] = ["PATH", "HOME", "TMPDIR", "RUST_BACKTRACE"];
 
 struct Process {
@@ -30,12 +31,12 @@ struct Process {
     child: Child,
 }
 
-/// When a node was killed.
+/// The timing of a node's kill.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Killed {
-    /// Just before the signal.
+    /// The time just before the signal was sent.
     pub(super) signalled: Instant,
-    /// When it was certainly dead.
+    /// The time by which the process had certainly exited.
     pub(super) dead: Instant,
 }
 
@@ -47,7 +48,7 @@ pub(super) struct Processes {
 }
 
 impl Processes {
-    /// Nothing runs yet.
+    /// Checks that the binary exists and starts the watchdog. Starts no node.
     pub(super) fn new(binary: PathBuf, folder: &Path, keep: bool) -> Result<Self, Fault> {
         let usable = fs::metadata(&binary).is_ok_and(|meta| meta.is_file());
         if !usable {
@@ -56,12 +57,12 @@ impl Processes {
         Ok(Self { binary, running: Vec::new(), watchdog: Watchdog::start(folder, keep)? })
     }
 
-    /// The file that the watchdog removes with the folder.
+    /// Registers the environment file, which the watchdog removes together with the directory.
     pub(super) fn guard(&mut self, env_file: &Path) {
         self.watchdog.env_file(env_file);
     }
 
-    /// The node's program.
+    /// Returns the path of the node binary.
     pub(super) fn binary(&self) -> &Path {
         &self.binary
     }
@@ -83,17 +84,17 @@ impl Processes {
         Ok(pid)
     }
 
-    /// The program with a node's configuration, in the node's folder.
+    /// Builds a command that runs the binary with a node's configuration, in the node's directory.
     fn program(&self, site: &Site) -> Command {
         let mut command = Command::new(&self.binary);
         command.arg("--config").arg(site.config()).current_dir(&site.folder).stdin(Stdio::null());
         command.env_clear().envs(VARIABLES.iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
-        // A group of its own: Ctrl-C is for the demo, which stops the nodes in order.
+        // Use a separate process group, so that Ctrl-C reaches only the demo, which stops the nodes cleanly.
         command.process_group(0).kill_on_drop(true);
         command
     }
 
-    /// Runs another command of the program on a node that is stopped. Returns what it printed.
+    /// Runs a subcommand of the binary for a stopped node. Returns its standard output.
     pub(super) async fn command(
         &mut self,
         site: &Site,
@@ -117,12 +118,12 @@ impl Processes {
         Ok(text(&output.stdout))
     }
 
-    /// The process of a node, if it runs.
+    /// Returns a node's process ID, if it is running.
     pub(super) fn pid(&self, number: u8) -> Option<u32> {
         self.running.iter().find(|process| process.number == number).map(|process| process.pid)
     }
 
-    /// Fails if one ended by itself.
+    /// Fails if a node has exited unexpectedly.
     pub(super) fn check(&mut self) -> Result<(), Fault> {
         match self.ended() {
             Some((number, status)) => Err(Fault::Ended { number, status }),
@@ -130,7 +131,7 @@ impl Processes {
         }
     }
 
-    /// A process that ended by itself since the last time, and how.
+    /// Returns the number and exit status of a node that has exited since the last call, and stops tracking it.
     pub(super) fn ended(&mut self) -> Option<(u8, String)> {
         for place in 0..self.running.len() {
             let process = self.running.get_mut(place)?;
@@ -143,10 +144,10 @@ impl Processes {
         None
     }
 
-    /// Kills a node with SIGKILL. It is dead when this returns.
+    /// Kills a node with SIGKILL and waits for it to exit.
     pub(super) async fn kill(&mut self, number: u8) -> Result<Killed, Fault> {
         let place = self.running.iter().position(|process| process.number == number);
-        let place = place.ok_or_else(|| Fault::NotHeld(format!("node {number} does not run")))?;
+        let place = place.ok_or_else(|| Fault::NotHeld(format!("node {number} is not running")))?;
         let mut process = self.running.swap_remove(place);
         let signalled = Instant::now();
         let killed = process.child.kill().await;
@@ -155,11 +156,11 @@ impl Processes {
         Ok(Killed { signalled, dead: Instant::now() })
     }
 
-    /// Stops all by SIGTERM. Returns those that had to be killed or did not end well.
+    /// Stops all nodes with SIGTERM. Returns those that had to be killed or did not exit cleanly.
     pub(super) async fn stop(&mut self) -> Vec<(u8, String)> {
         for process in &self.running {
             if let Some(pid) = i32::try_from(process.pid).ok().and_then(Pid::from_raw) {
-                // It may have ended meanwhile.
+                // The process may have exited already.
                 let _ = kill_process(pid, Signal::TERM);
             }
         }
@@ -170,9 +171,9 @@ impl Processes {
                 Ok(Ok(status)) => bad.push((process.number, status.to_string())),
                 Ok(Err(error)) => bad.push((process.number, error.to_string())),
                 Err(_) => {
-                    // Dropped as well, which kills once more.
+                    // Dropping the child sends the kill signal again.
                     let _ = process.child.kill().await;
-                    bad.push((process.number, format!("still there {} s after SIGTERM; killed", STOP.as_secs())));
+                    bad.push((process.number, format!("still running {} s after SIGTERM; killed", STOP.as_secs())));
                 }
             }
             self.watchdog.ended(process.pid);
@@ -181,7 +182,7 @@ impl Processes {
     }
 }
 
-/// The last lines of a node's log.
+/// Reads the last lines of a node's log.
 pub(super) fn last_lines(site: &Site) -> Vec<String> {
     let read = || -> io::Result<Vec<u8>> {
         let mut file = File::open(site.log())?;

@@ -1,5 +1,5 @@
-//! Whether this machine had a processor for the demo's processes when they needed one. Where it had none, nothing that came
-//! late can be held against the cluster.
+//! Detects whether the demo's processes got CPU time when they needed it. If they did not, delays cannot be blamed on
+//! the cluster.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-/// How long threads ran, and how long they waited for a processor.
+/// How long threads ran, and how long they waited for a CPU.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Share {
     had: Duration,
@@ -15,7 +15,7 @@ pub(crate) struct Share {
 }
 
 impl Share {
-    /// Whether they waited longer than they ran: each took more than twice its time.
+    /// Returns whether the threads waited longer than they ran, so that work took more than twice as long.
     pub(super) fn is_too_small(self) -> bool {
         self.waited > self.had
     }
@@ -24,23 +24,23 @@ impl Share {
 impl fmt::Display for Share {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (had, waited) = (self.had.as_secs_f64(), self.waited.as_secs_f64());
-        write!(f, "its threads had a processor for {had:.1} s and waited {waited:.1} s for one")
+        write!(f, "the demo's threads ran for {had:.1} s and waited {waited:.1} s for a CPU")
     }
 }
 
-/// What processes had at one moment, by their ids.
+/// The CPU usage of processes at one point in time, by process ID.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Shares(BTreeMap<u32, Share>);
 
 impl Shares {
-    /// Those of the nodes, and of this program, which asks them. A process that has ended has none, nor has any where the system
-    /// doesn't count.
+    /// Captures the usage of the nodes and of this program, which sends them requests. Omits processes that have
+    /// exited, and all processes if the system keeps no such statistics.
     pub(super) fn now(nodes: impl Iterator<Item = u32>) -> Self {
         let all = nodes.chain([std::process::id()]);
         Self(all.filter_map(|pid| Some((pid, of(pid)?))).collect())
     }
 
-    /// What those that still run have had since then.
+    /// Returns the total usage, since an earlier snapshot, of the processes that are still running.
     pub(super) fn since(&self, before: &Self) -> Share {
         let mut sum = Share::default();
         for (pid, now) in &self.0 {
@@ -52,12 +52,12 @@ impl Shares {
     }
 }
 
-/// The sum over a process's threads.
+/// Reads a process's CPU usage, summed over its threads.
 fn of(pid: u32) -> Option<Share> {
     let threads = fs::read_dir(Path::new("/proc").join(pid.to_string()).join("task")).ok()?;
     let mut sum = Share::default();
     for thread in threads.flatten() {
-        // One may have ended meanwhile.
+        // The thread may have exited already.
         let Some(share) = fs::read_to_string(thread.path().join("schedstat")).ok().and_then(|text| parse(&text)) else {
             continue;
         };
@@ -67,7 +67,7 @@ fn of(pid: u32) -> Option<Share> {
     Some(sum)
 }
 
-/// A line of `schedstat`: both times in ns, then how often there was a turn.
+/// Parses a line of `schedstat`: run time and wait time in ns, followed by the number of time slices.
 fn parse(text: &str) -> Option<Share> {
     let mut times = text.split_whitespace().map(|number| number.parse().ok().map(Duration::from_nanos));
     Some(Share { had: times.next()??, waited: times.next()?? })

@@ -1,4 +1,4 @@
-//! The story, as it is told on standard output: what happened in each step, and with `--verbose` every request.
+//! The demo's standard output: the result of each step and, with `--verbose`, every request.
 
 use std::future::Future;
 use std::io::{self, IsTerminal as _, Write as _};
@@ -8,28 +8,28 @@ use std::time::{Duration, Instant};
 
 use super::site::Site;
 
-/// How often a terminal is shown that something is still being waited for.
+/// Interval between progress dots on a terminal.
 const DOT: Duration = Duration::from_millis(500);
 
-/// Where it goes, and how far it is.
+/// Prints the demo's output and counts its steps.
 #[derive(Clone)]
 pub(super) struct Report {
     terminal: bool,
     verbose: bool,
-    /// Whether what is slow fails the demo (`--check`).
+    /// Whether slowness fails the demo (`--check`).
     strict: bool,
     started: Instant,
     steps: Arc<AtomicUsize>,
     slow: Arc<AtomicUsize>,
 }
 
-/// Milliseconds with one decimal, or seconds.
+/// Formats a duration with one decimal: in milliseconds, or in seconds from 10 s.
 pub(super) fn took(time: Duration) -> String {
     let millis = time.as_secs_f64() * 1000.0;
     if millis < 10_000.0 { format!("{millis:.1} ms") } else { format!("{:.1} s", time.as_secs_f64()) }
 }
 
-/// How busy this machine is, in the system's words: the average of the last minute.
+/// Describes this machine's load average over the last minute, and its number of cores.
 fn load() -> String {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let cores = if cores == 1 { "1 core".to_owned() } else { format!("{cores} cores") };
@@ -42,7 +42,7 @@ fn load() -> String {
 
 fn raw(text: &str) {
     let mut out = io::stdout().lock();
-    // A reader that has gone does not end the story.
+    // A closed pipe must not stop the demo.
     let _ = out.write_all(text.as_bytes()).and_then(|()| out.flush());
 }
 
@@ -58,53 +58,53 @@ impl Report {
         }
     }
 
-    /// Whether what is slow fails the demo.
+    /// Returns whether slowness fails the demo.
     pub(super) const fn is_strict(&self) -> bool {
         self.strict
     }
 
-    /// A line at the margin.
-    #[expect(clippy::unused_self, reason = "one hand tells the whole story")]
+    /// Prints a line without indentation.
+    #[expect(clippy::unused_self, reason = "all demo output goes through the reporter")]
     pub(super) fn say(&self, text: &str) {
         raw(&format!("{text}\n"));
     }
 
-    /// A step begins.
+    /// Prints the numbered heading of a step.
     pub(super) fn step(&self, name: &str) {
         let number = self.steps.fetch_add(1, Relaxed) + 1;
         raw(&format!("\n{number}. {name}\n"));
     }
 
-    /// What came of a step, for everybody.
+    /// Prints the result of a step, with or without `--verbose`.
     pub(super) fn told(&self, text: &str) {
         self.say(&format!("   {text}"));
     }
 
-    /// Something took longer than it does on a machine that is free; the story goes on.
+    /// Warns that something took longer than it does on an idle machine. The demo continues.
     pub(super) fn slow(&self, text: &str) {
         self.slow.fetch_add(1, Relaxed);
         self.told(&format!("! {text}: is this machine busy? ({})", load()));
     }
 
-    /// A detail of a step.
+    /// Prints a detail of a step, only with `--verbose`.
     pub(super) fn line(&self, text: &str) {
         if self.verbose {
             self.told(text);
         }
     }
 
-    /// A request and its answer.
+    /// Prints a request and its response, only with `--verbose`.
     pub(super) fn exchange(&self, site: &Site, request: &str, answer: &str, time: Duration) {
         let place = if request.contains(" /v1/") { site.socket_name() } else { site.url.clone() };
         self.line(&format!("{:>9}  {request}  to node {} ({place}): {answer}", took(time), site.number));
     }
 
-    /// Something that is not a request, and how long it took.
+    /// Prints an event other than a request, with its duration, only with `--verbose`.
     pub(super) fn event(&self, text: &str, time: Duration) {
         self.line(&format!("{:>9}  {text}", took(time)));
     }
 
-    /// Waits, visibly.
+    /// Awaits a future. With `--verbose`, shows what is being awaited.
     pub(super) async fn waiting<T>(&self, what: &str, future: impl Future<Output = T>) -> T {
         if !self.terminal || !self.verbose {
             self.line(&format!("           {what} …"));
@@ -125,15 +125,16 @@ impl Report {
         }
     }
 
-    /// The end of a story in which every step held.
+    /// Prints the closing line after all steps have passed.
     pub(super) fn verdict(&self) {
         let (steps, slow) = (self.steps.load(Relaxed), self.slow.load(Relaxed));
         let took = self.started.elapsed().as_secs_f64();
         raw(&if slow == 0 {
-            format!("\nAll {steps} steps held, in {took:.1} s.\n")
+            format!("\nAll {steps} steps passed in {took:.1} s.\n")
         } else {
             format!(
-                "\n{steps} steps in {took:.1} s. Where a line begins with !, this machine was too busy to show it well.\n"
+                "\n{steps} steps in {took:.1} s. Lines that start with ! mark results for which this machine \
+                 was too busy.\n"
             )
         });
     }

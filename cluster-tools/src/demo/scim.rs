@@ -9,10 +9,10 @@ use super::fault::Fault;
 use super::oauth::{Timed, no_answer};
 use super::site::Site;
 
-/// The request.
+/// The request that counts users, as it appears in the output.
 pub(super) const WHAT: &str = "GET /scim/v2/Users?count=1";
 
-/// How many people a realm has.
+/// Returns the number of users in the realm.
 pub(super) async fn people(site: &Site, token: &str) -> Result<Timed<usize>, Fault> {
     let started = Instant::now();
     let path = WHAT.trim_start_matches("GET ");
@@ -24,6 +24,6 @@ pub(super) async fn people(site: &Site, token: &str) -> Result<Timed<usize>, Fau
     let total = body.get("totalResults").and_then(Value::as_u64).and_then(|total| usize::try_from(total).ok());
     match total.filter(|_| status == StatusCode::OK) {
         Some(value) => Ok(Timed { value, took: started.elapsed() }),
-        None => Err(Fault::Answer { number: site.number, what: WHAT, seen: format!("{status}, and no list") }),
+        None => Err(Fault::Answer { number: site.number, what: WHAT, seen: format!("{status} without a list response") }),
     }
 }

@@ -1,4 +1,4 @@
-//! One of the three places where a node runs.
+//! The files, addresses and clients of one of the three demo nodes.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -19,26 +19,27 @@ use crate::admin::{Admin, Call};
 use crate::failure::Failure;
 use crate::private_file;
 
-/// Where the three listen.
+/// The IP addresses of the three nodes.
 pub(super) const ADDRESSES: [Ipv4Addr; 3] =
     [Ipv4Addr::LOCALHOST, Ipv4Addr::new(127, 0, 0, 2), Ipv4Addr::new(127, 0, 0, 3)];
-/// How long one answer over https may take. Longer than the node's own deadline for a write, so that it is the node that
-/// says what it does not know.
+/// Timeout of one HTTPS request. It is longer than the node's own write deadline, so that the node itself reports an
+/// unknown outcome.
 pub(super) const ANSWER: Duration = Duration::from_secs(8);
-/// Nodes close connections that are idle for 20 s; ours go before that, or a request could meet the closing.
+/// Nodes close connections that are idle for 20 s. The client closes its own earlier, so that no request races with the
+/// close.
 const IDLE: Duration = Duration::from_secs(5);
 
-/// A node's folder, addresses and clients. What runs there is in [`super::processes`].
+/// A node's directory, addresses and clients. Its process is managed by [`super::processes`].
 pub(super) struct Site {
     /// 1, 2 or 3.
     pub(super) number: u8,
     pub(super) folder: PathBuf,
     pub(super) https: SocketAddr,
-    /// Without a final slash.
+    /// The base URL, without a trailing slash.
     pub(super) url: String,
     pub(super) client: Client,
     admin: Admin,
-    /// The node's number in the cluster, which is another one after a restore.
+    /// The node's ID in the cluster, which changes after a restore.
     id: AtomicU64,
 }
 
@@ -94,7 +95,7 @@ struct ClusterSection {
 }
 
 impl Site {
-    /// Makes the folder and everything in it but the data.
+    /// Creates the node's directory and all its files except the data.
     pub(super) fn prepare(
         number: u8,
         address: Ipv4Addr,
@@ -122,11 +123,11 @@ impl Site {
             node: NodeSection { data_dir: data(&folder) },
             https: HttpsSection { listen: [https], certificate, key },
             certificates: CertificatesSection { authorities: grid.authorities() },
-            // The VO's port is the same at all addresses.
+            // The VO's port is the same on all addresses.
             voms: VomsSection { address },
             peer: PeerSection { listen: SocketAddr::from((address, ports.peer)) },
             operations: OperationsSection { socket: socket.clone(), listen: operations, token_file },
-            // The first node makes the cluster; the others join it.
+            // The first node creates the cluster; the others join it.
             cluster: ClusterSection { join_token_file: (number > 1).then(|| folder.join("join-token")) },
         };
         let path = folder.join("woad.toml");
@@ -139,12 +140,12 @@ impl Site {
         Ok(Self { number, folder, https, url, client, admin, id })
     }
 
-    /// The node's number, as `woadctl cluster status` shows it.
+    /// Returns the node's ID, as `woadctl cluster status` shows it.
     pub(super) fn id(&self) -> u64 {
         self.id.load(Relaxed)
     }
 
-    /// Asks the node for it.
+    /// Fetches the node's current ID and stores it.
     pub(super) async fn learn_id(&self) {
         let status = self.try_admin(Call::ask(&STATUS, &[])).await.unwrap_or_default();
         if let Some(id) = status.get("node").and_then(Value::as_u64) {
@@ -152,13 +153,13 @@ impl Site {
         }
     }
 
-    /// Gives a new node what it joins with.
+    /// Writes the join token for a new node.
     pub(super) fn put_join_token(&self, token: &str) -> Result<(), Fault> {
         let path = self.folder.join("join-token");
         private_file::replace(&path, token).map_err(|source| Fault::File { path: path.clone(), source })
     }
 
-    /// What the node keeps.
+    /// Returns the node's data directory.
     pub(super) fn data(&self) -> PathBuf {
         data(&self.folder)
     }
@@ -167,7 +168,7 @@ impl Site {
         self.folder.join("woad.toml")
     }
 
-    /// The operations socket.
+    /// Returns the path of the operations socket.
     pub(super) fn socket(&self) -> PathBuf {
         self.folder.join("woad.sock")
     }
@@ -176,22 +177,22 @@ impl Site {
         self.folder.join("woad.log")
     }
 
-    /// The operations socket as it is told of: by its place in the demo's folder.
+    /// Returns the path of the operations socket relative to the demo's directory, for display.
     pub(super) fn socket_name(&self) -> String {
         format!("node{}/woad.sock", self.number)
     }
 
-    /// The node's administration.
+    /// Returns the client for the node's admin API.
     pub(super) const fn administration(&self) -> &Admin {
         &self.admin
     }
 
-    /// Asks the node's administration.
+    /// Calls the node's admin API.
     pub(super) async fn admin(&self, call: Call) -> Result<Value, Fault> {
         self.try_admin(call).await.map_err(|failure| Fault::Admin { number: self.number, failure: Box::new(failure) })
     }
 
-    /// The same, for those who expect it to fail.
+    /// Calls the node's admin API and returns the original error, for callers that expect failures.
     pub(super) async fn try_admin(&self, call: Call) -> Result<Value, Failure> {
         self.admin.call(call).await
     }
@@ -201,7 +202,7 @@ fn data(folder: &Path) -> PathBuf {
     folder.join("data")
 }
 
-/// A client that trusts the demo's authority alone, keeps its connections and sends nothing twice.
+/// Builds a client that trusts only the demo's CA, reuses its connections and never retries.
 fn client(authority: &str) -> Result<Client, Fault> {
     let build = || {
         Client::builder()

@@ -1,4 +1,4 @@
-//! After the story: the nodes keep running, and the user is shown what to try.
+//! The interactive phase after the last step: the nodes keep running, and the user is shown what to try.
 
 use std::io::{self, IsTerminal as _};
 use std::path::Path;
@@ -20,32 +20,33 @@ use super::world::World;
 /// How often the processes are checked.
 const LOOK: Duration = Duration::from_millis(250);
 
-/// The URL at which to sign in. The browser has to trust the demo's certificate authority, or the user has to ignore
-/// its warning.
+/// Returns the sign-in URL. The browser has to trust the demo's certificate authority, or the user has to ignore its
+/// warning.
 pub(super) fn sign_in_url(world: &World) -> String {
     world.sites.first().map(|site| format!("{}/account", site.url)).unwrap_or_default()
 }
 
-/// The URL of the admin console.
+/// Returns the URL of the admin console.
 pub(super) fn console_url(world: &World) -> String {
     world.sites.first().map(|site| person::console_url(site)).unwrap_or_default()
 }
 
-/// The node to kill: the one that leads, unless it is the first, which the page and the commands speak to.
+/// Chooses the node to suggest killing, and returns whether it is the leader. Prefers the leader, unless that is the
+/// first node, which the pages and commands use.
 async fn victim(world: &World) -> Option<(&Site, bool)> {
     let leader = world.roles().await.ok().map(|roles| roles.leader.number).filter(|number| *number != 1);
     let number = leader.unwrap_or(3);
     world.sites.iter().find(|site| site.number == number).map(|site| (&**site, leader.is_some()))
 }
 
-/// A path as a shell takes it.
+/// Quotes a path for a shell, if necessary.
 fn word(path: &Path) -> String {
     let text = path.to_string_lossy();
     let plain = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
     if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
-/// How the person gets a proxy by hand.
+/// Formats the commands with which the user can get a proxy manually.
 fn proxy(world: &World) -> String {
     if grid_client::is_installed() {
         format!("{DEBIANS} -voms {VO}\n       voms-proxy-info2 -all")
@@ -54,7 +55,7 @@ fn proxy(world: &World) -> String {
     }
 }
 
-/// Prints what to try.
+/// Prints suggestions for what to try.
 pub(super) async fn guide(world: &World, story: &Story, env_file: &Path, report: &Report) {
     let (administrator, alice) = (&story.loaded.administrator, &story.loaded.alice);
     report.say(&format!(
@@ -89,7 +90,7 @@ The cluster runs on. Five things to try:
     if let Some((site, leads)) = victim(world).await
         && let Some(pid) = world.processes.pid(site.number)
     {
-        let (which, then) = if leads { (", which leads", " Another one leads now.") } else { ("", "") };
+        let (which, then) = if leads { (", the leader", " Another node is now the leader.") } else { ("", "") };
         report.say(&format!(
             "
 5. Kill node {}{which}, and ask again:
@@ -102,13 +103,14 @@ The cluster runs on. Five things to try:
     report.say("\nCtrl-C stops the nodes and removes everything. More to try: docs/demo.md");
 }
 
-/// Lines that are typed at the demo's terminal; `None` where there is none.
+/// Starts reading the terminal, and returns a channel with one message per line. Returns `None` if there is no
+/// terminal.
 fn typed() -> Option<mpsc::UnboundedReceiver<()>> {
     if !io::stdin().is_terminal() {
         return None;
     }
     let (tell, heard) = mpsc::unbounded_channel();
-    // A thread of its own: the runtime would wait for it at the end.
+    // Use a dedicated thread, because the runtime would wait for a blocking task at shutdown.
     let reading = thread::Builder::new().name("terminal".to_owned()).spawn(move || {
         for _line in io::stdin().lines().map_while(Result::ok) {
             if tell.send(()).is_err() {
@@ -119,7 +121,7 @@ fn typed() -> Option<mpsc::UnboundedReceiver<()>> {
     reading.is_ok().then_some(heard)
 }
 
-/// Waits for Enter, for ever if there is no terminal.
+/// Waits for Enter, or forever if there is no terminal.
 async fn enter(typed: &mut Option<mpsc::UnboundedReceiver<()>>) {
     if let Some(lines) = typed
         && lines.recv().await.is_some()
@@ -129,22 +131,22 @@ async fn enter(typed: &mut Option<mpsc::UnboundedReceiver<()>>) {
     std::future::pending::<()>().await;
 }
 
-/// Reports each node that ends; the user may have stopped it on purpose. At a terminal, Enter starts it again. Without one
-/// this returns when no node is left.
+/// Reports each node that exits; the user may have stopped it on purpose. On a terminal, Enter restarts it. Without a
+/// terminal, returns when no node is left.
 pub(super) async fn watch(world: &mut World, report: &Report) -> Fault {
     let mut typed = typed();
     loop {
         tokio::select! {
             () = tokio::time::sleep(LOOK) => {}
             () = enter(&mut typed) => match world.start_missing() {
-                Ok(started) => started.iter().for_each(|id| report.say(&format!("Node {id} starts again."))),
+                Ok(started) => started.iter().for_each(|id| report.say(&format!("Node {id} is restarting."))),
                 Err(why) => return why,
             },
         }
         while let Some((number, status)) = world.processes.ended() {
             if let Some(site) = world.sites.iter().find(|site| site.number == number) {
                 report.say(&format!("\nNode {} has ended ({status}).", site.id()));
-                // Nobody killed it: why it ended is in its log.
+                // The node was not killed by a signal, so its log has the cause.
                 if !status.starts_with("signal") {
                     for line in last_lines(site) {
                         report.say(&format!("  {line}"));
@@ -164,9 +166,9 @@ pub(super) async fn watch(world: &mut World, report: &Report) -> Fault {
     }
 }
 
-/// How to start a node by hand.
+/// Formats the command that restarts a node manually.
 fn start(world: &World, site: &Site) -> String {
     let (binary, config) = (word(world.processes.binary()), word(&site.config()));
-    // The user's shell has this variable for woadctl. The node would prefer it to its configuration file.
+    // The user's shell sets this variable for `woadctl`. In the node, it would override the configuration file.
     format!("To start it again: env -u WOAD_OPERATIONS_SOCKET {binary} --config {config}")
 }

@@ -1,23 +1,24 @@
-//! Connections that a node has closed without an answer, by its own count: the other side sees only that they are gone.
+//! Explains, from a node's metrics, the connections that it closed without a response. A client sees only that they
+//! were closed.
 
 use futures::StreamExt as _;
 
 use super::site::Site;
 use crate::admin::Call;
 
-/// Counters of the listener for people, and what each means. `docs/metrics.md` describes them.
+/// The connection counters of the HTTPS listener, each with its meaning. `docs/metrics.md` describes them.
 const COUNTED: [(&str, &str, &str); 8] = [
-    ("refused", "source", "one address may not have more at once (limits.connections_per_source)"),
-    ("refused", "full", "all places were taken (limits.connections)"),
-    ("refused", "system", "the system had no file or memory for them"),
-    ("closed", "fresh", "newer ones needed their places, and they had asked for nothing yet"),
-    ("closed", "idle", "newer ones needed their places, and nobody asked for anything there"),
-    ("closed", "handshake", "TLS took longer than 10 s"),
-    ("closed", "slow", "a request or its answer took too long"),
-    ("closed", "flood", "they sent only what costs"),
+    ("refused", "source", "the connection limit per IP address was reached (limits.connections_per_source)"),
+    ("refused", "full", "all connection slots were in use (limits.connections)"),
+    ("refused", "system", "the system ran out of file descriptors or memory"),
+    ("closed", "fresh", "newer connections needed their slots, and they had not sent a request yet"),
+    ("closed", "idle", "newer connections needed their slots, and they were idle"),
+    ("closed", "handshake", "the TLS handshake took longer than 10 s"),
+    ("closed", "slow", "a request or its response took too long"),
+    ("closed", "flood", "they sent too many frames without content"),
 ];
 
-/// A sentence for each reason why the node has closed connections; none if it closed none.
+/// Returns a sentence for each reason why the node has closed connections, or nothing if it closed none.
 pub(super) async fn told(site: &Site) -> Vec<String> {
     let Ok(mut pieces) = site.administration().stream(Call::get("/metrics")).await else { return Vec::new() };
     let mut text = Vec::new();
@@ -34,7 +35,7 @@ fn sentence(node: u64, metrics: &str, (what, reason, why): &(&str, &str, &str)) 
         line.starts_with(&format!("woad_connections_{what}_total{{")) && labels.iter().all(|label| line.contains(label))
     };
     let count = metrics.lines().find(is_it)?.rsplit(' ').next()?;
-    (count != "0").then(|| format!("node {node} closed {count} connections unanswered: {why}"))
+    (count != "0").then(|| format!("node {node} closed {count} connections without a response: {why}"))
 }
 
 #[cfg(test)]

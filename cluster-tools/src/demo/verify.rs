@@ -1,4 +1,4 @@
-//! Verifying tokens as a relying party would: with the published keys and nothing else.
+//! Verifies tokens as a relying party would, using only the published keys.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -11,16 +11,17 @@ use super::fault::Fault;
 use super::oauth::SCOPE;
 use super::steps::Credentials;
 
-/// The audience of a WLCG token that names none.
+/// The audience of a WLCG token that has no specific audience.
 const ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
 /// The version of the WLCG profile.
 const WLCG_VERSION: &str = "1.0";
-/// The nodes' clocks are this machine's; a token from further off than this is wrong.
+/// Allowed clock skew in seconds. The nodes share this machine's clock, so a larger difference means that the token is
+/// wrong.
 const CLOCK_SKEW: u64 = 5;
-/// The longest lifetime of an access token in the WLCG profile, s.
+/// The maximum lifetime of an access token in the WLCG profile, in seconds.
 const MAX_LIFETIME: u64 = 6 * 3600;
 
-/// The expected issuer, keys and audience of tokens.
+/// Verifies tokens against the expected issuer, keys and audience.
 #[derive(Clone)]
 pub(super) struct Verifier {
     keys: JwkSet,
@@ -41,7 +42,7 @@ struct Claims {
     exp: u64,
 }
 
-/// What a verified token says, for the story.
+/// Details of a verified token, for the demo's output.
 pub(super) struct Verified {
     pub(super) alg: &'static str,
     pub(super) kid: String,
@@ -49,14 +50,14 @@ pub(super) struct Verified {
 }
 
 impl Verifier {
-    /// Takes a key set as it was published.
+    /// Creates a verifier from a published JWK set.
     pub(super) fn new(keys: Value, credentials: &Credentials) -> Result<Self, Fault> {
-        let no_keys = |_| Fault::NotHeld("the key set is none".to_owned());
+        let no_keys = |_| Fault::NotHeld("the published key set is not a valid JWK set".to_owned());
         let keys: JwkSet = serde_json::from_value(keys).map_err(no_keys)?;
         Ok(Self { keys, issuer: credentials.issuer.clone(), client: credentials.client.clone() })
     }
 
-    /// How many keys there are.
+    /// Returns the number of keys.
     pub(super) fn keys(&self) -> usize {
         self.keys.keys.len()
     }
@@ -66,7 +67,7 @@ impl Verifier {
         self.verify_older(number, token, Duration::ZERO)
     }
 
-    /// Verifies a token that a node has issued so long ago.
+    /// Verifies a token that a node issued `age` ago.
     pub(super) fn verify_older(&self, number: u8, token: &str, age: Duration) -> Result<Verified, Fault> {
         self.check(token, age).map_err(|why| Fault::Token { number, why })
     }
@@ -78,8 +79,8 @@ impl Verifier {
             Algorithm::RS256 => "RS256",
             other => return Err(format!("signed with {other:?}")),
         };
-        let kid = header.kid.ok_or("it names no key")?;
-        let key = self.keys.find(&kid).ok_or("its key is not among the published ones")?;
+        let kid = header.kid.ok_or("its header has no key ID")?;
+        let key = self.keys.find(&kid).ok_or("its key is not in the published key set")?;
         let key = DecodingKey::from_jwk(key).map_err(|error| error.to_string())?;
         let mut validation = Validation::new(header.alg);
         validation.set_required_spec_claims(&["exp", "nbf", "iss", "aud", "sub"]);
@@ -102,7 +103,7 @@ impl Verifier {
             ((1..=MAX_LIFETIME).contains(&lifetime), "exp"),
         ];
         match checks.into_iter().find(|(held, _)| !held) {
-            Some((_, claim)) => Err(format!("its claim {claim} is not what it should be")),
+            Some((_, claim)) => Err(format!("its claim {claim} has an unexpected value")),
             None => Ok(Verified { alg, kid, lifetime }),
         }
     }

@@ -1,8 +1,8 @@
-//! Ends the nodes of a demo, or of a restored copy, when who started them can't do so any more, because it was killed.
+//! Stops the nodes of a demo or of a restored copy if the program that started them is killed.
 //!
-//! A process of its own reads from a pipe whose other end only that program holds: a line `+PID` or `-PID` for each node that
-//! starts or ends, `keep` when the folder is to stay, `=FILE` for the file with the shell's variables. When the pipe closes,
-//! what still runs is killed, and the file removed.
+//! The watchdog is a separate process that reads from a pipe whose write end only that program holds. The program sends
+//! `+PID` or `-PID` for each node that starts or exits, `keep` if the directory is to be kept, and `=FILE` for the
+//! environment file. When the pipe closes, the watchdog kills the remaining nodes and removes the file.
 
 use std::collections::BTreeSet;
 use std::io::{self, BufRead as _, Write as _};
@@ -15,15 +15,15 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::env_file;
 
-/// Attempts to remove the folder, and the time between two.
+/// The number of attempts to remove the directory, and the delay between them.
 const REMOVALS: u32 = 50;
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// The other end of the pipe. Dropped, it ends what is on the list.
+/// The write end of the watchdog's pipe. Dropping it kills the registered processes.
 pub(crate) struct Watchdog(ChildStdin);
 
 impl Watchdog {
-    /// Starts it, in a group of its own so that a terminal's Ctrl-C does not reach it.
+    /// Starts the watchdog in its own process group, so that Ctrl-C on a terminal does not reach it.
     pub(crate) fn start(folder: &Path, keep: bool) -> io::Result<Self> {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(["demo", "--watchdog"]).arg(folder).process_group(0);
@@ -37,7 +37,7 @@ impl Watchdog {
     }
 
     fn tell(&mut self, line: &str) {
-        // Without a watchdog the nodes are still ended by the demo's own end.
+        // If the watchdog is gone, the demo still stops the nodes when it exits normally.
         let _ = writeln!(self.0, "{line}");
     }
 
@@ -54,7 +54,7 @@ impl Watchdog {
     }
 }
 
-/// The watchdog's whole life.
+/// Runs the watchdog process: reads the pipe until it closes, then cleans up.
 pub(super) fn watch(folder: &Path) {
     let mut running = BTreeSet::new();
     let mut keep = false;
@@ -72,7 +72,7 @@ pub(super) fn watch(folder: &Path) {
     }
     for pid in &running {
         if let Some(pid) = pid.parse().ok().and_then(Pid::from_raw) {
-            // It may have ended meanwhile.
+            // The process may have exited already.
             let _ = kill_process(pid, Signal::KILL);
         }
     }
@@ -80,7 +80,7 @@ pub(super) fn watch(folder: &Path) {
         env_file::remove(&path, folder);
     }
     if !keep {
-        // Usually it is gone already. Else a process that was just killed may still write there.
+        // The directory is usually gone already. If not, a process that was just killed may still be writing to it.
         for _ in 0..REMOVALS {
             let removed = std::fs::remove_dir_all(folder);
             if removed.is_ok() || !folder.exists() {

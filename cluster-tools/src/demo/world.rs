@@ -1,4 +1,4 @@
-//! Everything a demo has: folder, sites, processes.
+//! The demo's cluster: its directory, nodes and processes.
 
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
@@ -27,26 +27,26 @@ use crate::private_file;
 
 /// How often [`World::until`] checks whether its condition holds.
 const LOOK: Duration = Duration::from_millis(50);
-/// How many times its limit is waited for on a machine that is busy.
+/// On a busy machine, the demo waits this many times longer than the normal limit.
 const PATIENCE: u32 = 10;
 
 /// The state of a demo run.
 pub(super) struct World {
-    /// Mode 0700. It is removed when this is dropped, except with `--keep`.
+    /// The demo's directory, mode 0700. It is removed on drop, except with `--keep`.
     pub(super) folder: TempDir,
-    /// The three nodes' sites, ordered by number.
+    /// The three nodes, ordered by number.
     pub(super) sites: Vec<Arc<Site>>,
     pub(super) processes: Processes,
-    /// The token with which operators may call the operations listeners.
+    /// The operator token for the operations listeners.
     pub(super) operator_token: String,
-    /// For the user's shell.
+    /// The path of the environment file for the user's shell.
     pub(super) env_file: PathBuf,
-    /// Signs certificates.
+    /// The CA that signs the demo's certificates.
     pub(super) authority: Authority,
     pub(super) grid: Grid,
     report: Report,
     keep: bool,
-    /// What the processes had of the processor when the present step began.
+    /// The processes' CPU usage at the start of the current step.
     shares: Shares,
     _reservation: PortReservation,
 }
@@ -61,14 +61,14 @@ pub(super) struct Roles {
 
 fn binary(args: &DemoArgs) -> Result<PathBuf, Fault> {
     match &args.node_binary {
-        // A name without a folder would be looked for in PATH.
+        // A bare file name would be looked up in `PATH`.
         Some(path) => Ok(std::path::absolute(path)?),
         None => Ok(std::env::current_exe()?.with_file_name("woad")),
     }
 }
 
 impl World {
-    /// Prepares everything; starts nothing.
+    /// Creates all files and reserves the ports, but starts no node.
     pub(super) fn new(args: &DemoArgs, report: &Report) -> Result<Self, Fault> {
         let private = Permissions::from_mode(0o700);
         let mut folder = tempfile::Builder::new().prefix("woad-demo-").permissions(private).tempdir()?;
@@ -109,28 +109,28 @@ impl World {
         })
     }
 
-    /// The authority's certificate.
+    /// Returns the path of the CA certificate.
     pub(super) fn ca(&self) -> PathBuf {
         self.folder.path().join("ca.pem")
     }
 
-    /// The cluster's recovery bundle.
+    /// Returns the path of the cluster's recovery bundle.
     pub(super) fn bundle(&self) -> PathBuf {
         self.folder.path().join("recovery-bundle.json")
     }
 
-    /// Keeps the recovery bundle, which a node gives out only once.
+    /// Saves the recovery bundle, which a node returns only once.
     pub(super) fn keep_bundle(&self, bundle: &Value) -> Result<(), Fault> {
         let path = self.bundle();
         private_file::write(&path, &format!("{bundle:#}\n")).map_err(|source| Fault::File { path, source })
     }
 
-    /// The folder.
+    /// Returns the demo's directory.
     pub(super) fn path(&self) -> &Path {
         self.folder.path()
     }
 
-    /// Asks all nodes which one leads. Fails unless exactly one says that it does.
+    /// Queries all nodes for their role. Fails unless exactly one reports that it is the leader.
     pub(super) async fn roles(&self) -> Result<Roles, Fault> {
         let (mut leaders, mut others) = (Vec::new(), Vec::new());
         for site in &self.sites {
@@ -143,12 +143,12 @@ impl World {
                 let (leader, first, second) = (Arc::clone(leader), Arc::clone(first), Arc::clone(second));
                 Ok(Roles { leader, first, second })
             }
-            _ => Err(Fault::NotHeld(format!("{} of three nodes say that they lead", leaders.len()))),
+            _ => Err(Fault::NotHeld(format!("{} of three nodes report that they are the leader", leaders.len()))),
         }
     }
 
-    /// Calls `look` every 50 ms until it succeeds. Fails when a node ends meanwhile, and after `limit`: with `--check` at once,
-    /// else after [`PATIENCE`] times as long, and the user is told in between.
+    /// Calls `look` every 50 ms until it succeeds. Fails if a node exits in the meantime. With `--check`, also fails
+    /// after `limit`; otherwise warns the user at that point, and fails after [`PATIENCE`] times as long.
     pub(super) async fn until<T>(
         &mut self,
         what: &str,
@@ -166,7 +166,7 @@ impl World {
             self.processes.check()?;
             if started.elapsed() > limit && !told {
                 told = true;
-                self.report.slow(&format!("Waiting for {what} for more than {} s", limit.as_secs()));
+                self.report.slow(&format!("Waited more than {} s for: {what}", limit.as_secs()));
             }
             if started.elapsed() > limit * patience {
                 let seconds = started.elapsed().as_secs();
@@ -176,25 +176,25 @@ impl World {
         }
     }
 
-    /// Waits until a node's operations socket answers.
+    /// Waits until a node's operations socket responds.
     pub(super) async fn answers(&mut self, site: &Site, limit: Duration) -> Result<(), Fault> {
-        let what = format!("an answer at node {}'s operations socket", site.number);
+        let what = format!("a response on node {}'s operations socket", site.number);
         let look = async || site.try_admin(Call::get("/livez")).await.map(drop).map_err(|failure| failure.to_string());
         self.until(&what, limit, look).await
     }
 
-    /// Waits until a node reports over https that it is ready for requests.
+    /// Waits until a node reports over HTTPS that it is ready for requests.
     pub(super) async fn ready(&mut self, site: &Site, limit: Duration) -> Result<(), Fault> {
         let url = format!("{}/readyz", site.url);
         let look = async || match site.client.get(&url).send().await {
             Ok(answer) if answer.status().is_success() => Ok(()),
             Ok(answer) => Err(answer.status().to_string()),
-            Err(_) => Err("no answer".to_owned()),
+            Err(_) => Err("no response".to_owned()),
         };
         self.until(&format!("readiness of node {}", site.number), limit, look).await
     }
 
-    /// Starts the nodes that don't run, and returns their numbers in the cluster.
+    /// Starts the nodes that are not running, and returns their IDs in the cluster.
     pub(super) fn start_missing(&mut self) -> Result<Vec<u64>, Fault> {
         let mut started = Vec::new();
         for site in &self.sites {
@@ -206,7 +206,7 @@ impl World {
         Ok(started)
     }
 
-    /// A step begins.
+    /// Records the CPU usage at the start of a step.
     pub(super) fn begin(&mut self) {
         self.shares = self.shares_now();
     }
@@ -215,26 +215,26 @@ impl World {
         Shares::now(self.sites.iter().filter_map(|site| self.processes.pid(site.number)))
     }
 
-    /// What there was of the processor since the step began.
+    /// Returns the CPU usage since the step began.
     pub(super) fn share(&self) -> Share {
         self.shares_now().since(&self.shares)
     }
 
-    /// The cause of a fault of the present step: that a node has ended, if one has, or that the machine was too busy, or else the
-    /// fault itself.
+    /// Returns the root cause of an error in the current step: a node that has exited, or else an overloaded machine,
+    /// or else the error itself.
     pub(super) fn explain(&mut self, why: Fault) -> Fault {
         let share = self.share();
         self.processes.check().err().unwrap_or_else(|| why.with(share))
     }
 
-    /// Learns the numbers by which the cluster knows its nodes.
+    /// Refreshes the nodes' IDs in the cluster.
     pub(super) async fn learn_numbers(&self) {
         for site in &self.sites {
             site.learn_id().await;
         }
     }
 
-    /// Shows the last log lines of the nodes that ended by themselves, or of all nodes if none did.
+    /// Prints the last log lines of the nodes that exited unexpectedly, or of all nodes if none did.
     pub(super) fn last_words(&mut self, report: &Report) {
         let ended: Vec<u8> =
             self.sites.iter().map(|site| site.number).filter(|number| self.processes.pid(*number).is_none()).collect();
@@ -250,13 +250,13 @@ impl World {
         }
     }
 
-    /// Stops all nodes. The folder is removed later, when this is dropped.
+    /// Stops all nodes. The directory is removed later, on drop.
     pub(super) async fn stop(&mut self, report: &Report) {
         for (number, how) in self.processes.stop().await {
-            report.say(&format!("node {number} did not stop well: {how}"));
+            report.say(&format!("node {number} did not stop cleanly: {how}"));
         }
         if self.keep {
-            report.say(&format!("Everything is left in {}", self.path().display()));
+            report.say(&format!("The demo's files are kept in {}", self.path().display()));
         }
     }
 }

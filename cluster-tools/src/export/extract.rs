@@ -1,4 +1,4 @@
-//! Writes one group or one person out of a restored copy, with what belongs to them, as records that an import can create.
+//! Extracts one group or one user from a restored copy, with the related data, as records that an import can create.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io::Write;
@@ -13,38 +13,38 @@ use crate::failure::Failure;
 use crate::import::records::{AT_ONCE, Kind};
 use crate::table::list;
 
-/// What is wanted, by name or id.
+/// The group or user to extract, by name or ID.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Wanted<'a> {
-    /// A group with all groups below it, and everybody in them.
+    /// A group with all its subgroups and their members.
     Group(&'a str),
-    /// A person with their memberships.
+    /// A user with their memberships.
     Person(&'a str),
 }
 
-/// People who were deleted after the restored moment.
+/// The users who were deleted after the restore point.
 pub(crate) struct Deleted<'a> {
-    /// Their ids.
+    /// The IDs of the deleted users.
     pub(crate) ids: &'a BTreeSet<String>,
-    /// Whether members among them are written too.
+    /// Whether deleted users who were members are written too.
     pub(crate) come_back: bool,
 }
 
 /// The contents of an extracted file.
 pub(crate) struct ExtractSummary {
     pub(crate) exported: Exported,
-    /// The names of the users in the file, by id.
+    /// The names of the users in the file, by ID.
     pub(crate) user_names: HashMap<String, String>,
-    /// The ids of the groups whose members and managers were read.
+    /// The IDs of the groups whose members and managers were read.
     pub(crate) group_ids: BTreeSet<String>,
-    /// The ids of the members who were left out because they were deleted.
+    /// The IDs of the members who were omitted because they were deleted.
     pub(crate) left_out: BTreeSet<String>,
 }
 
-/// End dates that the copy holds back, by person and group; no group: the account's.
+/// The end dates that are on hold in the copy, by user and group. An entry without a group is the account's end time.
 type EndDates = HashMap<(String, Option<String>), u64>;
 
-/// Writes what is wanted. The groups above a group are written as well: an import leaves those that are there as they are.
+/// Writes the selected group or user. A group's ancestors are written too; an import leaves existing groups unchanged.
 pub(crate) async fn extract(
     admin: &Admin,
     realm: &str,
@@ -69,7 +69,7 @@ pub(crate) async fn extract(
     };
 
     let mut exported = Exported::default();
-    // Of a person's groups only their name is needed.
+    // For a user's groups, only the names are needed.
     let written = if person.is_none() { &groups[..] } else { &[] };
     for group in above.iter().chain(written) {
         write(out, Kind::Group, group)?;
@@ -131,7 +131,7 @@ pub(crate) async fn extract(
     Ok(ExtractSummary { exported, user_names: names, group_ids, left_out })
 }
 
-/// The groups above a group, and the group with those below it.
+/// Returns the ancestors of a group, and the group with its subgroups.
 fn branch(groups: Vec<Value>, top: &str) -> (Vec<Value>, Vec<Value>) {
     let is_above = |one: &str, other: &str| other.strip_prefix(one).is_some_and(|rest| rest.starts_with('/'));
     let groups = groups.into_iter().filter(|group| {
@@ -141,7 +141,8 @@ fn branch(groups: Vec<Value>, top: &str) -> (Vec<Value>, Vec<Value>) {
     groups.partition(|group| is_above(text(group, "full_name"), top))
 }
 
-/// A restore holds dates back that may have been put off since. In the records they stand as they were.
+/// Fetches the end dates that a restore has put on hold because they may have been extended since. The records contain
+/// the original dates.
 async fn end_dates(admin: &Admin, realm: &str) -> Result<EndDates, Failure> {
     let held = Pages::new(admin, "held", || Call::ask(&user::HELD_END_DATES, &[realm])).all().await?;
     let date = |held: &Value| {

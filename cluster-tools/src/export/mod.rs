@@ -1,4 +1,4 @@
-//! Writes people and groups as records, in the order in which an import can create them.
+//! Exports users and groups as records, in the order in which an import can create them.
 
 pub(crate) mod extract;
 
@@ -18,7 +18,7 @@ const ITS_OWN: [&str; 8] = ["status", "created_ms", "modified_ms", "revision", "
 /// The one field that is true by default, so that `false` must be written.
 const UNVERIFIED: &str = "verified";
 
-/// How many records were written.
+/// The number of records written, by kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Exported {
     pub(crate) groups: usize,
@@ -27,10 +27,10 @@ pub(crate) struct Exported {
     pub(crate) managers: usize,
 }
 
-/// Why an export broke off.
+/// An error that aborted an export.
 #[derive(Debug)]
 pub(crate) enum Broken {
-    /// The node refused or did not answer.
+    /// The node rejected a request or did not respond.
     Node(Failure),
     /// The output could not be written.
     Writing(io::Error),
@@ -51,8 +51,8 @@ impl From<io::Error> for Broken {
 /// A field of SSH keys that is not exported either, because the cluster computes it from the key.
 const ITS_OWN_OF_KEYS: &str = "fingerprint";
 
-/// Writes all groups, people, memberships and managers of a realm. Each page is a linearizable read, but the whole is
-/// not one snapshot: changes made meanwhile may be included or not.
+/// Writes all groups, users, memberships and managers of a realm. Each page is a linearizable read, but the export is
+/// not a single snapshot: concurrent changes may or may not be included.
 pub(crate) async fn export(
     admin: &Admin,
     realm: &str,
@@ -115,12 +115,12 @@ fn line(out: &mut impl Write, kind: Kind, fields: Map<String, Value>) -> io::Res
     writeln!(out, "{}", Value::Object(record))
 }
 
-/// Writes a record of an object, without the fields that are not set.
+/// Writes an object as a record, without the fields that are not set.
 pub(super) fn write(out: &mut impl Write, kind: Kind, object: &Value) -> io::Result<()> {
     let mut fields = Map::new();
     for (name, value) in object.as_object().into_iter().flatten() {
         if name == "active" {
-            // New people are active by default, so only `false` is written.
+            // New users are active by default, so only `false` is written.
             fields.extend((value == &Value::Bool(false)).then(|| (name.clone(), value.clone())));
         } else if !ITS_OWN.contains(&name.as_str()) {
             fields.extend(set(value).map(|value| (name.clone(), value)));
@@ -132,7 +132,7 @@ pub(super) fn write(out: &mut impl Write, kind: Kind, object: &Value) -> io::Res
     line(out, kind, fields)
 }
 
-/// A value without the parts that are not set (null, false, 0 or empty); `None` if nothing is left.
+/// Returns a value without the parts that are not set (null, false, 0 or empty), or `None` if nothing is left.
 fn set(value: &Value) -> Option<Value> {
     match value {
         Value::Null | Value::Bool(false) => None,
@@ -144,7 +144,7 @@ fn set(value: &Value) -> Option<Value> {
             (!values.is_empty()).then(|| values.into())
         }
         Value::Object(fields) => {
-            // Write `verified` even if it is false: an e-mail address without it counts as verified.
+            // Write `verified` even if it is false: an email address without it is treated as verified.
             let told = |name: &str, value: &Value| if name == UNVERIFIED { Some(value.clone()) } else { set(value) };
             let set = fields.iter().filter_map(|(name, value)| Some((name.clone(), told(name, value)?)));
             let fields: Map<String, Value> = set.collect();
@@ -153,8 +153,8 @@ fn set(value: &Value) -> Option<Value> {
     }
 }
 
-/// Writes the record of a member or manager. Returns `false`, and writes nothing, if the person was created after the
-/// people were read.
+/// Writes the record of a member or manager. Returns `false`, and writes nothing, if the user was created after the
+/// users were read.
 pub(super) fn pair(
     out: &mut impl Write,
     kind: Kind,

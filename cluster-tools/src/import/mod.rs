@@ -1,6 +1,7 @@
-//! Moving a site over: what another server holds is read into a [`Plan`], which is sent to a node, and ends in a [`Report`].
+//! Migration from another server: its data is read into a [`Plan`], which is sent to a node and produces a [`Report`].
 //!
-//! A source is read whole before anything is written, so that what can't be right as a whole stops an import in time.
+//! The source is read completely before anything is written, so that a problem with the source as a whole stops the
+//! import in time.
 
 mod dump;
 pub(crate) mod file;

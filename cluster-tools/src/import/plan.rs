@@ -1,4 +1,4 @@
-//! All that is to be sent, in the order in which one thing needs the other.
+//! The import plan: all records to be sent, in dependency order.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,29 +12,30 @@ use woad_admin_api::user::{Certificate, LinkedAccount, SshKey};
 
 use super::report::{Report, Verdict};
 
-/// Fields of a person in which other servers keep the blanks that somebody has typed, and Woad refuses them.
+/// User fields in which other servers keep leading and trailing spaces, which Woad rejects.
 const TRIMMED: [&str; 8] =
     ["name", "display_name", "nick_name", "title", "affiliation", "emails", "phones", "addresses"];
 
-/// A record, and how the report names it.
+/// A record, with the location and label that identify it in the report.
 pub(super) struct Item {
     pub(super) place: String,
     pub(super) what: String,
     pub(super) record: Record,
 }
 
-/// Records that can be sent side by side, or one after the other.
+/// A set of records of one kind, which are sent either concurrently or sequentially.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Stage {
     order: u8,
-    /// Of groups: higher ones come first.
+    /// The nesting depth. For groups, parents come before their subgroups.
     depth: usize,
     pub(super) kind: &'static str,
     pub(super) in_turn: bool,
 }
 
 impl Stage {
-    /// Tokens come last: policies that deny are there before anything can be refreshed.
+    /// Returns the stage of a record. Tokens come last, so that deny policies are in place before anything can be
+    /// refreshed.
     const fn of(thing: &Thing, depth: usize) -> Self {
         let (order, kind, in_turn) = match thing {
             Thing::Key { .. } | Thing::PrivateKey { .. } => (0, "signing keys", true),
@@ -63,26 +64,27 @@ impl Stage {
     }
 }
 
-/// Where a row stands in its source, and what people call it.
+/// The location of a row in its source, and a human-readable label for it.
 pub(super) type Named<'a> = (&'a str, &'a str);
 
-/// See the module's documentation.
+/// The records to import, grouped into stages in dependency order, and the report about them.
 #[derive(Default)]
 pub(crate) struct Plan {
     pub(super) stages: BTreeMap<Stage, Vec<Item>>,
     keys: BTreeSet<String>,
-    /// The algorithm of the key that signed at the source, if that key comes along.
+    /// The algorithm of the source's active signing key, if that key is imported.
     pub(super) signed_by: Option<&'static str>,
     pub(crate) report: Report,
 }
 
 impl Plan {
-    /// Adds a record. The second of one key is the same said again, unless it is a person, a group or a client.
+    /// Adds a record. A second record with the same key is ignored as a repetition, except that a duplicate user, group
+    /// or client is rejected.
     pub(super) fn add(&mut self, named: Named<'_>, key: String, thing: Thing) {
         self.add_below(0, named, key, thing);
     }
 
-    /// The same for a group or a membership, so deep in the tree.
+    /// Adds a record, such as a group or a membership, at this depth of the tree.
     pub(super) fn add_below(&mut self, depth: usize, (place, what): Named<'_>, key: String, thing: Thing) {
         if self.keys.insert(key.clone()) {
             let stage = self.stages.entry(Stage::of(&thing, depth)).or_default();
@@ -108,14 +110,15 @@ impl Plan {
         self.say(Verdict::NotCarried, named, why);
     }
 
-    /// Says of so many rows at once why they are of no use here.
+    /// Reports in one line that a number of rows are skipped, with the reason.
     pub(super) fn leave(&mut self, place: &str, rows: usize, why: &str) {
         if rows != 0 {
             self.say(Verdict::LeftBehind, (place, &format!("{rows} {}", if rows == 1 { "row" } else { "rows" })), why);
         }
     }
 
-    /// Adds a person whose fields are given as the API has them. Empty ones are left out, and blanks around names and addresses.
+    /// Adds a user whose fields are in the format of the admin API. Drops empty fields, and trims spaces around names
+    /// and addresses.
     pub(super) fn person(&mut self, named: Named<'_>, key: &str, mut fields: Value, rest: FormerPerson) {
         for name in TRIMMED {
             if let Some(field) = fields.get_mut(name) {
@@ -166,8 +169,9 @@ impl Plan {
         self.add(named, format!("reader:{person}"), Thing::Reader { person: person.to_owned() });
     }
 
-    /// Takes out every certificate that two people have: it opens neither account until an administrator decides. Names the addresses
-    /// that people share, and leaves each with the first of them where the realm wants them unique.
+    /// Removes every certificate that two users share, so that it authenticates neither until an administrator decides.
+    /// Reports email addresses that users share and, if the realm requires unique addresses, leaves each with only the
+    /// first user.
     pub(crate) fn settle_shared(&mut self, unique_addresses: bool) {
         let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
         let names = |item: &Item| match &item.record.thing {
@@ -181,7 +185,7 @@ impl Plan {
         let mut first: BTreeMap<String, String> = BTreeMap::new();
         for items in self.stages.values_mut() {
             for item in items.extract_if(.., |item| names(item).is_some_and(|names| is_shared(&names))) {
-                self.report.say(Verdict::NotCarried, &item.place, &item.what, "two people have this certificate");
+                self.report.say(Verdict::NotCarried, &item.place, &item.what, "two users have this certificate");
             }
             for item in items {
                 let Thing::Person(person) = &mut item.record.thing else { continue };
@@ -190,8 +194,8 @@ impl Plan {
                 emails.retain(|email| {
                     let holder = first.entry(email.0.value.to_lowercase()).or_insert_with(|| item.what.clone());
                     if *holder != item.what {
-                        let how = if unique_addresses { "is without" } else { "shares" };
-                        let why = format!("{how} the address {}, which {holder} has", email.0.value);
+                        let how = if unique_addresses { "is imported without" } else { "shares" };
+                        let why = format!("{how} the email address {}, which {holder} has", email.0.value);
                         self.report.say(Verdict::Altered, &item.place, &item.what, why);
                     }
                     *holder == item.what || !unique_addresses
@@ -200,17 +204,19 @@ impl Plan {
         }
     }
 
-    /// Names it if the realm, whose access tokens have this algorithm, would not sign them with the key that services know.
+    /// Warns if the realm, whose access tokens use this algorithm, would not sign them with the key that services
+    /// already trust.
     pub(crate) fn check_algorithm(&mut self, own: &str) {
         if let Some(former) = self.signed_by.filter(|former| *former != own) {
             let why = format!(
-                "services don't know the key that signs them: woadctl realm update --access-token-alg {former}"
+                "services don't know the key that would sign them: run woadctl realm update --access-token-alg \
+                 {former}"
             );
             self.say(Verdict::Urgent, ("access tokens", own), why);
         }
     }
 
-    /// How much of each kind there is.
+    /// Summarises the number of records of each kind.
     pub(crate) fn found(&self) -> String {
         let mut counts: Vec<(&str, usize)> = Vec::new();
         for (stage, items) in &self.stages {
@@ -233,7 +239,7 @@ fn trim(value: &mut Value) {
     }
 }
 
-/// Takes out what is null or empty. Says whether anything is left.
+/// Removes null and empty values recursively. Returns whether anything is left.
 pub(super) fn prune(value: &mut Value) -> bool {
     match value {
         Value::Null => false,
@@ -250,18 +256,18 @@ pub(super) fn prune(value: &mut Value) -> bool {
     }
 }
 
-/// A body of the API, without what is null or empty. The error repeats no value.
+/// Deserializes an API body after removing null and empty values. The error never quotes a value.
 pub(super) fn typed<T: DeserializeOwned>(mut value: Value) -> Result<T, String> {
     prune(&mut value);
     serde_json::from_value(value).map_err(|error| {
         let text = error.to_string();
         let is_harmless = text.starts_with("unknown field") || text.starts_with("missing field");
         let first = text.split(", expected").next().filter(|_| is_harmless);
-        first.unwrap_or("a field has a value of another type than it should").to_owned()
+        first.unwrap_or("a field has a value of the wrong type").to_owned()
     })
 }
 
-/// `None` for an empty text.
+/// Wraps a text as a secret. Returns `None` if it is empty.
 pub(super) fn secret(text: &str) -> Option<Secret> {
     (!text.is_empty()).then(|| Secret(text.to_owned().into()))
 }
@@ -270,7 +276,7 @@ pub(super) fn base64(bytes: impl AsRef<[u8]>) -> String {
     BASE64_STANDARD.encode(bytes)
 }
 
-/// Whether it is a UUID as ids are written here.
+/// Returns whether a text is a UUID in the canonical form that Woad uses for IDs.
 pub(super) fn is_uuid(text: &str) -> bool {
     uuid::Uuid::try_parse(text).is_ok_and(|id| id.to_string() == text)
 }

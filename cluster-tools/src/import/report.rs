@@ -1,4 +1,4 @@
-//! The parity report: how much of each kind came along, and every row that did not, or not as it was.
+//! The import report: how many records of each kind were imported, and every row that was skipped or changed.
 
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -6,22 +6,22 @@ use woad_admin_api::import::State;
 
 use crate::table::columns;
 
-/// What a line says of its row. They are listed in this order.
+/// The outcome that a report line states for its row. Lines are listed in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub(crate) enum Verdict {
-    /// Somebody should act on it now.
+    /// An administrator should act on this now.
     #[serde(rename = "see to this")]
     Urgent,
-    /// It is not in the realm.
+    /// The row was not imported.
     #[serde(rename = "not carried")]
     NotCarried,
-    /// It is, but not as the source has it.
+    /// The row was imported, but differs from the source.
     #[serde(rename = "altered")]
     Altered,
-    /// An earlier run brought it, and what the realm has now stays.
+    /// An earlier run imported the row, and the realm's current version is kept.
     #[serde(rename = "kept")]
     Kept,
-    /// It is of no use here.
+    /// Woad has no use for the row.
     #[serde(rename = "left behind")]
     LeftBehind,
 }
@@ -29,9 +29,9 @@ pub(crate) enum Verdict {
 #[derive(Serialize)]
 struct Line {
     verdict: Verdict,
-    /// Where in the source: a table and a row's id, a file and a line.
+    /// The location in the source: a table and row ID, or a file and line.
     place: String,
-    /// What people call it.
+    /// A human-readable label for the row.
     what: String,
     why: String,
 }
@@ -45,7 +45,7 @@ struct Count {
     not_carried: u64,
 }
 
-/// See the module's documentation.
+/// The counts by kind, and a line for every row that was skipped or changed.
 #[derive(Default)]
 pub(crate) struct Report {
     counts: Vec<Count>,
@@ -53,7 +53,7 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// Adds a line. None of its texts may hold a secret.
+    /// Adds a line. None of its texts may contain a secret.
     pub(crate) fn say(&mut self, verdict: Verdict, place: &str, what: &str, why: impl Into<String>) {
         self.lines.push(Line { verdict, place: place.to_owned(), what: what.to_owned(), why: why.into() });
     }
@@ -72,19 +72,19 @@ impl Report {
         } += 1;
     }
 
-    /// Rows that are not in the realm.
+    /// Returns the number of rows that could not be imported.
     pub(crate) fn missing(&self) -> usize {
         self.lines.iter().filter(|line| line.verdict == Verdict::NotCarried).count()
     }
 
-    /// Whether the realm had some of the people already.
+    /// Returns whether some of the users already existed in the realm.
     pub(crate) fn met_people(&self) -> bool {
         self.counts.iter().any(|count| count.kind == "people" && count.there + count.kept != 0)
     }
 
-    /// For programs.
+    /// Sorts the lines and returns the report as JSON.
     pub(crate) fn sorted(&mut self, dry_run: bool) -> Value {
-        // Requests end in any order. Shorter first, so that row 9 comes before row 10.
+        // Requests complete in any order. Shorter locations sort first, so that row 9 comes before row 10.
         let order = |line: &Line| {
             let table = line.place.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
             (line.verdict, table, line.place.len(), line.place.clone(), line.what.clone())
@@ -93,11 +93,11 @@ impl Report {
         json!({ "dry_run": dry_run, "counts": self.counts, "lines": self.lines })
     }
 
-    /// For people.
+    /// Renders the JSON report as text.
     pub(crate) fn table(report: &Value) -> String {
         let rows = |name, members: &[&str]| crate::table::rows(report, name, members);
         let mut out = String::new();
-        // One to a line, and never cut: people work through these.
+        // One entry per line, never truncated, because operators work through these.
         for line in rows("lines", &["verdict", "place", "what", "why"]) {
             let [verdict, place, what, why] = line.as_slice() else { continue };
             let named = [place, what].into_iter().filter(|text| !["", "-"].contains(&text.as_str()));
@@ -106,6 +106,6 @@ impl Report {
         let carried = if crate::table::is(report, "dry_run") { "WOULD BE CARRIED" } else { "CARRIED" };
         let counts = rows("counts", &["kind", "carried", "there", "kept", "not_carried"]);
         out.push_str(if out.is_empty() { "" } else { "\n" });
-        out + &columns(&["KIND", carried, "WERE THERE", "KEPT AS THEY ARE HERE", "REFUSED"], &counts)
+        out + &columns(&["KIND", carried, "ALREADY PRESENT", "KEPT UNCHANGED", "REFUSED"], &counts)
     }
 }

@@ -1,4 +1,4 @@
-//! People and groups of a running SCIM server, page by page. SCIM never tells passwords.
+//! Imports users and groups from a running SCIM server, page by page. SCIM never returns passwords.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -23,21 +23,21 @@ const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 
 #[derive(Args)]
 pub(crate) struct ScimArgs {
-    /// The address below which the server has /Users and /Groups.
+    /// Base URL of the SCIM server, under which it serves /Users and /Groups.
     #[arg(long, value_name = "URL", value_parser = web::address)]
     from: Url,
-    /// A file with a bearer token that may read there; - for standard input.
+    /// File with a bearer token that has read access to the server; - for standard input.
     #[arg(long, value_name = "FILE")]
     bearer_file: PathBuf,
-    /// The authorities of that server's certificate, in PEM. Default: those of this machine.
+    /// CA certificates for verifying the server, in PEM format. Default: this machine's trust store.
     #[arg(long, value_name = "FILE")]
     server_ca_file: Option<PathBuf>,
-    /// How many are asked for at once.
+    /// Number of resources to request per page.
     #[arg(long, value_name = "NUMBER", default_value_t = 100, value_parser = clap::value_parser!(u16).range(1..))]
     page_size: u16,
 }
 
-/// Names of attributes are the same in any letter case (RFC 7643 §2.1).
+/// Returns an attribute. Attribute names are case-insensitive (RFC 7643 §2.1).
 fn part<'a>(of: &'a Value, name: &str) -> &'a Value {
     let found = of.as_object().and_then(|all| all.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)));
     found.map_or(&Value::Null, |(_, value)| value)
@@ -51,18 +51,19 @@ fn each<'a>(of: &'a Value, name: &str) -> impl Iterator<Item = &'a Value> + use<
     part(of, name).as_array().into_iter().flatten()
 }
 
-/// Some servers write booleans as text.
+/// Reads a boolean attribute. Some servers write booleans as strings.
 fn flag(of: &Value, name: &str) -> Option<bool> {
     part(of, name).as_bool().or_else(|| text(of, name).to_lowercase().parse().ok())
 }
 
 fn time(of: &Value, name: &str) -> Option<u64> {
     let ms = |at: jiff::Timestamp| u64::try_from(at.as_millisecond()).ok();
-    // What is no time has passed.
+    // An invalid time is treated as one in the past.
     Some(text(of, name)).filter(|text| !text.is_empty()).map(|text| text.parse().ok().and_then(ms).unwrap_or(1).max(1))
 }
 
-/// All resources of a kind. A server that gives fewer than it counts is an error: people would be left out in silence.
+/// Fetches all resources of a type. Fails if the server returns fewer than it counts, because users would otherwise be
+/// omitted silently.
 async fn all(client: &Client, (args, token): (&ScimArgs, &str), kind: &'static str) -> Result<Vec<Value>, Failure> {
     let (mut all, mut ids, progress) = (Vec::new(), BTreeSet::new(), Progress::new(note));
     let (address, mut start) = (format!("{}/{kind}", args.from.as_str().trim_end_matches('/')), 1);
@@ -78,7 +79,7 @@ async fn all(client: &Client, (args, token): (&ScimArgs, &str), kind: &'static s
         let total = page.as_ref().and_then(|page| part(page, "totalResults").as_u64());
         let Some((page, total)) = page.zip(total) else {
             return Err(Failure::Stopped(format!(
-                "{address} answers {status}, and with no list of SCIM; nothing was written"
+                "{address} returned {status} without a SCIM list response; nothing was written"
             )));
         };
         let before = all.len();
@@ -90,12 +91,12 @@ async fn all(client: &Client, (args, token): (&ScimArgs, &str), kind: &'static s
             return Ok(all);
         }
         if all.len() == before {
-            return Err(Failure::Stopped(format!("{address} counts {total}, and gives {before}; nothing was written")));
+            return Err(Failure::Stopped(format!("{address} reports {total} resources but returned {before}; nothing was written")));
         }
     }
 }
 
-/// Of each entry of a list, these members under our names.
+/// Maps each entry of a multi-valued attribute, renaming the given sub-attributes to Woad's field names.
 fn entries(of: &Value, name: &str, members: &[(&str, &str)]) -> Value {
     let entry = |one: &Value| {
         let mut entry: serde_json::Map<_, _> =
@@ -141,7 +142,7 @@ fn fields(user: &Value) -> Value {
     })
 }
 
-/// What INDIGO IAM's extension says that they are known by.
+/// Adds a user's certificates, SSH keys and linked accounts from INDIGO IAM's schema extension.
 fn identities(plan: &mut Plan, named: Named<'_>, key: &str, indigo: &Value) {
     let owned = |one: &Value, name| text(one, name).to_owned();
     let primary = |one| flag(one, "primary") == Some(true);
@@ -174,7 +175,7 @@ fn identities(plan: &mut Plan, named: Named<'_>, key: &str, indigo: &Value) {
     }
 }
 
-/// Adds the groups, whose names are paths, and those above them that the server does not have.
+/// Adds the groups, whose names are paths, and any parent groups that the server does not have.
 fn groups(plan: &mut Plan, all: &[Value], key: impl Fn(&str, &str) -> String) {
     let path = |group| text(group, "displayName").trim_matches('/');
     let by_path: BTreeMap<&str, &str> = all.iter().map(|group| (path(group), text(group, "id"))).collect();
@@ -201,15 +202,15 @@ fn groups(plan: &mut Plan, all: &[Value], key: impl Fn(&str, &str) -> String) {
     }
 }
 
-/// Reads all.
+/// Fetches all users and groups, and builds the import plan.
 ///
 /// # Errors
-/// When the server does not give all of it.
+/// When the server does not return all of them.
 pub(crate) async fn plan(args: &ScimArgs) -> Result<Plan, Failure> {
     let (client, token) = (web::client(args.server_ca_file.as_deref(), None)?, input::text(&args.bearer_file)?);
     let (users, teams) =
         (all(&client, (args, token.trim()), "Users").await?, all(&client, (args, token.trim()), "Groups").await?);
-    // Ids that are no UUIDs are those of one server alone.
+    // IDs that are not UUIDs are unique only within one server.
     let key =
         |kind: &str, id: &str| if is_uuid(id) { format!("{kind}:{id}") } else { format!("{kind}:{} {id}", args.from) };
     let mut plan = Plan::default();
@@ -217,7 +218,7 @@ pub(crate) async fn plan(args: &ScimArgs) -> Result<Plan, Failure> {
     for user in &users {
         let (named, own) = (("Users", text(user, "userName")), key("person", text(user, "id")));
         if !is_uuid(text(user, "id")) {
-            plan.say(Verdict::Altered, named, "has another id here: the old one is no UUID");
+            plan.say(Verdict::Altered, named, "gets a new id, because the old one is not a UUID");
         }
         let signed_ms = time(part(user, INDIGO), "aupSignatureTime").unwrap_or_default();
         let rest = FormerPerson {
@@ -227,7 +228,7 @@ pub(crate) async fn plan(args: &ScimArgs) -> Result<Plan, Failure> {
         };
         plan.person(named, &own, fields(user), rest);
         identities(&mut plan, named, &own, part(user, INDIGO));
-        // Some servers tell memberships only here, others only with the group.
+        // Some servers list memberships only on the user, others only on the group.
         for group in each(user, "groups") {
             plan.membership(
                 ("Users", &format!("{}: {}", named.1, text(group, "display"))),

@@ -1,4 +1,4 @@
-//! Sending a plan to a node, some records at a time. Whatever breaks off, the same plan goes on from there.
+//! Sends a plan to a node in batches. After any interruption, sending the same plan again continues the import.
 
 use std::collections::BTreeSet;
 
@@ -12,33 +12,33 @@ use crate::admin::{Admin, Call};
 use crate::failure::Failure;
 use crate::import::records::Progress;
 
-/// An import into a realm.
+/// Sends an import plan to a realm.
 pub(crate) struct Sender<'a> {
     pub(crate) admin: &'a Admin,
     pub(crate) realm: &'a str,
-    /// Requests under way at once.
+    /// The maximum number of concurrent requests.
     pub(crate) at_once: usize,
     pub(crate) dry_run: bool,
     pub(crate) progress: &'a Progress,
 }
 
-/// Whether the node has to compute a password's hash for it, which takes longer than all the rest.
+/// Returns whether the node must hash a password for this record, which takes longer than everything else.
 fn is_slow(item: &Item) -> bool {
     matches!(&item.record.thing, Thing::Person(person) if person.fields.password.is_some())
 }
 
-/// Whether it is about these records, and not about the caller, the realm or the cluster.
+/// Returns whether an error is about the records sent, and not about the caller, the realm or the cluster.
 fn is_about_records(failure: &Failure) -> bool {
     matches!(failure, Failure::Refused { status: 400 | 413, .. })
 }
 
 impl Sender<'_> {
-    /// Sends all, and adds what became of it to the plan's report.
+    /// Sends all records, and adds their outcomes to the plan's report.
     ///
     /// # Errors
-    /// When the node can't be reached, or refuses the caller or the realm. The report has what was done until then.
+    /// When the node can't be reached, or rejects the caller or the realm. The report covers what was done until then.
     pub(crate) async fn run(&self, plan: &mut Plan) -> Result<(), Failure> {
-        // In a dry run: the keys of what would be there by now.
+        // In a dry run, the keys of the records that would exist by now.
         let mut planned = BTreeSet::new();
         for (stage, items) in &plan.stages {
             self.progress.begin(stage.kind, Some(items.len() as u64));
@@ -83,7 +83,8 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Records that are too much for one transaction, or of which one is not understood, are sent again one by one.
+    /// Sends a batch. If it is too large for one transaction, or one of its records is invalid, sends the records again
+    /// one by one.
     async fn batch(&self, items: &[Item]) -> Result<Vec<Outcome>, Failure> {
         match self.request(items).await {
             Err(failure) if is_about_records(&failure) => {}

@@ -1,4 +1,5 @@
-//! The database of VOMS Admin, mapped as INDIGO IAM's importer maps it: a role is an optional group below the one that it is held in.
+//! Imports the database of VOMS Admin, with the same mapping as INDIGO IAM's importer: a role becomes an optional
+//! subgroup of the group in which it is held.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,17 +18,18 @@ use crate::failure::Failure;
 pub(crate) struct VomsArgs {
     #[command(flatten)]
     dump: DumpArgs,
-    /// The generic attribute that has people's user names, such as nickname. Default, and without it: voms.ID.
+    /// Generic attribute that holds the user names, such as nickname. Without this option, or for users without the
+    /// attribute, the user name is voms.ID.
     #[arg(long, value_name = "NAME")]
     user_name_attribute: Option<String>,
 }
 
-/// Tables that are carried, or tell how others are.
+/// Tables that are imported, or that are needed to interpret others.
 const READ: &str = "usr certificate ca groups roles m attributes usr_attrs group_attrs role_attrs aup aup_version aup_acc_record admins acl2 \
     acl2_permissions req requester_info vo_membership_req group_membership_req role_membership_req certificate_request membership_rem_req version";
-/// Every right that there is.
+/// The bit mask of all ACL permissions.
 const ALL_RIGHTS: u64 = 16_383;
-/// How the names of administrators begin who are no people.
+/// The DN prefix of the built-in administrators, which are not users.
 const SYSTEM: &str = "/O=VOMS/O=System/";
 
 const SCHEMA: Schema = Schema {
@@ -43,7 +45,7 @@ const SCHEMA: Schema = Schema {
     has_timestamps: |_| false,
 };
 
-/// The tables that others refer to.
+/// The dump, with indexes of the tables that others refer to.
 struct Vo<'a> {
     dump: &'a Dump,
     name: &'a str,
@@ -56,7 +58,7 @@ struct Vo<'a> {
     certificates: Index<'a>,
 }
 
-/// Groups are known by their FQAN.
+/// Returns the plan key of a group, which is based on its FQAN.
 fn group_key(fqan: &str) -> String {
     format!("group:voms:{fqan}")
 }
@@ -84,7 +86,7 @@ impl<'a> Vo<'a> {
         }
     }
 
-    /// The number of the one person who has this certificate.
+    /// Returns the row ID of the user who has this certificate, if there is exactly one.
     fn holder(&self, subject: &str, issuer: &str) -> Option<&'a str> {
         let all = self
             .certificates
@@ -95,7 +97,7 @@ impl<'a> Vo<'a> {
         holders.pop_first().filter(|_| holders.is_empty())
     }
 
-    /// Of a group, or of a role in it; `None`: the dump lacks one of them.
+    /// Returns the FQAN of a group, or of a role in it. Returns `None` if the dump lacks the group or the role.
     fn fqan(&self, group: &str, role: &str) -> Option<String> {
         let group = self.groups.one(group)?.text("dn");
         Some(if role.is_empty() {
@@ -121,16 +123,16 @@ fn groups(plan: &mut Plan, vo: &Vo<'_>) {
         vo.dump.rows("m").map(|row| (row.text("gid"), row.text("rid"))).filter(|(_, role)| !role.is_empty()).collect();
     for (number, role) in plain.chain(held.iter().copied()) {
         let Some((fqan, row)) = vo.fqan(number, role).zip(vo.groups.one(number)) else { continue };
-        // By name: the root's parent is the root itself.
+        // Derive the parent from the name, because the root group is stored as its own parent.
         let (above, leaf) = fqan.rsplit_once('/').unwrap_or_default();
         let (name, named) = (leaf.strip_prefix("Role=").unwrap_or(leaf), (&*row.place("gid"), fqan.as_str()));
         let own = if role.is_empty() { &of_groups } else { &of_roles };
         let attributes = vo.attributes(own.all(number).iter().copied().filter(|row| row.text("r_id") == role));
         if !attributes.is_empty() {
             let why = if role.is_empty() {
-                "its generic attributes are copied to today's members, and don't come and go with the membership"
+                "its generic attributes are copied to the current members, and do not follow later membership changes"
             } else {
-                "its generic attributes stay with its group, and are in no attribute certificate"
+                "its generic attributes stay on its group, and appear in no attribute certificate"
             };
             plan.say(Verdict::Altered, named, why);
         }
@@ -139,9 +141,9 @@ fn groups(plan: &mut Plan, vo: &Vo<'_>) {
             "description": role.is_empty().then(|| row.text("description")),
             "labels": (!role.is_empty()).then(|| json!([{ "name": "voms.role" }, { "name": "wlcg.optional-group" }])),
         });
-        // One name for two would give the members of one what the other's have.
+        // Merging a role and a group with the same name would give the members of each the access of the other.
         if !role.is_empty() && plan.has(&group_key(&format!("{above}/{name}"))) {
-            plan.refuse(named, "a group there has the same name as this role");
+            plan.refuse(named, "a sibling group has the same name as this role");
             continue;
         }
         match typed(group) {
@@ -150,7 +152,7 @@ fn groups(plan: &mut Plan, vo: &Vo<'_>) {
         }
     }
     let unheld = vo.dump.rows("role_attrs").filter(|row| !held.contains(&(row.text("g_id"), row.text("r_id"))));
-    plan.leave("role_attrs", unheld.count(), "nobody holds these roles");
+    plan.leave("role_attrs", unheld.count(), "no user holds these roles");
     let mut memberships: Vec<_> = vo.dump.rows("m").collect();
     memberships.sort_by_key(|row| row.number("userid"));
     for row in memberships {
@@ -160,7 +162,7 @@ fn groups(plan: &mut Plan, vo: &Vo<'_>) {
     }
 }
 
-/// Adds the rules of use; answers with the number of their version.
+/// Adds the acceptable use policy (AUP). Returns the row ID of its active version.
 fn rules<'a>(plan: &mut Plan, vo: &Vo<'a>) -> Option<&'a str> {
     let version = vo.dump.rows("aup_version").find(|row| row.is("active"))?;
     let days = vo
@@ -171,7 +173,7 @@ fn rules<'a>(plan: &mut Plan, vo: &Vo<'a>) -> Option<&'a str> {
     let (url, text) = (version.text("url").to_owned(), version.text("text").to_owned());
     let rules = SetRules { url: Some(url), text: Some(text), validity_days: days, ..SetRules::default() };
     let thing = Thing::Rules { rules, since_ms: version.time("lastforcedreacceptancetime") };
-    plan.add((&version.place("id"), "the rules of use"), format!("rules:voms:{}", vo.name), thing);
+    plan.add((&version.place("id"), "the acceptable use policy"), format!("rules:voms:{}", vo.name), thing);
     Some(version.text("id"))
 }
 
@@ -184,7 +186,7 @@ fn people(plan: &mut Plan, vo: &Vo<'_>, args: &VomsArgs, labelled: &BTreeMap<(St
         let (number, own) = (row.text("userid"), attributes.all(row.text("userid")));
         let chosen = own.iter().find(|one| Some(vo.attribute_name(**one)) == args.user_name_attribute.as_deref());
         let chosen = chosen.map(|one| one.text("a_value")).filter(|name| !name.is_empty());
-        // Attribute certificates have a person's attributes alone, each name once.
+        // Attribute certificates contain only the user's own attributes, each name once.
         let (groups, mut names) = (memberships.texts(number, "gid"), BTreeSet::new());
         let all = own.iter().chain(groups.iter().flat_map(|group| of_groups.all(group))).copied();
         let attributes = vo.attributes(all.filter(|one| names.insert(one.text("a_id"))));
@@ -224,7 +226,8 @@ fn people(plan: &mut Plan, vo: &Vo<'_>, args: &VomsArgs, labelled: &BTreeMap<(St
     for row in all {
         let (number, place) = (row.text("usr_id"), row.place("id"));
         let what = format!("{}: {}", vo.called(number), row.text("subject_string"));
-        // VOMS Admin suspends a person's certificates with them, for the same reason. These count again when the person does.
+        // VOMS Admin suspends a user's certificates together with the user, with the same reason code. These become
+        // valid again when the user is resumed.
         let with_person = |person: Row<'_>| {
             person.is("suspended") && person.text("suspension_reason_code") == row.text("suspension_reason_code")
         };
@@ -236,7 +239,8 @@ fn people(plan: &mut Plan, vo: &Vo<'_>, args: &VomsArgs, labelled: &BTreeMap<(St
     }
 }
 
-/// Who has all rights in the VO's own group administers the realm; who has them in another manages that.
+/// Adds administrators and group managers. Full permissions on the VO's root group make a realm administrator; full
+/// permissions on another group make a manager of that group.
 fn administrators(plan: &mut Plan, vo: &Vo<'_>) {
     let (lists, rights) = (vo.dump.by("acl2", "acl_id"), vo.dump.by("acl2_permissions", "admin_id"));
     let mut holders: BTreeMap<String, Vec<&str>> = BTreeMap::new();
@@ -261,7 +265,7 @@ fn administrators(plan: &mut Plan, vo: &Vo<'_>) {
         if !all.is_empty() && people.is_empty() {
             plan.refuse(named, "no member has this certificate or this role");
         } else if !is_root && all.iter().any(|right| !is_whole(&right)) {
-            plan.refuse(named, "rights that are less than all over a group have no counterpart here");
+            plan.refuse(named, "partial permissions on a group have no equivalent in Woad");
         }
         for person in people.into_iter().map(|number| vo.person_key(number)) {
             if is_root {
@@ -282,7 +286,7 @@ fn requests(plan: &mut Plan, vo: &Vo<'_>) {
     let requesters = vo.dump.by("requester_info", "id");
     let (decided, open): (Vec<_>, Vec<_>) =
         vo.dump.rows("req").partition(|row| ["APPROVED", "REJECTED"].contains(&row.text("status")));
-    plan.leave("req", decided.len(), "these requests are decided");
+    plan.leave("req", decided.len(), "these requests have already been decided");
     for row in open {
         let (id, who) = (row.text("request_id"), requesters.one(row.text("requester_info_id")));
         let text = |column| who.map_or("", |who| who.text(column));
@@ -317,15 +321,16 @@ fn requests(plan: &mut Plan, vo: &Vo<'_>) {
             };
             plan.add(named, key, Thing::Application(Box::new(application)));
         } else {
-            plan.refuse(named, "only confirmed applications, and members' requests for groups and roles, come along: it has to be made again");
+            plan.refuse(named, "only confirmed registration requests, and members' requests for groups and roles, \
+                are imported: it must be submitted again");
         }
     }
 }
 
-/// Reads all. `labelled` has the ids of the realm's people by the names and values of their labels.
+/// Reads the dump and builds the import plan. `labelled` maps label names and values to the IDs of the realm's users.
 ///
 /// # Errors
-/// When the dump can't be read, or is none of VOMS Admin.
+/// When the dump can't be read, or is not from VOMS Admin.
 pub(crate) fn plan(args: &VomsArgs, labelled: &BTreeMap<(String, String), String>) -> Result<Plan, Failure> {
     let dump = &args.dump.read(&SCHEMA)?;
     let root = dump.rows("groups").find_map(|row| row.text("dn").strip_prefix('/').filter(|name| !name.contains('/')));
@@ -333,7 +338,7 @@ pub(crate) fn plan(args: &VomsArgs, labelled: &BTreeMap<(String, String), String
     let vo = Vo {
         dump,
         name: name.ok_or_else(|| {
-            Failure::Stopped("the dump has no people, or no groups: was it made with --no-data?".to_owned())
+            Failure::Stopped("the dump has no users or no groups: was it created with --no-data?".to_owned())
         })?,
         people: dump.by("usr", "userid"),
         authorities: dump.by("ca", "cid"),
@@ -349,8 +354,8 @@ pub(crate) fn plan(args: &VomsArgs, labelled: &BTreeMap<(String, String), String
     requests(&mut plan, &vo);
     for (name, table) in dump.tables.iter().filter(|(name, _)| !READ.split(' ').any(|read| read == *name)) {
         let why = match name.as_str() {
-            "audit_event" | "audit_event_data" => "keep the dump for as long as you have to keep these",
-            "managers" | "managers_groups" => "these addresses got mail about a group; here its managers do",
+            "audit_event" | "audit_event_data" => "keep the dump for as long as you must retain these audit events",
+            "managers" | "managers_groups" => "these addresses received email about a group; in Woad, the group's managers do",
             _ => "the old server's own bookkeeping",
         };
         plan.leave(name, table.count, why);

@@ -1,4 +1,4 @@
-//! An operations socket with answers made up beforehand.
+//! A fake operations socket with canned responses.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::os::unix::net::{UnixListener, UnixStream};
@@ -8,10 +8,10 @@ use std::thread;
 
 use tempfile::TempDir;
 
-/// Requests as they came: start line without the version, and body.
+/// The requests received, each as its request line without the HTTP version, and its body.
 type Seen = Arc<Mutex<Vec<(String, String)>>>;
 
-/// An answer's headers, status and body.
+/// A response's headers, status and body.
 type Answer = (String, u16, String);
 
 pub(crate) struct FakeNode {
@@ -21,22 +21,22 @@ pub(crate) struct FakeNode {
 }
 
 impl FakeNode {
-    /// Answers everything alike.
+    /// Starts a node that gives the same response to every request.
     pub(crate) fn answering(status: u16, body: &str) -> Self {
         Self::answering_each(&[(status, body)])
     }
 
-    /// Answers one after the other, the last one for ever.
+    /// Starts a node that gives these responses in order, and then repeats the last one.
     pub(crate) fn answering_each(answers: &[(u16, &str)]) -> Self {
         Self::start(answers.iter().map(|(status, body)| Some((String::new(), *status, (*body).to_owned()))).collect())
     }
 
-    /// Answers everything alike, from a state that is so many seconds old.
+    /// Starts a node that gives the same response to every request, from a state that is this many seconds old.
     pub(crate) fn aged(seconds: u64, body: &str) -> Self {
         Self::start(vec![Some((format!("age: {seconds}\r\n"), 200, body.to_owned()))])
     }
 
-    /// Reads requests and answers none.
+    /// Starts a node that reads requests and closes the connection without responding.
     pub(crate) fn hanging_up() -> Self {
         Self::start(vec![None])
     }

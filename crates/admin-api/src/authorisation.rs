@@ -1,4 +1,4 @@
-//! Roles and policies of applications, receivers of events, reports, reviews and organisations.
+//! Application roles and policies, event subscriptions, reports, access reviews and organisations.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,110 +7,110 @@ use serde_json::Value;
 use crate::endpoint::endpoints;
 use crate::policy::Policy;
 
-/// A role of an application, for a person or for everybody in a group.
+/// An assignment of an application role to a user, or to all members of a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Assignment {
-    /// As `wiki/editor`.
+    /// The role, such as `wiki/editor`.
     pub role: String,
-    /// The person, by id or user name.
+    /// The user, by ID or user name.
     pub user: Option<String>,
-    /// The group, by id or full name.
+    /// The group, by ID or full name.
     pub group: Option<String>,
-    /// From when, ms since 1970; without it, at once.
+    /// Start time, in ms since the Unix epoch. Default: immediately.
     pub starts_ms: Option<u64>,
-    /// Until when; without it, for ever.
+    /// End time, in ms since the Unix epoch. Default: no expiry.
     pub ends_ms: Option<u64>,
 }
 
-/// A change of scope policies that is only tried.
+/// A scope policy change to simulate without applying it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScopePolicyTrial {
-    /// The id of a policy that would be replaced or deleted.
+    /// The ID of a policy that would be replaced or deleted.
     pub without: Option<u64>,
-    /// A policy that would be made, or take that one's place.
+    /// A policy that would be created, or would replace the one in `without`.
     pub with: Option<Policy>,
 }
 
-/// An answer in a review campaign.
+/// A decision in an access review.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReviewAnswer {
-    /// Whose access it is, by id or user name.
+    /// The user whose access is reviewed, by ID or user name.
     pub user: Option<String>,
-    /// Or the group that has the role, by id or full name.
+    /// The group that holds the role, by ID or full name. An alternative to `user`.
     pub group: Option<String>,
-    /// The role, as `wiki/editor`; none in a campaign about a group.
+    /// The role, such as `wiki/editor`. Omitted in a review of a group's members.
     pub role: Option<String>,
-    /// Whether it stays. Otherwise it is withdrawn at once.
+    /// Whether to keep the access. If false, it is revoked immediately.
     pub keep: bool,
 }
 
-/// A later end for a review campaign.
+/// A later deadline for an access review.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExtendReviewRequest {
-    /// The new end, ms since 1970.
+    /// The new deadline, in ms since the Unix epoch.
     pub ends_ms: u64,
 }
 
-// The bodies that are a `Value` here are types of the domain, which the OpenAPI document describes.
+// Bodies declared as `Value` here are domain types, which the OpenAPI document describes.
 endpoints! {
-    /// List the roles of applications.
+    /// List application roles.
     ROLES: Get "/v1/realms/{realm}/application-roles" {"application" "stale"};
-    /// Make a role of an application, or replace what it is.
+    /// Create or replace an application role.
     DEFINE_ROLE: Put "/v1/realms/{realm}/application-roles" [Required Value] {"role"};
-    /// Delete a role of an application.
+    /// Delete an application role.
     DELETE_ROLE: Delete "/v1/realms/{realm}/application-roles" {"role"};
-    /// Give a role of an application to a person or a group.
+    /// Grant an application role to a user or a group.
     GRANT: Post "/v1/realms/{realm}/application-roles/assignments" [Required Assignment];
-    /// Take a role of an application from a person or a group.
+    /// Revoke an application role from a user or a group.
     WITHDRAW: Delete "/v1/realms/{realm}/application-roles/assignments" {"role" "user" "group"};
-    /// List the roles that wait for a second administrator.
+    /// List the role assignments that await approval by a second administrator.
     PROPOSALS: Get "/v1/realms/{realm}/application-roles/proposals" {"stale"};
-    /// Give a role as it was proposed.
+    /// Approve a proposed role assignment.
     APPROVE: Post "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
-    /// Drop the proposal of a role.
+    /// Reject a proposed role assignment.
     TURN_DOWN: Delete "/v1/realms/{realm}/application-roles/proposals" {"role" "user"};
-    /// Show the files of an application's policies.
+    /// Show an application's policy files.
     POLICIES: Get "/v1/realms/{realm}/clients/{client}/policies" {"version" "stale"};
-    /// Check a change of an application's policies, and put it into force as a new version.
+    /// Validate a change to an application's policies and activate it as a new version.
     SAVE_POLICIES: Patch "/v1/realms/{realm}/clients/{client}/policies" [Required Value];
     /// List the versions of an application's policies.
     POLICY_VERSIONS: Get "/v1/realms/{realm}/clients/{client}/policies/versions" {"stale"};
-    /// Report who would gain or lose what by a change of an application's policies.
+    /// Report who would gain or lose which access after a change to an application's policies.
     TRY_POLICIES: Post "/v1/realms/{realm}/clients/{client}/policies/dry-run" [Required Value] {"after"};
-    /// Report who would gain or lose which scopes by a change of a scope policy.
+    /// Report who would gain or lose which scopes after a change to a scope policy.
     TRY_SCOPE_POLICY: Post "/v1/realms/{realm}/scope-policy-dry-run" [Required ScopePolicyTrial] {"after"};
-    /// List the receivers of events, and how each fares.
+    /// List event subscriptions with their delivery status.
     RECEIVERS: Get "/v1/realms/{realm}/receivers" {"stale"};
-    /// Make a receiver of events, or replace its settings.
+    /// Create an event subscription or replace its settings.
     SET_RECEIVER: Put "/v1/realms/{realm}/receivers/{receiver}" [Required Value];
-    /// Delete a receiver of events.
+    /// Delete an event subscription.
     DELETE_RECEIVER: Delete "/v1/realms/{realm}/receivers/{receiver}";
-    /// Go on sending to a receiver: where it stopped, or from another position.
+    /// Resume delivery for an event subscription, from where it stopped or from another position.
     SWITCH_ON: Post "/v1/realms/{realm}/receivers/{receiver}/on" [Optional Value];
-    /// Send nothing more to a receiver.
+    /// Stop delivery for an event subscription.
     SWITCH_OFF: Post "/v1/realms/{realm}/receivers/{receiver}/off";
-    /// Make a report, or its next page.
+    /// Generate a report, or its next page.
     REPORT: Get "/v1/realms/{realm}/reports/{report}" {"user" "group" "application" "role" "scope" "at_ms" "days" "review" "receiver" "after"};
-    /// List the review campaigns.
+    /// List access reviews.
     REVIEWS: Get "/v1/realms/{realm}/reviews" {"stale"};
-    /// Begin a review campaign.
+    /// Start an access review.
     CREATE_REVIEW: Post "/v1/realms/{realm}/reviews" [Required Value];
-    /// Confirm or withdraw one access of a campaign.
+    /// Confirm or revoke one item of an access review.
     ANSWER: Post "/v1/realms/{realm}/reviews/{review}/answers" [Required ReviewAnswer];
-    /// Give a campaign a later end. A held campaign takes answers again.
+    /// Extend the deadline of an access review. A review on hold accepts decisions again.
     EXTEND_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/extend" [Required ExtendReviewRequest];
-    /// Close a campaign without withdrawing what is unanswered.
+    /// Close an access review without revoking undecided access.
     CANCEL_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/cancel";
-    /// Let a held campaign withdraw what is unanswered.
+    /// Allow an access review on hold to revoke undecided access.
     APPROVE_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/approve";
-    /// List the organisations.
+    /// List organisations.
     ORGANISATIONS: Get "/v1/realms/{realm}/organisations" {"stale"};
-    /// Make a group an organisation, or replace what it has as one.
+    /// Turn a group into an organisation, or replace its organisation settings.
     SET_ORGANISATION: Put "/v1/realms/{realm}/organisations" [Required Value] {"group"};
-    /// End an organisation. Its group and all accounts stay.
+    /// Delete an organisation. Its group and all accounts are kept.
     DELETE_ORGANISATION: Delete "/v1/realms/{realm}/organisations" {"group" "keep_identity_manager"};
 }

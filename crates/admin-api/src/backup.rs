@@ -1,55 +1,55 @@
-//! Backups.
+//! Backup endpoints and status.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// The options of a backup.
+/// Options for an on-demand backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateBackup {
-    /// Further recipients (`age1…`) who can open it, beside the cluster's recovery bundle.
+    /// Additional recipients (`age1…`) that can decrypt the backup, besides the cluster's recovery bundle.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub recipients: Vec<String>,
 }
 
-/// How the schedule of backups is getting on, as the node that runs it knows. Nodes send it to each other, so fields are only
-/// ever added.
+/// The status of scheduled backups, as reported by the node that runs the schedule. Nodes exchange this structure, so
+/// fields may only be added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct BackupStatus {
     /// The node that runs the schedule.
     pub node: u64,
-    /// Where the backups lie.
+    /// The backup target.
     pub place: String,
-    /// The newest backup.
+    /// The name of the latest backup.
     pub newest: Option<String>,
-    /// Cluster time of its state, ms.
+    /// Cluster time of the state in the latest backup, in ms.
     pub newest_ms: Option<u64>,
-    /// Cluster time of the state of the newest backup that was read completely and found whole, ms.
+    /// Cluster time of the state in the latest backup that was read back in full and verified, in ms.
     pub verified_ms: Option<u64>,
-    /// The last log entry that is saved.
+    /// The index of the last log entry that has been saved.
     pub saved_index: u64,
-    /// The last moment to which the cluster can be restored, as found at the place; cluster time, ms.
+    /// The latest time to which the cluster can be restored, according to the backup target. Cluster time, in ms.
     pub saved_ms: Option<u64>,
-    /// When nothing was left to save: what was written since is lost with all nodes. By the node's clock, ms.
+    /// The last time at which nothing was left to save. Later writes are lost if all nodes are lost. Node clock, in ms.
     pub complete_ms: Option<u64>,
-    /// Why backups fail; empty: they don't.
+    /// The error with which backups fail. Empty if they succeed.
     pub backup_fault: String,
-    /// Why the log isn't saved; empty: it is.
+    /// The error with which saving the log fails. Empty if it succeeds.
     pub log_fault: String,
-    /// When the last restore drill of the cluster ended that succeeded, cluster time, ms.
+    /// The time at which the cluster's last successful restore drill finished. Cluster time, in ms.
     pub drilled_ms: Option<u64>,
-    /// Why it is not known that the backups can be restored; empty: it is known, or nobody asked for drills.
+    /// The reason why the backups are not proven to be restorable. Empty if they are, or if no drills are configured.
     pub drill_fault: String,
-    /// Since when something fails, by the node's clock, ms.
+    /// The time at which the current failure began. Node clock, in ms.
     pub failing_since_ms: Option<u64>,
 }
 
 endpoints! {
-    /// Makes a backup and sends its objects, sealed, as they are ready
+    /// Create a backup and stream its sealed objects as they become ready
     CREATE: Post "/v1/backups" [Optional CreateBackup];
-    /// Shows the keys that open this cluster's backups
+    /// Show the keys that decrypt this cluster's backups
     KEYS: Get "/v1/backups/keys";
 }

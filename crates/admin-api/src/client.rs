@@ -1,4 +1,4 @@
-//! Clients of a realm. Their fields are those of INDIGO's client object.
+//! A realm's clients. Their fields are those of INDIGO IAM's client object.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,26 +8,27 @@ use crate::endpoint::endpoints;
 use crate::fields::fields;
 use crate::object::Object;
 
-/// Fields by INDIGO's names.
+/// Client fields, keyed by their INDIGO IAM names.
 pub type ClientFields = Map<String, Value>;
 
-/// The kind of an application, which gives a new client its defaults. Fields that are named override them.
+/// The type of application, which determines a new client's defaults. Explicit fields override the defaults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum Template {
-    /// A web server, which keeps a secret: `authorization_code`, `refresh_token`, `client_secret_basic`.
+    /// A server-side web application that can keep a secret: `authorization_code`, `refresh_token`,
+    /// `client_secret_basic`.
     Web,
-    /// An application in the browser: `authorization_code`, `refresh_token`, no secret, PKCE.
+    /// A browser application: `authorization_code`, `refresh_token`, no secret, PKCE.
     Browser,
-    /// A program on a desktop or a command line: `authorization_code`, `refresh_token`, `device_code`, no secret, PKCE;
-    /// answers at `http://127.0.0.1/callback` and `http://localhost/callback`, at any port.
+    /// A desktop or command-line application: `authorization_code`, `refresh_token`, `device_code`, no secret, PKCE.
+    /// Its redirect URIs are `http://127.0.0.1/callback` and `http://localhost/callback`, on any port.
     Desktop,
-    /// A service that acts for itself: `client_credentials`, `client_secret_basic`.
+    /// A service that acts on its own behalf: `client_credentials`, `client_secret_basic`.
     Service,
 }
 
 impl Template {
-    /// Its defaults.
+    /// Returns the template's default client fields.
     #[must_use]
     pub fn fields(self) -> ClientFields {
         let for_people = "openid profile email offline_access";
@@ -60,45 +61,45 @@ impl Template {
     }
 }
 
-/// A client to be.
+/// A client to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(bound = "F: Default + JsonSchema + Serialize")]
 pub struct CreateClient<F = ClientFields> {
-    /// Its id; without one a UUID is drawn.
+    /// The client ID. Default: a generated UUID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_id: Option<String>,
-    /// The kind of application it is for.
+    /// The type of application that the client is for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub template: Option<Template>,
-    /// What is said of it.
+    /// The client's fields.
     #[serde(default)]
     pub client: Object<F>,
 }
 
 fields! {
-    /// What a new secret ends.
+    /// Options for rotating a client secret.
     RotateSecret {
-        /// The tokens issued so far as well: when the secret has leaked.
+        /// Whether to also revoke the tokens issued so far. Use this when the secret has leaked.
         end_tokens: bool,
     }
 }
 
 endpoints! {
-    /// Make a client. Its secret is shown once.
+    /// Create a client. Its secret is shown only once.
     CREATE: Post "/v1/realms/{realm}/clients" [Required CreateClient];
-    /// List the clients of a realm by id, in pages.
+    /// List a realm's clients in pages, ordered by ID.
     LIST: Get "/v1/realms/{realm}/clients" {"count" "after" "stale"};
-    /// Show a client, never its secret.
+    /// Show a client, without its secret.
     SHOW: Get "/v1/realms/{realm}/clients/{client}" {"stale"};
-    /// Change the fields of a client that are named.
+    /// Update the specified fields of a client.
     UPDATE: Patch "/v1/realms/{realm}/clients/{client}" [Required ClientFields];
-    /// Delete a client. Its tokens are dead at every node once this has answered.
+    /// Delete a client. Its tokens are invalid on every node when the call returns.
     DELETE: Delete "/v1/realms/{realm}/clients/{client}";
-    /// Let a disabled client act again.
+    /// Enable a disabled client.
     ENABLE: Post "/v1/realms/{realm}/clients/{client}/enable";
-    /// Keep a client from acting. Its access tokens are dead at every node once this has answered.
+    /// Disable a client. Its access tokens are invalid on every node when the call returns.
     DISABLE: Post "/v1/realms/{realm}/clients/{client}/disable";
-    /// Give a client a new secret, shown once. The old one ceases to work.
+    /// Generate a new client secret, shown only once. The old secret stops working.
     ROTATE_SECRET: Post "/v1/realms/{realm}/clients/{client}/rotate-secret" [Optional RotateSecret];
 }

@@ -1,4 +1,4 @@
-//! The cluster itself, and its audit chains.
+//! Cluster administration and audit logs.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,117 +8,118 @@ use crate::endpoint::endpoints;
 use crate::fields::fields;
 
 fields! {
-    /// A token by which one node may join.
+    /// Options for a join token, which lets one node join the cluster.
     JoinToken {
-        /// For how long it is good.
+        /// The lifetime of the token, in seconds.
         valid_seconds: u64,
-        /// It becomes a read replica: it has all data and answers every request, and never votes.
+        /// Whether the node joins as a read replica, which holds all data and serves every request but never votes.
         reader: bool,
-        /// The member whose place it takes. That one stays until it is removed.
+        /// The member that the node replaces. That member stays in the cluster until it is removed.
         replaces: u64,
     }
 }
 
 fields! {
-    /// To whom leadership goes.
+    /// The target of a leadership transfer.
     Transfer {
-        /// The node; without one, the member that is furthest.
+        /// The new leader. Default: the most up-to-date member.
         to: u64,
     }
 }
 
 fields! {
-    /// How much the nodes log for a time.
+    /// A temporary log level for all nodes.
     LogLevel {
-        /// `debug`, or by part, such as `info,raft_store=debug`; without one, what each node's configuration says.
+        /// A level such as `debug`, or levels by log target such as `info,raft_store=debug`. Default: each node's
+        /// configured level.
         level: String,
-        /// After how many seconds the configuration counts again; 900 without a number, 604800 at most.
+        /// Seconds until the configured level applies again. Default: 900. Maximum: 604800.
         seconds: u64,
     }
 }
 
-/// By which this node joins a cluster.
+/// The credentials with which this node joins a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct JoinCluster {
-    /// The join token that one of its members made.
+    /// A join token created by a member of that cluster.
     pub token: Secret,
 }
 
-/// For how many days events are kept.
+/// The retention period of audit events.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Retention {
-    /// Null: for ever.
+    /// The number of days to keep events. Null keeps them indefinitely.
     pub keep_days: Option<u32>,
 }
 
 endpoints! {
-    /// Make a cluster of this node. Its recovery bundle is shown once.
+    /// Initialise a new cluster on this node. The recovery bundle is shown only once.
     INIT: Post "/v1/cluster/init";
-    /// Let this node, which belongs to no cluster, join one.
+    /// Join this node to a cluster. The node must not belong to one yet.
     JOIN: Post "/v1/cluster/join" [Required JoinCluster];
-    /// Show the cluster as this node sees it.
+    /// Show the cluster's status as this node sees it.
     STATUS: Get "/v1/cluster";
-    /// Say that the recovery bundle is in safe custody.
+    /// Confirm that the recovery bundle is stored safely.
     CONFIRM_CUSTODY: Post "/v1/cluster/custody";
-    /// List the changes that narrowed access and that a restore has reverted.
+    /// List the access restrictions that a restore has reverted.
     REVERTED: Get "/v1/cluster/reverted-restrictions" {"count" "after"};
-    /// Remove the first entries from the list of reverted restrictions. Changes no access.
+    /// Remove the first entries from the list of reverted restrictions. Does not change any access.
     ACKNOWLEDGE_REVERTED: Post "/v1/cluster/reverted-restrictions/acknowledge";
-    /// Make a token by which one node may join.
+    /// Create a token that lets one node join.
     CREATE_JOIN_TOKEN: Post "/v1/cluster/join-tokens" [Optional JoinToken];
     /// Remove a member.
     REMOVE: Delete "/v1/cluster/members/{node}" {"destroyed"};
-    /// Make a read replica a voter.
+    /// Promote a read replica to a voter.
     PROMOTE: Post "/v1/cluster/members/{node}/promote";
-    /// Make a voter a read replica. `anyway=true`: also when the voters that are left tolerate fewer failures.
+    /// Demote a voter to a read replica. `anyway=true`: even if the remaining voters tolerate fewer failures.
     DEMOTE: Post "/v1/cluster/members/{node}/demote" {"anyway"};
-    /// Begin to replace the cluster key. The new recovery bundle is shown once.
+    /// Start rotating the cluster key. The new recovery bundle is shown only once.
     ROTATE_KEY: Post "/v1/cluster/rotate-key";
-    /// Begin to replace the authority that signs members' certificates. The new recovery bundle is shown once.
+    /// Start rotating the CA that signs members' certificates. The new recovery bundle is shown only once.
     ROTATE_CA: Post "/v1/cluster/rotate-ca";
-    /// Let rotations wait no longer for nodes that don't answer.
+    /// Finish rotations without waiting for unresponsive nodes.
     FINISH_ROTATION: Post "/v1/cluster/finish-rotation";
-    /// Hand leadership on.
+    /// Transfer leadership to another node.
     TRANSFER: Post "/v1/cluster/transfer" [Optional Transfer];
-    /// Show how far the cluster's level can rise, and what stands in the way.
+    /// Show how far the cluster level can be raised, and what blocks it.
     PLAN_UPGRADE: Get "/v1/cluster/upgrade";
-    /// Raise the cluster's level as far as every member understands it.
+    /// Raise the cluster level to the highest level that every member supports.
     FINALISE_UPGRADE: Post "/v1/cluster/upgrade/finalise";
-    /// Show what came of the last comparison of the replicas.
+    /// Show the result of the last replica consistency check.
     AGREEMENT: Get "/v1/cluster/agreement";
-    /// Begin to compare the replicas.
+    /// Start a replica consistency check.
     VERIFY: Post "/v1/cluster/verify";
-    /// Show some metrics of each node.
+    /// Show selected metrics of each node.
     FIGURES: Get "/v1/cluster/figures";
-    /// Show which program each node runs, and which is installed on its host.
+    /// Show which binary each node runs, and which is installed on its host.
     PROGRAMS: Get "/v1/cluster/programs";
-    /// Have a node stop in order and go on as the program that is installed on its host.
+    /// Stop a node gracefully and restart it with the binary installed on its host.
     RESTART: Post "/v1/cluster/members/{node}/restart";
-    /// Report what helps to find a fault, of each node: version, machine, configuration, failed requests, metrics. No secrets.
+    /// Collect each node's diagnostics: version, machine, configuration, failed requests, metrics. No secrets.
     SUPPORT: Get "/v1/cluster/support";
-    /// Show how much each node logs.
+    /// Show the log level of each node.
     LOG_LEVELS: Get "/v1/cluster/log-level";
-    /// Have all nodes log more or less for a time.
+    /// Temporarily change the log level of all nodes.
     SET_LOG_LEVEL: Put "/v1/cluster/log-level" [Required LogLevel];
-    /// Explain a failed request by the reference that its error page shows, whichever node answered it.
+    /// Explain a failed request, given the reference on its error page. Any node may have served the request.
     EXPLAIN_ERROR: Get "/v1/errors/{reference}";
     /// List the cluster's audit events.
     EVENTS: Get "/v1/cluster/audit" {"from" "count" "stale"};
-    /// Search the cluster's audit events, newest first. `next` in the answer is `before` for the next page.
+    /// Search the cluster's audit events, newest first. Pass the response's `next` as `before` for the next page.
     SEARCH_EVENTS: Get "/v1/cluster/audit/search"
         {"actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
-    /// Set for how long the cluster's audit events are kept.
+    /// Set the retention period of the cluster's audit events.
     RETAIN_EVENTS: Put "/v1/cluster/audit/retention" [Required Retention];
     /// Erase the body of one of the cluster's audit events.
     ERASE_EVENT: Delete "/v1/cluster/audit/{number}";
     /// List a realm's audit events.
     REALM_EVENTS: Get "/v1/realms/{realm}/audit" {"from" "count" "stale"};
-    /// Search a realm's audit events, newest first. `next` in the answer is `before` for the next page.
+    /// Search a realm's audit events, newest first. Pass the response's `next` as `before` for the next page.
     SEARCH_REALM_EVENTS: Get "/v1/realms/{realm}/audit/search"
         {"person" "actor" "event" "since_ms" "until_ms" "address" "before" "count" "stale"};
-    /// Set for how long a realm's audit events are kept.
+    /// Set the retention period of a realm's audit events.
     RETAIN_REALM_EVENTS: Put "/v1/realms/{realm}/audit/retention" [Required Retention];
     /// Erase the body of one of a realm's audit events.
     ERASE_REALM_EVENT: Delete "/v1/realms/{realm}/audit/{number}";

@@ -1,4 +1,5 @@
-//! A realm's configuration as files have it: sections of items with fields. A node's https listener has these operations too.
+//! Configuration as code: a realm's configuration as sections of items with fields. These operations are also served on
+//! a node's HTTPS listener.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,27 +11,27 @@ use serde_json::{Map, Value};
 use crate::Secret;
 use crate::endpoint::endpoints;
 
-/// Items that one request may have.
+/// The maximum number of items in one request.
 pub const MAX_ITEMS: usize = 100;
-/// The largest body of [`SIMULATE`], which needs a whole change in one request.
+/// The maximum body size of [`SIMULATE`], which needs the whole change in one request.
 pub const MAX_SIMULATION_BYTES: usize = 8 << 20;
 /// The time after which a node abandons a simulation. Its listeners close a connection that has no response after 60 s.
 pub const SIMULATION_TIMEOUT: Duration = Duration::from_secs(40);
-/// The status of the response to a simulation that was abandoned.
+/// The HTTP status of the response to an abandoned simulation.
 pub const SIMULATION_TIMEOUT_STATUS: u16 = 422;
-/// The one field of a section that is a list.
+/// The name of the only field of a section that is a list.
 pub const LIST: &str = "list";
-/// The field with the full name that a group has before the files are applied.
+/// The field that holds a group's full name from before the files are applied.
 pub const RENAMED_FROM: &str = "renamed_from";
 
-/// Values by name.
+/// The field values of an item, by field name.
 pub type Fields = Map<String, Value>;
 
-/// A part of the configuration. Each may name what those before it have.
+/// A section of the configuration. A section may refer to items of the sections before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ConfigurationSection")]
-#[expect(missing_docs, reason = "docs/configuration-as-code.md describes each")]
+#[expect(missing_docs, reason = "each variant is described in docs/configuration-as-code.md")]
 pub enum Section {
     Realm,
     Groups,
@@ -45,19 +46,19 @@ pub enum Section {
     RulesOfUse,
 }
 
-/// How a section is written.
+/// The layout of a section in configuration files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// Items by name.
+    /// Items keyed by name.
     Named,
-    /// The fields of one item, whose name is empty.
+    /// The fields of a single item, whose name is empty.
     Single,
-    /// The field [`LIST`] of one item, whose name is empty. Its entries have no names, and change together.
+    /// The [`LIST`] field of a single item, whose name is empty. Its entries are unnamed and change together.
     List,
 }
 
 impl Section {
-    /// Each with its name in files, and its form.
+    /// All sections, each with its name in files and its format.
     pub const ALL: [(Self, &'static str, Form); 11] = [
         (Self::Realm, "realm", Form::Single),
         (Self::Groups, "groups", Form::Named),
@@ -72,164 +73,166 @@ impl Section {
         (Self::RulesOfUse, "rules_of_use", Form::Single),
     ];
 
-    /// Its name in files.
+    /// Returns the section's name in files.
     #[must_use]
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(known, ..)| *known == self).map_or("", |(_, name, _)| name)
     }
 
-    /// Its form.
+    /// Returns the section's format.
     #[must_use]
     pub fn form(self) -> Form {
         Self::ALL.iter().find(|(known, ..)| *known == self).map_or(Form::Named, |(.., form)| *form)
     }
 
-    /// The one of that name.
+    /// Returns the section with the given name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.iter().find(|(_, known, _)| *known == name).map(|(section, ..)| *section)
     }
 }
 
-/// Some items of a section, without secrets.
+/// A page of a section's items, without secrets.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationPage")]
 pub struct Page {
-    /// By name.
+    /// The items, by name.
     pub items: BTreeMap<String, Fields>,
-    /// For `after`; null on the last page.
+    /// The value of `after` for the next page. Null on the last page.
     pub next: Option<String>,
-    /// The number of the realm's last audit event.
+    /// The sequence number of the realm's latest audit event.
     pub position: u64,
 }
 
-/// An item as files want it.
+/// The desired state of an item, as the files define it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WantedItem")]
 pub struct Wanted {
-    /// Where it belongs.
+    /// The item's section.
     pub section: Section,
-    /// Its name.
+    /// The item's name.
     pub name: String,
-    /// Null: it is to be deleted.
+    /// The item's fields. Null deletes the item.
     pub fields: Option<Fields>,
-    /// Fields that can't be read back. One is written only if the stored one differs.
+    /// Fields that cannot be read back. Each is written only if it differs from the stored value.
     #[serde(default)]
     pub secrets: BTreeMap<String, Secret>,
-    /// For `apply`: `seen` of its step. Without it the item is only noted as applied, and refused if it would change.
+    /// For `apply`: the `seen` value of the item's plan step. Without it, the item is only marked as applied, and is
+    /// rejected if it would change.
     #[serde(default)]
     pub seen: Option<String>,
 }
 
-/// Items to be planned or applied.
+/// The items to plan or apply.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WantedItems")]
 pub struct Items {
-    /// At most 100, except for a simulation.
+    /// The items: at most 100, except in a simulation.
     pub items: Vec<Wanted>,
-    /// The position at which the files were exported. What was changed after it and never applied counts as changed by hand.
+    /// The audit log position at which the files were exported. A later change that was never applied from files is
+    /// treated as a manual change.
     #[serde(default)]
     pub exported_at: Option<u64>,
 }
 
-/// What a step does.
+/// The action of a plan step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "PlanAction")]
 pub enum Action {
-    /// Makes the item.
+    /// Creates the item.
     Create,
-    /// Changes it.
+    /// Updates the item.
     Update,
-    /// Deletes it.
+    /// Deletes the item.
     Delete,
-    /// Nothing: what differs is the operators' alone.
+    /// Changes nothing: the fields that differ can be changed only by operators.
     Compare,
 }
 
-/// A field that differs, or an entry of a list that comes or goes.
+/// A field that differs, or a list entry that is added or removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanDifference")]
 pub struct Difference {
-    /// Its name.
+    /// The field's name.
     pub field: String,
-    /// What is stored; null: nothing.
+    /// The stored value. Null if there is none.
     pub from: Value,
-    /// What the files say; null: nothing.
+    /// The value in the files. Null if there is none.
     pub to: Value,
 }
 
-/// Why an item was, or would be, refused.
+/// The reason why an item was, or would be, rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanRefusal")]
 pub struct Refusal {
-    /// In words.
+    /// A human-readable explanation.
     pub detail: String,
-    /// Whether another step may remove the cause.
+    /// Whether another step may resolve the cause.
     pub may_pass: bool,
 }
 
-/// An item that differs.
+/// A plan step: an item whose stored state differs from the files.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PlanStep")]
 pub struct Step {
-    /// Where it belongs.
+    /// The item's section.
     pub section: Section,
-    /// Its name.
+    /// The item's name.
     pub name: String,
-    /// What is done.
+    /// The action to take.
     pub action: Action,
-    /// What changes.
+    /// The fields that change.
     pub changes: Vec<Difference>,
     /// The names of the secrets that change.
     pub secrets: Vec<String>,
-    /// What differs, and is the operators' alone.
+    /// The fields that differ but can be changed only by operators.
     pub compared: Vec<Difference>,
-    /// How many things it deletes.
+    /// The number of objects that the step deletes.
     pub deletions: usize,
-    /// The access that users lose, and the other items that are removed with it.
+    /// The access that users lose, and the other items that are removed with this item.
     #[serde(default)]
     pub effects: Vec<String>,
-    /// Whether it would undo a change by hand.
+    /// Whether the step would undo a manual change.
     pub by_hand: bool,
-    /// Whether the item was ever applied from files.
+    /// Whether the item has ever been applied from files.
     pub applied: bool,
-    /// Who changed it last by hand, and when in ms since 1970, if the recent audit events say so.
+    /// The author and time (ms since the Unix epoch) of the last manual change, if recent audit events record it.
     pub author: Option<(String, u64)>,
-    /// Why it would be refused now.
+    /// The reason why the step would currently be rejected.
     pub refusal: Option<Refusal>,
-    /// Stands for the item as it is stored.
+    /// A fingerprint of the item's stored state.
     pub seen: String,
 }
 
-/// The steps for some items.
+/// The plan for a set of items.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationPlan")]
 pub struct Plan {
-    /// One for each item that differs, in their order.
+    /// One step for each item that differs, in the order of the items.
     pub steps: Vec<Step>,
-    /// Defects of stored items, which do not prevent applying the files.
+    /// Problems with stored items that do not prevent applying the files.
     #[serde(default)]
     pub warnings: Vec<String>,
 }
 
-/// What became of some items.
+/// The result of applying a set of items.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ConfigurationApplied")]
 pub struct Applied {
-    /// One for each item; null: it is as it was wanted.
+    /// One entry per item: the reason for its rejection, or null if the item is in the desired state.
     pub refusals: Vec<Option<Refusal>>,
 }
 
 endpoints! {
-    /// Reads a section of a realm's configuration
+    /// Export a section of a realm's configuration
     EXPORT: Get "/v1/realms/{realm}/configuration/sections/{section}" {"after"};
-    /// Says what applying items would change, and writes nothing
+    /// Show what applying the items would change, without writing anything
     PLAN: Post "/v1/realms/{realm}/configuration/plan" [Required Items];
-    /// Plans items in sequence, each on the result of the earlier ones, and writes nothing. Every refusal is final
+    /// Plan items in sequence, each on the result of the earlier ones, without writing. Every rejection is final
     SIMULATE: Post "/v1/realms/{realm}/configuration/simulate" [Required Items];
-    /// Applies items, each whole or not at all. Sending them again does no harm
+    /// Apply items, each one atomically. Repeating the request is safe
     APPLY: Post "/v1/realms/{realm}/configuration/apply" [Required Items];
 }

@@ -1,25 +1,25 @@
-//! Lists as files for spreadsheets (RFC 4180).
+//! CSV export for spreadsheets (RFC 4180).
 //!
-//! A spreadsheet takes some texts for formulas, which can do harm. So an apostrophe stands before these, and before texts that
-//! begin with one; `woadctl import` takes it away again.
+//! Spreadsheets interpret some cell values as formulas, which can be harmful. Such values, and values that start with
+//! an apostrophe, are therefore prefixed with an apostrophe. `woadctl import` removes it again.
 
-/// How a text begins that is not taken as it is.
+/// A cell that starts with one of these characters is prefixed with an apostrophe.
 const MARKED: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
 
-/// A row, with its end.
+/// Formats a row, including its line ending.
 #[must_use]
 pub fn row<T: AsRef<str>>(cells: impl IntoIterator<Item = T>) -> String {
     let cells: Vec<String> = cells.into_iter().map(|text| cell(text.as_ref())).collect();
     cells.join(",") + "\r\n"
 }
 
-/// The row that names the columns, with which a file begins: by the mark before it spreadsheets know UTF-8.
+/// Formats the header row that starts a file. It is preceded by a byte order mark, so that spreadsheets detect UTF-8.
 #[must_use]
 pub fn heads<T: AsRef<str>>(names: impl IntoIterator<Item = T>) -> String {
     format!("\u{feff}{}", row(names))
 }
 
-/// A cell of a report as text. A list has semicolons between its values.
+/// Converts a report cell to text. The values of a list are separated by semicolons.
 #[must_use]
 pub fn text(value: &serde_json::Value) -> String {
     match value {

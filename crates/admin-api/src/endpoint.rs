@@ -6,13 +6,13 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// What is percent-encoded in a path segment: all but the unreserved characters (RFC 3986 §2.3). `.` is encoded too, so
-/// that no parameter becomes the segment `..`.
+/// The characters that are percent-encoded in a path segment: all but the unreserved ones (RFC 3986 §2.3). `.` is
+/// encoded too, so that no parameter can become the segment `..`.
 const IN_SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'~');
 
-/// The method of a request.
+/// An HTTP request method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each is the method of that name")]
+#[expect(missing_docs, reason = "each variant is the HTTP method of that name")]
 pub enum Method {
     Get,
     Post,
@@ -22,7 +22,7 @@ pub enum Method {
 }
 
 impl Method {
-    /// The method as a request writes it.
+    /// Returns the method as it appears in a request line.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -35,40 +35,40 @@ impl Method {
     }
 }
 
-/// Whether a request has a body.
+/// Whether an endpoint takes a request body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Body {
-    /// A request with a body is refused.
+    /// A request with a body is rejected.
     None,
-    /// Without a body, all fields count as left out.
+    /// A missing body is treated as a body with all fields omitted.
     Optional,
-    /// A request without a body is refused.
+    /// A request without a body is rejected.
     Required,
 }
 
-/// The body of a request that has none.
+/// The body type of an operation that takes no body.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Nothing {}
 
-/// One operation of the API. `B` is its body.
+/// An operation of the admin API. `B` is the type of its request body.
 #[derive(Debug)]
 pub struct Endpoint<B = Nothing> {
-    /// The method.
+    /// The HTTP method.
     pub method: Method,
-    /// The path, with a `{name}` for each part that a request fills in.
+    /// The path, with a `{name}` placeholder for each path parameter.
     pub path: &'static str,
-    /// What it does, in a few words.
+    /// A one-line summary of the operation.
     pub summary: &'static str,
-    /// Whether it takes a body.
+    /// Whether the operation takes a request body.
     pub body: Body,
-    /// The query parameters that it accepts.
+    /// The accepted query parameters.
     pub query: &'static [&'static str],
     pub(crate) of: PhantomData<fn() -> B>,
 }
 
-/// Declares operations. Each begins with a sentence that says what it does; then come its method and path, its body if
-/// it takes one, and the query parameters that it accepts.
+/// Declares operations. Each starts with its summary, which must be a single doc comment line. Then follow its method
+/// and path, its body if it takes one, and the query parameters that it accepts.
 macro_rules! endpoints {
     ($(
         #[doc = $summary:literal]
@@ -99,12 +99,12 @@ impl<B> Clone for Endpoint<B> {
 impl<B> Copy for Endpoint<B> {}
 
 impl<B> Endpoint<B> {
-    /// The names of the path's parameters.
+    /// Returns the names of the path parameters.
     pub fn parts(&self) -> impl Iterator<Item = &'static str> {
         self.path.split('{').skip(1).filter_map(|rest| rest.split('}').next())
     }
 
-    /// The path of a request, with these values for its parameters, in order.
+    /// Builds a request path from the given values of the path parameters, in order.
     #[must_use]
     pub fn at(&self, parts: &[&str]) -> String {
         let mut pieces = self.path.split('{');

@@ -1,23 +1,24 @@
-//! Erased people of a realm: of them nothing stays that tells who they were, and nobody else gets their user name.
+//! Erasure of a realm's users. Nothing that identifies an erased user is kept, and no other user can take their user
+//! name.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// Who may return.
+/// The erased user to readmit.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Readmit {
-    /// The user name that they had, or one of their mail addresses.
+    /// The user's former user name, or one of their email addresses.
     pub login: String,
 }
 
 endpoints! {
-    /// List the erasures of a realm in pages, by id. They say what went, and of nobody who it was.
+    /// List a realm's erasures in pages, ordered by ID. They show what was removed, but never whose data it was.
     LIST: Get "/v1/realms/{realm}/erasures" {"count" "after"};
-    /// Show how far an erasure is, and what went.
+    /// Show the progress of an erasure, and what was removed.
     SHOW: Get "/v1/realms/{realm}/erasures/{erasure}";
-    /// Give somebody back the user name that they had before they were erased.
+    /// Allow an erased user to use their former user name again.
     READMIT: Post "/v1/realms/{realm}/readmissions" [Required Readmit];
 }

@@ -1,4 +1,4 @@
-//! Exchange policies of a realm: which clients may exchange whose tokens.
+//! A realm's token exchange policies, which define which clients may exchange which clients' tokens.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -6,44 +6,46 @@ use serde::{Deserialize, Serialize};
 use crate::endpoint::endpoints;
 use crate::policy::equal;
 
-/// A policy. Each side names one client, or a scope that clients have, or neither: all clients.
+/// A token exchange policy. Each side selects one client, the clients that have a scope, or, if neither is given, all
+/// clients.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExchangePolicy {
-    /// What it is for.
+    /// The purpose of the policy.
     #[serde(default)]
     pub description: String,
     /// `PERMIT` or `DENY`.
     #[serde(default = "permit")]
     pub rule: String,
-    /// Tokens of this client.
+    /// Applies to tokens of this client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// Tokens of clients that may have this scope.
+    /// Applies to tokens of clients that are allowed this scope.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_scope: Option<String>,
-    /// Exchanged by this client.
+    /// Applies to exchanges by this client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
-    /// Exchanged by clients that may have this scope.
+    /// Applies to exchanges by clients that are allowed this scope.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to_scope: Option<String>,
-    /// For which scopes: one must permit a scope, and none deny it. Without any, all.
+    /// The scopes that may be exchanged: at least one rule must permit a scope, and none may deny it. Without rules,
+    /// all scopes are permitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub scopes: Vec<ScopeRule>,
 }
 
-/// What a policy says of some scopes.
+/// A rule of an exchange policy that permits or denies scopes.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScopeRule {
     /// `PERMIT` or `DENY`.
     #[serde(default = "permit")]
     pub rule: String,
-    /// How scopes are compared: `EQ`, `PATH` or `REGEXP`.
+    /// How scopes are matched: `EQ`, `PATH` or `REGEXP`.
     #[serde(default = "equal")]
     pub matching: String,
-    /// With what.
+    /// The scope, path or regular expression to match.
     pub scope: String,
 }
 
@@ -52,10 +54,10 @@ fn permit() -> String {
 }
 
 endpoints! {
-    /// Make an exchange policy.
+    /// Create a token exchange policy.
     CREATE: Post "/v1/realms/{realm}/exchange-policies" [Required ExchangePolicy];
-    /// List the exchange policies of a realm.
+    /// List a realm's token exchange policies.
     LIST: Get "/v1/realms/{realm}/exchange-policies" {"stale"};
-    /// Delete an exchange policy.
+    /// Delete a token exchange policy.
     DELETE: Delete "/v1/realms/{realm}/exchange-policies/{policy}";
 }

@@ -1,16 +1,17 @@
-//! Bodies whose fields may be left out.
+//! Request bodies whose fields are all optional.
 
 use serde::{Deserialize, Deserializer};
 
-/// Reads a field that a body has. Null is refused, since it could mean "unset" as well as "leave as it is".
+/// Deserializes a field that is present in a body. Null is rejected, because it could mean either "unset" or "leave
+/// unchanged".
 ///
 /// # Errors
-/// When it is null, or of another type.
+/// When the value is null or has the wrong type.
 pub fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
     T::deserialize(from).map(Some)
 }
 
-/// Declares a body of which each field may be left out.
+/// Declares a request body in which every field is optional.
 macro_rules! fields {
     ($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* }) => {
         $(#[$doc])*

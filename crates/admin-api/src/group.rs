@@ -1,4 +1,5 @@
-//! Groups of a realm, their members and their managers. A path names a group by id, or by `name:` and the full name.
+//! A realm's groups, their members and their managers. A path identifies a group by ID, or by `name:` followed by its
+//! full name.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,91 +9,92 @@ use crate::fields::fields;
 use crate::object::Object;
 use crate::user::{Attribute, Label};
 
-/// A group to be.
+/// A group to create.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateGroup {
-    /// A UUID; without one it is drawn.
+    /// The group's UUID. Default: a generated one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
-    /// `a/b/c`; `a/b` must be there.
+    /// The full name, such as `a/b/c`. The parent group `a/b` must exist.
     pub full_name: String,
-    /// What it is for.
+    /// The purpose of the group.
     #[serde(default)]
     pub description: String,
-    /// Its labels.
+    /// The group's labels.
     #[serde(default)]
     pub labels: Vec<Object<Label>>,
-    /// Its attributes.
-    // Nodes of the release before refuse a field that they do not know.
+    /// The group's attributes.
+    // Nodes of the previous release reject unknown fields.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub attributes: Vec<Object<Attribute>>,
-    /// The provisioning system's id of it.
+    /// The group's ID in the provisioning system.
     #[serde(default)]
     pub external_id: String,
 }
 
 fields! {
-    /// What changes of a group. An empty text or list unsets.
+    /// Changes to a group. An empty string or list clears a field.
     UpdateGroup {
-        /// The last part of its name.
+        /// The last segment of the group's name.
         leaf: String,
-        /// What it is for.
+        /// The purpose of the group.
         description: String,
-        /// All its labels.
+        /// The complete list of the group's labels.
         labels: Vec<Object<Label>>,
-        /// All its attributes.
+        /// The complete list of the group's attributes.
         attributes: Vec<Object<Attribute>>,
-        /// The provisioning system's id of it.
+        /// The group's ID in the provisioning system.
         external_id: String,
     }
 }
 
-/// Another place in the tree.
+/// The new position of a group in the tree.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveGroup {
-    /// The group above, by id or full name.
+    /// The new parent group, by ID or full name.
     pub parent: String,
 }
 
-/// When a membership counts. Without a body a new one counts at once and for ever, and one that is there stays as it is.
+/// The validity period of a membership. Without a body, a new membership starts immediately and does not expire, and an
+/// existing one is left unchanged.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Span {
-    /// From when, ms since 1970; zero: from its making.
+    /// Start time, in ms since the Unix epoch. Zero: when the membership is created.
     pub starts_ms: u64,
-    /// Until when, ms since 1970; zero: for ever.
+    /// End time, in ms since the Unix epoch. Zero: no expiry.
     pub ends_ms: u64,
 }
 
 endpoints! {
-    /// Make a group. The one above it must be there.
+    /// Create a group. Its parent group must exist.
     CREATE: Post "/v1/realms/{realm}/groups" [Required CreateGroup];
-    /// List the groups of a realm by id, in pages.
+    /// List a realm's groups in pages, ordered by ID.
     LIST: Get "/v1/realms/{realm}/groups" {"count" "after" "stale"};
-    /// Show the groups of a realm as a tree, or those below one of them.
+    /// Show a realm's group tree, or the subtree below one group.
     TREE: Get "/v1/realms/{realm}/group-tree" {"below" "stale"};
-    /// Show a group with its subgroups and managers, and how many members it has.
+    /// Show a group with its subgroups, managers and member count.
     SHOW: Get "/v1/realms/{realm}/groups/{group}" {"stale"};
-    /// Change the fields of a group that are named.
+    /// Update the specified fields of a group.
     UPDATE: Patch "/v1/realms/{realm}/groups/{group}" [Required UpdateGroup];
     /// Delete a group that has neither members nor subgroups.
     DELETE: Delete "/v1/realms/{realm}/groups/{group}";
-    /// Move a group, with all below it, below another.
+    /// Move a group, with its subgroups, under another group.
     MOVE: Put "/v1/realms/{realm}/groups/{group}/parent" [Required MoveGroup];
-    /// Move a group, with all below it, to the top of the tree.
+    /// Move a group, with its subgroups, to the top level.
     MOVE_TO_TOP: Delete "/v1/realms/{realm}/groups/{group}/parent";
-    /// List the members of a group by id, in pages.
+    /// List a group's members in pages, ordered by ID.
     MEMBERS: Get "/v1/realms/{realm}/groups/{group}/members" {"count" "after" "stale"};
-    /// Put a person into a group, and into every group above it.
+    /// Add a user to a group and to all its ancestor groups.
     ADD_MEMBER: Put "/v1/realms/{realm}/groups/{group}/members/{user}" [Optional Span];
-    /// Take a person out of a group, and out of every group below it.
+    /// Remove a user from a group and from all its subgroups.
     REMOVE_MEMBER: Delete "/v1/realms/{realm}/groups/{group}/members/{user}";
     /// List the managers of a group.
     MANAGERS: Get "/v1/realms/{realm}/groups/{group}/managers" {"stale"};
-    /// Let a person manage a group: its description and its members.
+    /// Make a user a group manager, who manages the group's description and members.
     ADD_MANAGER: Put "/v1/realms/{realm}/groups/{group}/managers/{user}";
-    /// Let a person manage a group no more.
+    /// Remove a user from a group's managers.
     REMOVE_MANAGER: Delete "/v1/realms/{realm}/groups/{group}/managers/{user}";
 }

@@ -5,28 +5,28 @@ use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// How somebody is let into a group.
+/// Options for approving a request to join a group.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApproveGroupRequest {
-    /// When the membership ends, ms since 1970; without it, never.
+    /// The end time of the membership, in ms since the Unix epoch. Default: no expiry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
 }
 
-/// Why somebody is not let into a group.
+/// The rejection of a request to join a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RefuseGroupRequest {
-    /// The person is told.
+    /// The reason, which is shown to the user.
     pub reason: String,
 }
 
 endpoints! {
-    /// List requests to join groups: those that wait, or all of a person, to a group, or in a state.
+    /// List requests to join groups: the pending ones, or all that match a user, a group or a state.
     LIST: Get "/v1/realms/{realm}/group-requests" {"user" "group" "state" "stale"};
-    /// Let the person into the group that they asked to join.
+    /// Approve a request to join a group.
     APPROVE: Post "/v1/realms/{realm}/group-requests/{request}/approve" [Optional ApproveGroupRequest];
-    /// Refuse a request to join a group.
+    /// Reject a request to join a group.
     REFUSE: Post "/v1/realms/{realm}/group-requests/{request}/refuse" [Required RefuseGroupRequest];
 }

@@ -1,4 +1,4 @@
-//! Identity managers: directories and providers from which a realm's people come.
+//! Identity sources: the directories and providers that a realm's users come from.
 
 use std::collections::BTreeMap;
 
@@ -8,102 +8,102 @@ use serde::{Deserialize, Serialize};
 use crate::Secret;
 use crate::endpoint::endpoints;
 
-/// Settings by name, each as text; a list has one entry a line. Null gives a setting its default.
+/// Settings by name, each as a string. A list has one entry per line. Null resets a setting to its default.
 pub type Settings = BTreeMap<String, Option<Secret>>;
 
-/// A new identity manager.
+/// An identity source to create.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateManager {
-    /// Its id, which never changes: lower-case letters, digits and hyphens.
+    /// The source's ID, which cannot be changed: lower-case letters, digits and hyphens.
     pub id: String,
-    /// The settings to begin with, such as `active-directory` or `google`.
+    /// The preset that provides the initial settings, such as `active-directory` or `google`.
     pub preset: String,
-    /// Its own settings.
+    /// Settings that override those of the preset.
     #[serde(default)]
     pub settings: Settings,
-    /// Save it without connecting to it first.
+    /// Save the source without testing the connection first.
     #[serde(default)]
     pub untested: bool,
 }
 
-/// A change of an identity manager.
+/// Changes to an identity source.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UpdateManager {
-    /// The settings that change.
+    /// The settings to change.
     pub settings: Settings,
-    /// Save them without connecting first.
+    /// Save the settings without testing the connection first.
     #[serde(default)]
     pub untested: bool,
 }
 
-/// Settings that are tried, and not saved.
+/// Identity source settings to test without saving them.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct TryManager {
-    /// The preset, for an identity manager that does not exist yet.
+    /// The preset, for an identity source that does not exist yet.
     pub preset: Option<String>,
-    /// The settings that differ.
+    /// The settings to override.
     pub settings: Settings,
-    /// For a preview: somebody's name in a directory, otherwise their claims in JSON.
+    /// For a preview: a user's name in a directory, or for other sources the user's claims as JSON.
     pub person: String,
 }
 
-/// A synchronisation that somebody asks for.
+/// Options for an on-demand synchronisation.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Synchronise {
-    /// Only count what would be done.
+    /// Only count the changes that would be made.
     pub dry_run: bool,
-    /// So many people may be suspended, even if that is more than 5 % of all.
+    /// Allow up to this many users to be suspended, even if that is more than 5% of all users.
     pub suspend_up_to: u64,
 }
 
-/// A new key of a SCIM address.
+/// Options for a new key of an identity source's SCIM endpoint.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct CreateScimKey {
-    /// For how long it counts; zero: for ever.
+    /// The lifetime of the key, in seconds. Zero: no expiry.
     pub valid_seconds: u32,
 }
 
-/// Where somebody is to belong.
+/// The identity source to move a user to.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MovePerson {
-    /// An identity manager's id, or `local`.
+    /// The ID of an identity source, or `local`.
     pub to: String,
-    /// Their lasting id there; empty: whoever has their user name there.
+    /// The user's external ID in that source. If empty, the user is matched by user name.
     #[serde(default)]
     pub external_id: String,
 }
 
 endpoints! {
-    /// Connect an identity manager.
+    /// Create an identity source.
     CREATE: Post "/v1/realms/{realm}/identity-managers" [Required CreateManager];
-    /// List a realm's identity managers.
+    /// List a realm's identity sources.
     LIST: Get "/v1/realms/{realm}/identity-managers" {"stale"};
-    /// Show an identity manager.
+    /// Show an identity source.
     SHOW: Get "/v1/realms/{realm}/identity-managers/{manager}" {"stale"};
-    /// Change an identity manager's settings.
+    /// Update an identity source's settings.
     UPDATE: Patch "/v1/realms/{realm}/identity-managers/{manager}" [Required UpdateManager];
-    /// Delete an identity manager to which nobody belongs.
+    /// Delete an identity source that has no users.
     DELETE: Delete "/v1/realms/{realm}/identity-managers/{manager}";
-    /// Connect to an identity manager, and save nothing.
+    /// Test the connection to an identity source, without saving anything.
     TEST: Post "/v1/realms/{realm}/identity-managers/{manager}/test" [Optional TryManager];
-    /// Show what an identity manager's settings make of a person, and save nothing.
+    /// Preview how an identity source's settings map a user, without saving anything.
     PREVIEW: Post "/v1/realms/{realm}/identity-managers/{manager}/preview" [Required TryManager];
-    /// Have the leader read a directory or SAML metadata now.
+    /// Have the leader synchronise a directory or refresh SAML metadata now.
     SYNC: Post "/v1/realms/{realm}/identity-managers/{manager}/sync" [Optional Synchronise];
-    /// List an identity manager's people.
+    /// List an identity source's users.
     PEOPLE: Get "/v1/realms/{realm}/identity-managers/{manager}/people" {"after" "count"};
-    /// Make a key for an identity manager's SCIM address.
+    /// Create a key for an identity source's SCIM endpoint.
     CREATE_KEY: Post "/v1/realms/{realm}/identity-managers/{manager}/scim-keys" [Optional CreateScimKey];
-    /// Remove a key of an identity manager's SCIM address.
+    /// Delete a key of an identity source's SCIM endpoint.
     DELETE_KEY: Delete "/v1/realms/{realm}/identity-managers/{manager}/scim-keys/{key}";
-    /// Move a person to another identity manager.
+    /// Move a user to another identity source.
     MOVE: Put "/v1/realms/{realm}/users/{user}/identity-manager" [Required MovePerson];
-    /// List names of groups that look like personal data.
+    /// List group names that look like personal data.
     LINT: Get "/v1/realms/{realm}/personal-group-names" {"after"};
 }

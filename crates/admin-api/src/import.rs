@@ -1,7 +1,8 @@
-//! Taking over what another server holds. `woadctl` reads its dump, and sends records that are the same for every source.
+//! Import of another server's data. `woadctl` reads that server's dump and sends records in a format that is the same
+//! for every source.
 //!
-//! Each record has a *key*, by which later runs know it again and other records name it. Times are ms since 1970; zero: not known, or
-//! never.
+//! Each record has a *key*, by which later runs recognise it and other records refer to it. Times are in ms since the
+//! Unix epoch; zero means unknown or never.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,20 +18,22 @@ use crate::scope::RealmScope;
 use crate::secret::Secret;
 use crate::user::{Attribute, Certificate, Label, LinkedAccount, SshKey, UserFields};
 
-/// Records of one request at most.
+/// The maximum number of records in one request.
 pub const MOST_AT_ONCE: usize = 25;
-/// In place of a key: what follows is the id or name of a person or group that the realm has, however it came there.
+/// A prefix for references in place of a key. It is followed by the ID or name of a user or group that exists in the
+/// realm, however it was created.
 pub const HERE: &str = "here:";
-/// Refresh tokens of one person with one client, and with all, that a realm keeps. Those that services exchanged don't count.
+/// The maximum number of refresh tokens that a realm keeps for one user: per client, and across all clients. Tokens
+/// that services obtained by token exchange are not counted.
 pub const MOST_TOKENS: (usize, usize) = (100, 1_000);
 
-/// The key of a client.
+/// Returns the record key of a client.
 #[must_use]
 pub fn client_key(id: &str) -> String {
     format!("client:{id}")
 }
 
-/// Declares bodies whose fields may be left out, and are empty then.
+/// Declares request bodies whose fields are optional and default to empty.
 macro_rules! records {
     ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
         $(#[$doc])*
@@ -43,146 +46,149 @@ macro_rules! records {
 }
 
 records! {
-    /// A person, with all that closes their account.
+    /// A user to import, including everything that blocks access to the account.
     FormerPerson {
-        /// Their fields, with `id`, `end_time_ms` and a `password` in the clear; without roles and identities.
+        /// The user's fields, including `id`, `end_time_ms` and a plaintext `password`, but without roles and
+        /// identities.
         fields: UserFields,
-        /// When the account was made.
+        /// The creation time of the account.
         created_ms: u64,
-        /// When they last signed in.
+        /// The time of the user's last sign-in.
         last_login_ms: u64,
-        /// When they signed the rules of use.
+        /// The time at which the user signed the acceptable use policy.
         signed_ms: u64,
-        /// The hash of their password.
+        /// The user's password hash.
         password_hash: Option<Secret>,
-        /// A password that everybody knows: if the hash is of this, they get none.
+        /// A publicly known password. If the hash matches it, the user is imported without a password.
         known_password: Option<Secret>,
-        /// Whether they have to replace their password.
+        /// Whether the user must change the password.
         temporary: bool,
-        /// Whether they have a second factor, be it one that is not among the next.
+        /// Whether the user has a second factor, even one that `totp_seed` and `passkeys` do not cover.
         second_factor: bool,
-        /// The seed of their authenticator app, in base64.
+        /// The seed of the user's authenticator app, in base64.
         totp_seed: Option<Secret>,
-        /// Their passkeys.
+        /// The user's passkeys.
         passkeys: Vec<FormerPasskey>,
-        /// Where the source has no ids of ours: who is the same person, if the realm has them. Then no account is made.
+        /// For a source that does not use Woad's IDs: the matching user in the realm. If that user exists, no account
+        /// is created.
         same_as: Option<String>,
-        /// The same, by the certificates that they have.
+        /// Like `same_as`, but matches the user who holds these certificates.
         same_as_holder_of: Vec<Certificate>,
-        /// The identity manager that they belong to, and their id there.
+        /// The user's identity source, and the user's external ID in it.
         manager: Option<(String, String)>,
     }
-    /// A passkey.
+    /// A passkey to import.
     FormerPasskey {
-        /// The credential id, in base64.
+        /// The credential ID, in base64.
         id: String,
-        /// Its COSE key, in base64.
+        /// The COSE key, in base64.
         key: String,
-        /// The host name that it was made for.
+        /// The relying party ID: the host name that the passkey was created for.
         rp_id: String,
-        /// What it is called.
+        /// The passkey's label.
         label: String,
-        /// Its signature counter.
+        /// The signature counter.
         counter: u32,
-        /// Whether it signs in without a password.
+        /// Whether the passkey can be used to sign in without a password.
         signs_in_alone: bool,
     }
-    /// A group.
+    /// A group to import.
     FormerGroup {
-        /// Its id. Without one, a group of this name that the realm has is the same.
+        /// The group's ID. If omitted, an existing group with the same name is treated as this group.
         id: Option<String>,
-        /// The key of the group above.
+        /// The record key of the parent group.
         parent: Option<String>,
-        /// The last part of its name.
+        /// The last segment of the group's name.
         name: String,
-        /// What it is for.
+        /// The purpose of the group.
         description: String,
-        /// The provisioning system's id of it.
+        /// The group's ID in the provisioning system.
         external_id: String,
-        /// Its labels.
+        /// The group's labels.
         labels: Vec<Object<Label>>,
-        /// Its attributes.
+        /// The group's attributes.
         attributes: Vec<Object<Attribute>>,
     }
-    /// A client.
+    /// A client to import.
     FormerClient {
-        /// Its id.
+        /// The client ID.
         id: String,
-        /// Its fields.
+        /// The client's fields.
         fields: ClientFields,
-        /// Its secret.
+        /// The client secret.
         secret: Option<Secret>,
-        /// Or the SHA-256 of that, in base64.
+        /// The SHA-256 digest of the client secret, in base64. An alternative to `secret`.
         secret_digest: Option<Secret>,
-        /// Whether it is disabled.
+        /// Whether the client is disabled.
         disabled: bool,
-        /// Whether it registered itself, or a user registered it.
+        /// Whether the client was registered dynamically, by itself or by a user.
         dynamically_registered: bool,
-        /// When it was made.
+        /// The creation time of the client.
         created_ms: u64,
-        /// When it last got a token.
+        /// The time at which the client last obtained a token.
         last_used_ms: u64,
-        /// The SHA-256 of its registration access tokens, in base64, the newest first.
+        /// The SHA-256 digests of the client's registration access tokens, in base64, newest first.
         registration_tokens: Vec<String>,
     }
-    /// What somebody granted a client: a refresh token, or an approval.
+    /// A user's grant to a client: a refresh token or a consent.
     FormerGrant {
-        /// The person's key.
+        /// The record key of the user.
         person: String,
-        /// The client's id.
+        /// The client ID.
         client: String,
-        /// The scopes, between blanks.
+        /// The scopes, separated by spaces.
         scope: String,
-        /// When it ends.
+        /// The expiry time.
         expires_ms: u64,
-        /// The SHA-256 of the token, in base64; empty for an approval.
+        /// The SHA-256 digest of the token, in base64. Empty for a consent.
         digest: String,
         /// The token's audiences.
         audience: Vec<String>,
-        /// When the token was issued at the earliest.
+        /// The earliest time at which the token can have been issued.
         issued_ms: u64,
-        /// Whether the client got the token by an exchange.
+        /// Whether the client obtained the token by token exchange.
         exchanged: bool,
     }
-    /// An application for an account that waits for a decision.
+    /// A pending registration request to import.
     FormerApplication {
-        /// The id that the account will have; without one it is drawn.
+        /// The ID that the account will have. Default: a generated one.
         account: Option<String>,
-        /// The user name that they would like to have.
+        /// The requested user name.
         user_name: String,
         /// First name.
         given: String,
         /// Last name.
         family: String,
-        /// Their address, which they have proved.
+        /// The applicant's verified email address.
         email: String,
-        /// Their institute.
+        /// The applicant's institution.
         affiliation: String,
-        /// Why they want to join.
+        /// The applicant's reason for joining.
         notes: String,
-        /// What the account is labelled with.
+        /// The labels for the account.
         labels: Vec<Object<Label>>,
-        /// The certificate that they came with.
+        /// The certificate that the applicant registered with.
         certificate: Option<Certificate>,
-        /// The account elsewhere that they came with.
+        /// The external account that the applicant registered with.
         linked: Option<LinkedAccount>,
-        /// When they applied.
+        /// The time at which the request was submitted.
         created_ms: u64,
     }
 }
 
-/// What a record is. People and groups are named by their keys, also in policies; clients by their ids.
+/// The type and content of an import record. Users and groups are referred to by their record keys, also in policies,
+/// and clients by their IDs.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 #[schemars(rename = "ImportedThing")]
-#[expect(missing_docs, reason = "the names say it")]
+#[expect(missing_docs, reason = "the names are self-explanatory")]
 pub enum Thing {
     /// A JSON Web Key Set with one private key.
     Key {
         keystore: Secret,
         signs: bool,
     },
-    /// A private key in DER and base64.
+    /// A private key in base64-encoded DER.
     PrivateKey {
         kid: String,
         der: Secret,
@@ -233,19 +239,20 @@ pub enum Thing {
         person: String,
         client: String,
     },
-    /// A role of an application, as `wiki/editor`, or of the realm.
+    /// An application role, such as `wiki/editor`, or a realm role.
     AppRole {
         role: String,
         description: String,
         includes: Vec<String>,
     },
-    /// Such a role for a person or for a group.
+    /// An assignment of an application or realm role to a user or a group.
     AppRoleHolder {
         role: String,
         person: Option<String>,
         group: Option<String>,
     },
-    /// The source has no scope policy that permits everything to everybody, as each new realm has.
+    /// Indicates that the source lacks the scope policy that permits all scopes to all users, which every new realm
+    /// has.
     NoPermitAll,
     ScopePolicy(Policy),
     ExchangePolicy(ExchangePolicy),
@@ -264,64 +271,64 @@ pub enum Thing {
     },
 }
 
-/// One thing of the source.
+/// One record from the source server.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "ImportedRecord")]
 pub struct Record {
-    /// What the source calls it for ever.
+    /// The record's stable key in the source.
     pub key: String,
-    /// It.
+    /// The record's content.
     pub thing: Thing,
 }
 
-/// Records that are taken in one transaction.
+/// Records to import in one transaction.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportRecords {
-    /// They.
+    /// The records.
     pub records: Vec<Record>,
-    /// Whether nothing is written.
+    /// Whether to report the outcomes without writing anything.
     #[serde(default)]
     pub dry_run: bool,
 }
 
-/// What became of a record.
+/// The import status of a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ImportState")]
 pub enum State {
-    /// It came now.
+    /// The record was imported by this request.
     Carried,
-    /// It came before, or the realm had it.
+    /// The record was imported earlier, or already existed in the realm.
     There,
-    /// It came before and differs now: what the realm has stays.
+    /// The record was imported earlier and now differs. The realm's version is kept.
     Differs,
-    /// It can't be had.
+    /// The record cannot be imported.
     Refused,
-    /// It names a person, group or client that was not carried. The note is that key.
+    /// The record refers to a user, group or client that was not imported. The note holds the missing key.
     Lacks,
 }
 
-/// The same, with what is to be said.
+/// The import status of a record, with explanatory notes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "ImportOutcome")]
 pub struct Outcome {
-    /// What became of it.
+    /// The record's status.
     pub state: State,
-    /// Why, or what of it was left out.
+    /// The reason for the status, or the parts of the record that were omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
 }
 
-/// What became of each record, in their order.
+/// The outcomes of an import request.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ImportOutcomes {
-    /// See [`Outcome`].
+    /// The outcome of each record, in the order of the request.
     pub outcomes: Vec<Outcome>,
 }
 
 endpoints! {
-    /// Take over up to 25 records of another server. What came once never comes again, whatever has become of it.
+    /// Import up to 25 records from another server. A record is imported only once, even if later changed or deleted.
     IMPORT: Post "/v1/realms/{realm}/import" [Required ImportRecords];
 }

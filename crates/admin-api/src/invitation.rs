@@ -5,34 +5,34 @@ use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// Somebody to be invited.
+/// An invitation to send.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Invite {
-    /// The e-mail address.
+    /// The invitee's email address.
     pub email: String,
-    /// The name, for the mail's greeting.
+    /// The invitee's name, for the greeting in the email.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// The language of the mail, as `de`. Without it, the realm's.
+    /// The language of the email, such as `de`. Default: the realm's language.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub language: String,
-    /// The groups that they join, each by id or full name.
+    /// The groups that the invitee joins, each by ID or full name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
 }
 
 endpoints! {
-    /// Invite somebody by mail.
+    /// Send an invitation by email.
     INVITE: Post "/v1/realms/{realm}/invitations" [Required Invite];
-    /// List the invitations that nobody has accepted yet.
+    /// List the invitations that have not been accepted yet.
     LIST: Get "/v1/realms/{realm}/invitations" {"stale"};
-    /// Send an invitation again. The earlier link ends.
+    /// Resend an invitation. The previous link stops working.
     RESEND: Post "/v1/realms/{realm}/invitations/{invitation}/resend";
-    /// Let a member use an invitation that was sent to another address.
+    /// Allow a member to use an invitation that was sent to another email address.
     APPROVE: Post "/v1/realms/{realm}/invitations/{invitation}/approve";
-    /// Don't let them.
+    /// Reject a member's use of an invitation that was sent to another email address.
     REFUSE: Post "/v1/realms/{realm}/invitations/{invitation}/refuse";
-    /// Withdraw an invitation.
+    /// Revoke an invitation.
     WITHDRAW: Delete "/v1/realms/{realm}/invitations/{invitation}";
 }

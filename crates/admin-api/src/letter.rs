@@ -1,29 +1,29 @@
-//! What a realm's mails say.
+//! A realm's email templates.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// The text of a mail, as a template: its first line is `Subject: …`, the second one is empty.
+/// An email template. Its first line is `Subject: …` and its second line is empty.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LetterText {
-    /// Subject and text.
+    /// The subject line and the body.
     pub text: String,
 }
 
 endpoints! {
-    /// List the kinds of mail that a realm sends, and which texts it has replaced.
+    /// List the kinds of email that a realm sends, and which templates it has customised.
     LIST: Get "/v1/realms/{realm}/letters" {"stale"};
-    /// Show the text of a mail in one language.
+    /// Show an email template in one language.
     SHOW: Get "/v1/realms/{realm}/letters/{letter}/{language}" {"stale"};
-    /// Replace the text of a mail, or add one in another language.
+    /// Replace an email template, or add one in another language.
     SET: Put "/v1/realms/{realm}/letters/{letter}/{language}" [Required LetterText];
-    /// Go back to Woad's own text.
+    /// Reset an email template to Woad's built-in text.
     RESET: Delete "/v1/realms/{realm}/letters/{letter}/{language}";
-    /// Show a mail as people would get it, with examples for its values.
+    /// Preview an email as users would receive it, with sample values.
     PREVIEW: Get "/v1/realms/{realm}/letters/{letter}/{language}/preview";
-    /// The same by a text that is not set yet.
+    /// Preview an email from a template that has not been saved, with sample values.
     TRY: Post "/v1/realms/{realm}/letters/{letter}/{language}/preview" [Required LetterText];
 }

@@ -1,7 +1,7 @@
-//! The requests of the administration API: what `woadctl` sends, and a node reads.
+//! Request types and endpoints of the admin API, shared by `woadctl` and the node.
 //!
-//! An [`Endpoint`] has the method, path, query parameters and body type of an operation. The node's routes and its
-//! OpenAPI document are made from endpoints, and `woadctl` calls them: a field that is added here is known to all
+//! An [`Endpoint`] holds the method, path, query parameters and body type of an operation. The node's routes and its
+//! OpenAPI document are generated from the endpoints, and `woadctl` calls them, so a field added here is known to all
 //! three.
 
 pub mod authorisation;

@@ -1,27 +1,27 @@
-//! Accounts and clients that end: by their end date, or because nobody uses them.
+//! Expiry of accounts and clients, by end time or through inactivity.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// Who is to be exempt: one of the two.
+/// The user or client to exempt. Specify exactly one.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Spare {
-    /// A person, by id or user name. They stay exempt as long as they have the label `lifecycle.ignore`.
+    /// A user, by ID or user name. The user stays exempt as long as they have the label `lifecycle.ignore`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// A client, by id. Its days without use begin anew.
+    /// A client, by ID. Its inactivity period restarts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
 }
 
 endpoints! {
-    /// List whose end was announced, and how far it has come.
+    /// List the accounts and clients whose expiry has been announced, with the stage each has reached.
     LIST: Get "/v1/realms/{realm}/lifecycle" {"after" "count" "stale"};
-    /// Agree to those suspensions and removals of a page of that list that wait for it.
+    /// Approve the suspensions and removals that await approval on one page of the lifecycle list.
     GO_ON: Post "/v1/realms/{realm}/lifecycle/go-on" {"after" "count"};
-    /// Exempt somebody. Whoever was suspended is let in again.
+    /// Exempt a user or client from expiry. If suspended, it is resumed.
     SPARE: Post "/v1/realms/{realm}/lifecycle/spare" [Required Spare];
 }

@@ -1,4 +1,4 @@
-//! Values that are read from JSON objects only.
+//! Values that deserialize only from JSON objects.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -9,8 +9,8 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
-/// A `T` that JSON must write as an object. Without this, a derived struct also accepts an array of its fields in
-/// order.
+/// A `T` that must be written as a JSON object. Without this wrapper, a derived struct also accepts an array of its
+/// fields in order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
 pub struct Object<T>(pub T);

@@ -1,10 +1,10 @@
-//! Orders and choices of lists.
+//! Sort orders and filters for user lists.
 
 use clap::ValueEnum;
 
-/// What a list of people can be ordered by.
+/// The sort order of a user list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
-#[expect(missing_docs, reason = "each is the field of that name, or when that was done to a person")]
+#[expect(missing_docs, reason = "each variant is the user field or timestamp of that name")]
 pub enum UserOrder {
     #[default]
     UserName,
@@ -13,40 +13,40 @@ pub enum UserOrder {
     Modified,
 }
 
-/// Whether people may sign in.
+/// Whether a user may sign in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-#[expect(missing_docs, reason = "each is the status of that name")]
+#[expect(missing_docs, reason = "each variant is the status of that name")]
 pub enum UserStatus {
     Active,
     Suspended,
 }
 
-/// What people may do in all of a realm.
+/// A user's realm-wide authority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum UserAuthority {
-    /// Everything (`ROLE_ADMIN`). A realm keeps its last active one.
+    /// Full access (`ROLE_ADMIN`). A realm's last active administrator cannot be removed.
     Administrator,
-    /// See everything (`ROLE_READER`).
+    /// Read access to everything (`ROLE_READER`).
     Reader,
 }
 
-/// Declares how a query parameter names values that the command line names too.
+/// Implements conversions to and from names, so that query parameters use the same names as the command line.
 macro_rules! named {
     ($($kind:ident)*) => {$(
         impl $kind {
-            /// The value's name.
+            /// Returns the value's name.
             #[must_use]
             pub fn name(self) -> String {
                 self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
             }
 
-            /// The value of that name; letter case doesn't count, and `_` is as good as `-`.
+            /// Returns the value with the given name, ignoring case and treating `_` as `-`.
             #[must_use]
             pub fn by_name(name: &str) -> Option<Self> {
                 Self::from_str(&name.replace('_', "-"), true).ok()
             }
 
-            /// All names, for messages.
+            /// Returns all names as a comma-separated list, for error messages.
             #[must_use]
             pub fn names() -> String {
                 Self::value_variants().iter().map(|value| value.name()).collect::<Vec<_>>().join(", ")

@@ -1,4 +1,4 @@
-//! Messages that Woad sends: mails and webhooks.
+//! The outbox: emails and webhooks that Woad sends.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -6,28 +6,29 @@ use serde::{Deserialize, Serialize};
 use crate::endpoint::endpoints;
 use crate::secret::Secret;
 
-/// A message by which an operator tries whether messages arrive.
+/// A message with which an operator tests delivery.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TestMessage {
     /// `mail` or `webhook`.
     pub kind: String,
-    /// A mail address, or the https address of a webhook.
+    /// An email address, or the HTTPS URL of a webhook.
     pub to: String,
-    /// The secret that a webhook is signed with, as its receiver knows it: `whsec_` and base64. Without it, it is not signed.
+    /// The webhook signing secret, as the receiving endpoint knows it: `whsec_` followed by base64. Without it, the
+    /// webhook is not signed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<Secret>,
 }
 
 endpoints! {
-    /// Write a message that tests whether messages arrive.
+    /// Queue a message that tests delivery.
     TEST: Post "/v1/cluster/messages" [Required TestMessage];
-    /// List the newest messages of a kind, without what they say.
+    /// List the latest messages of a kind, without their content.
     LIST: Get "/v1/cluster/messages" {"kind" "state" "count" "stale"};
-    /// Show a message with what it says, as long as that is kept: until it is delivered.
+    /// Show a message with its content, which is kept only until the message is delivered.
     SHOW: Get "/v1/cluster/messages/{message}" {"stale"};
-    /// Send a message now that waits, failed or is in doubt. In the last case its receiver may get it twice.
+    /// Send a pending, failed or in-doubt message now. An in-doubt message may be delivered twice.
     RETRY: Post "/v1/cluster/messages/{message}/retry";
-    /// Drop a message that waits, failed or is in doubt.
+    /// Drop a pending, failed or in-doubt message.
     DROP: Delete "/v1/cluster/messages/{message}";
 }

@@ -1,48 +1,49 @@
-//! Scope policies of a realm.
+//! A realm's scope policies.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// A policy. It is for one person, for the members of a group, or for everybody.
+/// A scope policy. It applies to one user, to the members of a group, or to all users.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Policy {
-    /// What it is for.
+    /// The purpose of the policy.
     #[serde(default)]
     pub description: String,
     /// `PERMIT` or `DENY`.
     pub rule: String,
-    /// How scopes are compared: `EQ`, `PATH` or `REGEXP`.
+    /// How scopes are matched: `EQ`, `PATH` or `REGEXP`.
     #[serde(default = "equal")]
     pub matching: String,
-    /// For this person, by id or user name.
+    /// The user that the policy applies to, by ID or user name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// For the members of this group, by id or full name.
+    /// The group whose members the policy applies to, by ID or full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// Only for those whose attribute has a value, as `site=cern`.
+    /// Restricts the policy to users with this attribute value, such as `site=cern`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attribute: Option<String>,
-    /// The scopes it is about; without any, all.
+    /// The scopes that the policy covers. Default: all scopes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scopes: Option<Vec<String>>,
-    /// With `DENY` and `PATH`: also deny the parent directories of these paths, whose scopes would open them.
+    /// With `DENY` and `PATH`: also deny the parent directories of these paths, whose scopes would grant access to
+    /// them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub block_parents: bool,
 }
 
-/// How scopes are compared unless a policy says.
+/// Returns the matching mode of a policy that specifies none.
 pub(crate) fn equal() -> String {
     "EQ".to_owned()
 }
 
 endpoints! {
-    /// Make a scope policy.
+    /// Create a scope policy.
     CREATE: Post "/v1/realms/{realm}/scope-policies" [Required Policy];
-    /// List the scope policies of a realm.
+    /// List a realm's scope policies.
     LIST: Get "/v1/realms/{realm}/scope-policies" {"stale"};
     /// Show a scope policy.
     SHOW: Get "/v1/realms/{realm}/scope-policies/{policy}" {"stale"};

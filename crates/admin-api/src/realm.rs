@@ -1,4 +1,4 @@
-//! Realms, and explanations of what a token would hold.
+//! Realms, their signing keys, and explanations of what a token would contain.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -9,64 +9,64 @@ use crate::fields::given;
 use crate::object::Object;
 use crate::secret::Secret;
 
-/// Settings by their names: those of `woad_settings::REALM_SETTINGS`.
+/// Realm settings, keyed by their names in `woad_settings::REALM_SETTINGS`.
 pub type Settings = Map<String, Value>;
 
-/// A realm to be. A node reads the settings as its own type `S`.
+/// A realm to create. A node deserializes the settings into its own type `S`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(bound = "S: Default + JsonSchema + Serialize")]
 pub struct CreateRealm<S = Settings> {
-    /// Lower-case letters, digits and inner hyphens.
+    /// The realm ID: lower-case letters, digits and inner hyphens.
     pub id: String,
-    /// `https`, perhaps with a path; published as it stands here.
+    /// The issuer: an `https` URL, optionally with a path. It is published exactly as given.
     pub issuer: String,
-    /// The names under which it answers; none: the issuer's.
+    /// The host names that the realm is served on. Default: the issuer's host.
     #[serde(default)]
     pub hosts: Vec<String>,
-    /// Its name for people.
+    /// The realm's display name.
     #[serde(default)]
     pub display_name: String,
-    /// How it behaves. What is left out has its default.
+    /// The realm's settings. Omitted settings have their defaults.
     #[serde(default)]
     pub settings: Object<S>,
 }
 
-/// What changes of a realm; what is left out stays. A node reads the settings as its own type `S`.
+/// Changes to a realm. Omitted fields are left unchanged. A node deserializes the settings into its own type `S`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default, bound(deserialize = "S: Default + Deserialize<'de>"))]
 #[schemars(bound = "S: Default + JsonSchema + Serialize")]
 pub struct UpdateRealm<S = Settings> {
-    /// Its name for people.
+    /// The realm's display name.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
-    /// All names under which it answers, the issuer's among them.
+    /// All host names that the realm is served on, including the issuer's host.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
     pub hosts: Option<Vec<String>>,
-    /// A PNG picture in base64 (RFC 4648 §4); empty: none.
+    /// The logo, as a PNG image in base64 (RFC 4648 §4). An empty string removes it.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
     pub logo_png: Option<String>,
-    /// How it behaves.
+    /// The realm's settings.
     #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
     pub settings: Option<Object<S>>,
 }
 
-/// What a token would be asked for.
+/// The token request to explain.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExplainToken {
-    /// The client's id.
+    /// The client ID.
     pub client: String,
-    /// The person, by id or user name; without one it is about the client itself.
+    /// The user, by ID or user name. If omitted, the token is for the client itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// Scopes, separated by spaces.
+    /// The requested scopes, separated by spaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scope: Option<String>,
-    /// Audiences.
+    /// The requested audiences.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub audience: Vec<String>,
-    /// The grant type; without one `authorization_code` for a person, `client_credentials` for a client.
+    /// The grant type. Default: `authorization_code` for a user, `client_credentials` for a client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub grant: Option<String>,
     /// The client whose token is exchanged for this one.
@@ -74,48 +74,48 @@ pub struct ExplainToken {
     pub from: Option<String>,
 }
 
-/// Which signing key is to be replaced, and when.
+/// The signing key to rotate, and when the rotation takes effect.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RotateKey {
     /// `ES256` or `RS256`.
     pub alg: String,
-    /// Whether the next key signs at once, instead of two days after it was published. Services that keep the key set refuse
-    /// its tokens until they read it again.
+    /// Whether the next key starts signing immediately, instead of two days after it is published. Services that cache
+    /// the key set reject its tokens until they fetch the set again.
     #[serde(default)]
     pub at_once: bool,
 }
 
-/// Keys that signed tokens at a realm's former server.
+/// The token signing keys of a realm's previous server.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportKeys {
     /// A JSON Web Key Set with private keys, such as INDIGO IAM's keystore.
     pub keystore: Secret,
-    /// The id of the one that signs from now on; without it all of them only verify.
+    /// The ID of the key that signs from now on. If omitted, all imported keys are used only for verification.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub signs: Option<String>,
 }
 
 endpoints! {
-    /// Make a realm with its first signing keys.
+    /// Create a realm with its initial signing keys.
     CREATE: Post "/v1/realms" [Required CreateRealm];
-    /// List the realms.
+    /// List realms.
     LIST: Get "/v1/realms" {"stale"};
     /// Show a realm with its settings.
     SHOW: Get "/v1/realms/{realm}" {"stale"};
-    /// Change a realm's name, host names, picture and settings.
+    /// Update a realm's display name, host names, logo and settings.
     UPDATE: Patch "/v1/realms/{realm}" [Required UpdateRealm];
-    /// List a realm's signing keys, public halves only.
+    /// List a realm's signing keys (public keys only).
     KEYS: Get "/v1/realms/{realm}/keys" {"stale"};
-    /// Publish the next signing key of an algorithm, or have it sign at once.
+    /// Publish the next signing key for an algorithm, or activate it immediately.
     ROTATE_KEY: Post "/v1/realms/{realm}/keys" [Required RotateKey];
-    /// Take over keys that signed tokens at the realm's former server.
+    /// Import the token signing keys of the realm's previous server.
     IMPORT_KEYS: Post "/v1/realms/{realm}/keys/import" [Required ImportKeys];
-    /// Let clients of the realm have their ID tokens signed by Ed25519.
+    /// Allow the realm's clients to have their ID tokens signed with Ed25519.
     ALLOW_EDDSA: Post "/v1/realms/{realm}/keys/eddsa";
-    /// Take a key that may be known to somebody else out of the key set: no token that it signed counts any more.
+    /// Remove a possibly compromised key from the key set. All tokens that it signed become invalid.
     WITHDRAW_KEY: Delete "/v1/realms/{realm}/keys/{kid}";
-    /// Say which scopes a token would have, and of each why. Issues nothing.
+    /// Explain which scopes a token would have, and why. Does not issue a token.
     EXPLAIN_TOKEN: Post "/v1/realms/{realm}/explain-token" [Required ExplainToken];
 }

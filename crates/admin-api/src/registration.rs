@@ -1,4 +1,4 @@
-//! People who apply for an account. A path names a registration by id, or by the user name or e-mail address in it.
+//! Registration requests. A path identifies a request by its ID, or by the user name or email address in it.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,53 +7,53 @@ use crate::endpoint::endpoints;
 use crate::object::Object;
 use crate::user::Label;
 
-/// How somebody gets an account.
+/// Options for approving a registration request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApproveRegistration {
-    /// Labels of the account.
+    /// The labels for the new account.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<Object<Label>>,
 }
 
-/// Why somebody gets no account.
+/// Options for rejecting a registration request.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct RefuseRegistration {
-    /// The reason.
+    /// The reason for the rejection.
     pub reason: String,
-    /// Whether the person gets no mail.
+    /// Whether to reject without sending the applicant an email.
     pub silent: bool,
 }
 
-/// Where a mail is sent again.
+/// Options for resending the applicant's email.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResendRegistration {
-    /// The right address, if the first one was wrong.
+    /// The correct email address, if the original one was wrong.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
 }
 
-/// Whose account a registration may belong to.
+/// An existing account that may belong to the applicant.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OfferRegistration {
-    /// The member, by id or user name.
+    /// The member, by ID or user name.
     pub user: String,
 }
 
 endpoints! {
-    /// List the registrations that wait, or those with a status: new, confirmed, approved or refused.
+    /// List pending registration requests, or those with a status: `new`, `confirmed`, `approved` or `refused`.
     LIST: Get "/v1/realms/{realm}/registrations" {"status" "stale"};
-    /// Show a registration, what became of its mail, and members who may be the same person.
+    /// Show a registration request, the delivery status of its email, and members who may be the applicant.
     SHOW: Get "/v1/realms/{realm}/registrations/{registration}" {"stale"};
-    /// Give an applicant an account. They get a mail with a link to choose a password.
+    /// Approve a registration request. The applicant receives an email with a link to set a password.
     APPROVE: Post "/v1/realms/{realm}/registrations/{registration}/approve" [Optional ApproveRegistration];
-    /// Give an applicant no account.
+    /// Reject a registration request.
     REFUSE: Post "/v1/realms/{realm}/registrations/{registration}/refuse" [Optional RefuseRegistration];
-    /// Send the applicant's link again. An earlier link to confirm the address ends.
+    /// Resend the applicant's link. An earlier link to confirm the email address stops working.
     RESEND: Post "/v1/realms/{realm}/registrations/{registration}/resend" [Optional ResendRegistration];
-    /// Ask an applicant whether a member's account is theirs. They say so themselves, signed in to it.
+    /// Ask an applicant whether an existing account is theirs. They confirm it while signed in to that account.
     OFFER: Post "/v1/realms/{realm}/registrations/{registration}/offer" [Required OfferRegistration];
 }

@@ -1,4 +1,4 @@
-//! Roles of a realm: what people may do there beside using their own account.
+//! A realm's administrative roles, which permit users to do more than use their own account.
 
 use clap::ValueEnum;
 use schemars::JsonSchema;
@@ -6,56 +6,56 @@ use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// What somebody may do in a realm.
+/// An administrative role in a realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum RoleName {
-    /// Everything that is not left to operators.
+    /// Do everything that is not reserved for operators.
     Administrator,
-    /// See everything but the history.
+    /// View everything except the audit log.
     Reader,
-    /// See everything, and the history.
+    /// View everything, including the audit log.
     Auditor,
-    /// Make, change and approve people, help with their passwords, and manage groups.
+    /// Create, update and approve users, help with their passwords, and manage groups.
     PeopleAdministrator,
     /// Manage clients.
     ClientAdministrator,
-    /// Manage a group, and all below it.
+    /// Manage a group and its subgroups.
     Manager,
 }
 
 impl RoleName {
-    /// Its name.
+    /// Returns the role's name.
     #[must_use]
     pub fn name(self) -> String {
         self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 }
 
-/// A role to be, for a person or for everybody in a group.
+/// A role to grant to a user, or to all members of a group.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GrantRole {
     /// `administrator`, `reader`, `auditor`, `people-administrator`, `client-administrator` or `manager`.
     pub role: String,
-    /// The group that a manager manages, by id or full name. Other roles have none.
+    /// For `manager` only: the managed group, by ID or full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub of: Option<String>,
-    /// The person, by id or user name.
+    /// The user who receives the role, by ID or user name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// The group whose members get it, by id or full name.
+    /// The group whose members receive the role, by ID or full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// Until when, ms since 1970; without it, for ever.
+    /// End time, in ms since the Unix epoch. Default: no expiry.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
 }
 
 endpoints! {
-    /// Give a role to a person or a group, or another end to one that they have for a time.
+    /// Grant a role to a user or a group, or change the end time of a temporary role.
     GRANT: Post "/v1/realms/{realm}/roles" [Required GrantRole];
-    /// List who has which role in a realm, or the roles of a person or a group.
+    /// List a realm's role assignments, or those of one user or group.
     LIST: Get "/v1/realms/{realm}/roles" {"user" "group" "stale"};
-    /// Take a role from a person or a group.
+    /// Revoke a role from a user or a group.
     WITHDRAW: Delete "/v1/realms/{realm}/roles" {"role" "of" "user" "group"};
 }

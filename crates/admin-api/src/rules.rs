@@ -1,4 +1,4 @@
-//! Rules of use: what everybody in a realm signs.
+//! The acceptable use policy (AUP), which every user of a realm signs.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -7,48 +7,49 @@ use crate::endpoint::endpoints;
 use crate::fields::fields;
 
 fields! {
-    /// Rules to be, or what changes of them. What is left out stays; an empty text unsets.
+    /// A new acceptable use policy, or changes to it. Omitted fields are left unchanged; an empty string clears a
+    /// field.
     SetRules {
-        /// The address where the rules stand.
+        /// The URL at which the policy is published.
         url: String,
-        /// The rules themselves, as plain text.
+        /// The policy itself, as plain text.
         text: String,
-        /// What they are about, in a line.
+        /// A one-line description of the policy.
         description: String,
-        /// For how many days a signature counts; 0: until there is a new version.
+        /// The number of days for which a signature is valid. 0: until there is a new version.
         validity_days: u32,
-        /// How many days before a signature ends its person gets a mail.
+        /// The numbers of days before a signature expires at which the user receives a reminder email.
         reminder_days: Vec<u32>,
-        /// By when everybody signs again, ms since 1970; 0: nobody goes on without. Default: in 14 days where address or text change,
-        /// otherwise signatures stay.
+        /// The deadline by which all users must sign again, in ms since the Unix epoch. 0: users must sign before they
+        /// can continue. Default: in 14 days if the URL or text changes; otherwise signatures stay valid.
         sign_by_ms: u64,
-        /// Whether signatures stay although address or text change.
+        /// Whether signatures stay valid even though the URL or text changes.
         keep_signatures: bool,
     }
 }
 
-/// Somebody's signature.
+/// A signature to record on a user's behalf.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SignFor {
-    /// When they signed, ms since 1970; without it, now.
+    /// The time at which the user signed, in ms since the Unix epoch. Default: now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signed_ms: Option<u64>,
 }
 
 endpoints! {
-    /// Show the rules of use.
+    /// Show the acceptable use policy.
     SHOW: Get "/v1/realms/{realm}/rules" {"stale"};
-    /// Give a realm rules of use, or change them.
+    /// Create or update a realm's acceptable use policy.
     SET: Patch "/v1/realms/{realm}/rules" [Required SetRules];
-    /// Say how many people a change of the rules would stop, and when. Changes nothing.
+    /// Show how many users a change to the acceptable use policy would block, and when. Changes nothing.
     EFFECT: Post "/v1/realms/{realm}/rules/effect" [Required SetRules];
-    /// Take the rules away: nobody has to sign any more.
+    /// Remove the acceptable use policy. Users no longer have to sign.
     REMOVE: Delete "/v1/realms/{realm}/rules";
-    /// List who signed, and when they are stopped; all, or those who have to sign.
+    /// List users' signatures and when each user is blocked: all users, or only those who have to sign.
     SIGNATURES: Get "/v1/realms/{realm}/rules/signatures" {"count" "after" "unsigned" "stale"};
-    /// Note that a person signed.
+    /// Record that a user has signed the acceptable use policy.
     SIGN: Put "/v1/realms/{realm}/users/{user}/rules-signature" [Optional SignFor];
-    /// Ask a person to sign again. They are stopped until then, and get a mail.
+    /// Require a user to sign again. The user receives an email and is blocked until they sign.
     ASK: Delete "/v1/realms/{realm}/users/{user}/rules-signature";
 }

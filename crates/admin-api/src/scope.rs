@@ -1,26 +1,27 @@
-//! Scopes that a realm has of its own.
+//! A realm's custom scopes.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::endpoint::endpoints;
 
-/// A scope.
+/// A custom scope.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RealmScope {
-    /// The scope's name, fixed. For `storage.read:/data` it is `storage.read`.
+    /// The scope's name, which cannot be changed. For `storage.read:/data` it is `storage.read`.
     pub scope: String,
-    /// What it lets an application do, as the consent page says it.
+    /// The description of the granted access, shown on the consent page.
     #[serde(default)]
     pub description: String,
-    /// Only an operator can give it to a client.
+    /// Whether only an operator can assign the scope to a client.
     #[serde(default)]
     pub restricted: bool,
-    /// Clients have it that are made without naming scopes.
+    /// Whether the scope is assigned to clients that are created without a list of scopes.
     #[serde(default)]
     pub default: bool,
-    /// Whether a path follows, as in `storage.read:/data`: a client that has one path has those below it.
+    /// Whether the scope takes a path, as in `storage.read:/data`. A client that is allowed a path is also allowed the
+    /// paths below it.
     #[serde(default)]
     pub path: bool,
 }
@@ -28,10 +29,10 @@ pub struct RealmScope {
 endpoints! {
     /// Add a scope to a realm.
     CREATE: Post "/v1/realms/{realm}/scopes" [Required RealmScope];
-    /// List the scopes that a realm has of its own.
+    /// List a realm's custom scopes.
     LIST: Get "/v1/realms/{realm}/scopes" {"stale"};
-    /// Say something else of a scope.
+    /// Replace the definition of a scope.
     REPLACE: Put "/v1/realms/{realm}/scopes/{scope}" [Required RealmScope];
-    /// Remove a scope. Clients that have it keep it.
+    /// Remove a scope. Clients that have the scope keep it.
     DELETE: Delete "/v1/realms/{realm}/scopes/{scope}";
 }

@@ -1,4 +1,4 @@
-//! Secret text, which `Debug` does not show.
+//! A secret string that is hidden from `Debug` output.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -7,7 +7,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use zeroize::Zeroizing;
 
-/// A password in a body. Its memory is cleared when it is dropped.
+/// A password or other secret in a request body. Its memory is zeroed on drop.
 #[derive(Clone, Default)]
 pub struct Secret(pub Zeroizing<String>);
 

@@ -1,20 +1,21 @@
-//! What `woadctl demo` writes for a shell. A node may be started in that shell, too, where these variables are no settings.
+//! The environment variables that `woadctl demo` writes for a shell. A node may be started from that shell too, and
+//! must not treat these variables as settings.
 
 /// Declares the variables with their names.
 macro_rules! variables {
     ($($variable:ident $name:literal)*) => {
-        /// A variable for a shell in which somebody tries the demo.
+        /// An environment variable for the shell in which a user tries the demo.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[expect(missing_docs, reason = "each is the variable of that name")]
+        #[expect(missing_docs, reason = "each variant is the environment variable of that name")]
         pub enum ShellVariable {
             $($variable,)*
         }
 
         impl ShellVariable {
-            /// All of them.
+            /// All variables.
             pub const ALL: &[Self] = &[$(Self::$variable),*];
 
-            /// Its name.
+            /// Returns the variable's name.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -54,8 +55,8 @@ variables! {
 }
 
 impl ShellVariable {
-    /// The addresses of the nodes, from the first.
+    /// The variables that hold the nodes' URLs, in node order.
     pub const URLS: [Self; 3] = [Self::Url1, Self::Url2, Self::Url3];
-    /// The nodes' processes, from the first.
+    /// The variables that hold the nodes' process IDs, in node order.
     pub const PIDS: [Self; 3] = [Self::Pid1, Self::Pid2, Self::Pid3];
 }

@@ -1,40 +1,40 @@
-//! Spans of time on the command line: `90s`, `30m`, `1h`, `7d`.
+//! Durations on the command line: `90s`, `30m`, `1h`, `7d`.
 
 use std::time::Duration;
 
-/// Reads a span of time. A number alone is seconds.
+/// Parses a duration. A bare number is in seconds.
 ///
 /// # Errors
-/// What would be right, in words.
+/// When the text is not a duration. The message describes the expected format.
 pub fn span(text: &str) -> Result<Duration, String> {
     let text = text.trim();
     if let Ok(seconds) = text.parse() {
         return Ok(Duration::from_secs(seconds));
     }
-    humantime::parse_duration(text).map_err(|_| "a time such as 90s, 30m, 1h or 7d is needed".to_owned())
+    humantime::parse_duration(text).map_err(|_| "expected a duration such as 90s, 30m, 1h or 7d".to_owned())
 }
 
-/// Reads a span of whole seconds, for a field that counts them.
+/// Parses a duration in whole seconds, for a field that holds seconds.
 ///
 /// # Errors
-/// As [`span`].
+/// As for [`span`], and when the duration is too long or not a whole number of seconds.
 pub fn seconds(text: &str) -> Result<u32, String> {
     let span = span(text)?;
     if span.subsec_nanos() != 0 {
-        return Err("whole seconds are needed".to_owned());
+        return Err("expected a whole number of seconds".to_owned());
     }
-    u32::try_from(span.as_secs()).map_err(|_| "longer than any such time may be".to_owned())
+    u32::try_from(span.as_secs()).map_err(|_| "the duration is too long".to_owned())
 }
 
-/// Reads a span for a field that counts milliseconds, which a number alone is here.
+/// Parses a duration for a field that holds milliseconds. A bare number is in milliseconds.
 ///
 /// # Errors
-/// As [`span`].
+/// As for [`span`], and when the duration is too long.
 pub fn millis(text: &str) -> Result<u64, String> {
     if let Ok(millis) = text.trim().parse() {
         return Ok(millis);
     }
-    u64::try_from(span(text)?.as_millis()).map_err(|_| "longer than any such time may be".to_owned())
+    u64::try_from(span(text)?.as_millis()).map_err(|_| "the duration is too long".to_owned())
 }
 
 #[cfg(test)]

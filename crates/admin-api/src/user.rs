@@ -1,4 +1,4 @@
-//! People of a realm. A path names a person by id, or by `name:` and the user name.
+//! A realm's users. A path identifies a user by ID, or by `name:` followed by the user name.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,13 +8,13 @@ use crate::fields::fields;
 use crate::object::Object;
 use crate::secret::Secret;
 
-/// Declares the types of a record's parts. Fields that a body leaves out are empty.
+/// Declares the component types of a user record. Omitted fields are empty.
 macro_rules! parts {
     ($($(#[$doc:meta])* $name:ident { $($(#[$of_field:meta])* $field:ident: $kind:ty,)* })*) => {$(
         $(#[$doc])*
         #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
-        #[expect(missing_docs, reason = "the parts' names say it")]
+        #[expect(missing_docs, reason = "the field names are self-explanatory")]
         pub struct $name {
             $($(#[$of_field])* pub $field: $kind,)*
         }
@@ -22,11 +22,11 @@ macro_rules! parts {
 }
 
 parts! {
-    /// A name.
+    /// The components of a user's name.
     Name { given: String, family: String, middle: String, prefix: String, suffix: String, formatted: String, }
     /// A telephone number.
     Phone { value: String, kind: String, display: String, primary: bool, }
-    /// A picture.
+    /// A photo.
     Photo { value: String, kind: String, display: String, primary: bool, }
     /// A postal address.
     Address {
@@ -39,7 +39,7 @@ parts! {
         kind: String,
         primary: bool,
     }
-    /// What the organisation knows of somebody.
+    /// A user's organisational details.
     Enterprise {
         employee_number: String,
         cost_center: String,
@@ -51,7 +51,7 @@ parts! {
     }
     /// A role or an entitlement.
     Role { value: String, kind: String, display: String, primary: bool, }
-    /// A name and a value.
+    /// An attribute: a name and a value.
     Attribute { name: String, value: String, }
     /// A label.
     Label {
@@ -59,20 +59,20 @@ parts! {
         name: String,
         value: String,
     }
-    /// A certificate: in PEM, or by both its names as RFC 2253 writes them.
+    /// A certificate, given in PEM or by its subject and issuer in RFC 2253 format.
     Certificate { subject: String, issuer: String, label: String, pem: String, primary: bool, }
 }
 
-/// An e-mail address.
+/// An email address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-#[expect(missing_docs, reason = "the parts' names say it")]
+#[expect(missing_docs, reason = "the field names are self-explanatory")]
 pub struct Email {
     pub value: String,
     pub kind: String,
     pub display: String,
     pub primary: bool,
-    /// One that an administrator or an import gives counts as verified unless it says that it is not.
+    /// Whether the address is verified. Addresses from an administrator or an import are verified unless this is false.
     pub verified: bool,
 }
 
@@ -87,132 +87,132 @@ impl Default for Email {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SshKey {
-    /// Type and key, as they stand in `authorized_keys`.
+    /// The key type and key, in `authorized_keys` format.
     pub value: String,
-    /// A name for it.
+    /// A label for the key.
     #[serde(default)]
     pub label: String,
-    /// Whether it is the one that counts. The first always is.
+    /// Whether this is the primary key. A user's first key is always primary.
     #[serde(default)]
     pub primary: bool,
 }
 
-/// An SSH key that is there.
+/// A reference to an existing SSH key.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct KnownSshKey {
-    /// Its digest in base64, as it is shown; `SHA256:` may stand before it, as OpenSSH writes it.
+    /// The key's digest in base64, as displayed. It may have OpenSSH's `SHA256:` prefix.
     pub fingerprint: String,
 }
 
-/// An account at another provider.
+/// An account at an external identity provider.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LinkedAccount {
-    /// What the provider speaks.
+    /// The provider's protocol.
     pub kind: Provider,
-    /// The provider: an issuer, or an entity id.
+    /// The provider's issuer or entity ID.
     pub issuer: String,
-    /// What it calls them.
+    /// The user's identifier at the provider.
     pub subject: String,
 }
 
-/// What another provider speaks.
+/// The protocol of an external identity provider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-#[expect(missing_docs, reason = "each is the protocol of that name")]
+#[expect(missing_docs, reason = "each variant is the protocol of that name")]
 pub enum Provider {
     Oidc,
     Saml,
 }
 
 fields! {
-    /// What may be said of a person. What is left out stays as it is; an empty text or list unsets. Those from `id` on are
-    /// for a new person alone: later each has an operation of its own, or is for ever.
+    /// The fields of a user. Omitted fields are left unchanged; an empty string or list clears a field. The fields from
+    /// `id` onwards can be set only when creating a user: afterwards each has its own operation or is immutable.
     UserFields {
-        /// What they sign in with.
+        /// The name that the user signs in with.
         user_name: String,
-        /// Whether they may sign in.
+        /// Whether the user may sign in.
         active: bool,
-        /// Their name, in parts.
+        /// The components of the user's name.
         name: Object<Name>,
-        /// The whole name as it is shown, where that is not the first and the last.
+        /// The full name for display, if it is not the first and last name.
         display_name: String,
-        /// What friends call them.
+        /// The user's nickname.
         nick_name: String,
-        /// A page about them.
+        /// The URL of the user's profile page.
         profile_url: String,
-        /// Before their name.
+        /// The title that precedes the user's name.
         title: String,
-        /// What they are to the organisation.
+        /// The user's relationship to the organisation.
         user_type: String,
-        /// For pages and mail (RFC 5646).
+        /// The language for pages and emails (RFC 5646).
         preferred_language: String,
-        /// For numbers and dates (RFC 5646).
+        /// The locale for numbers and dates (RFC 5646).
         locale: String,
-        /// Of the tz database.
+        /// The time zone, as a name from the tz database.
         timezone: String,
-        /// E-mail addresses; the primary counts, else the first.
+        /// Email addresses. The primary address is used, or the first if none is primary.
         emails: Vec<Object<Email>>,
         /// Telephone numbers.
         phones: Vec<Object<Phone>>,
         /// Postal addresses.
         addresses: Vec<Object<Address>>,
-        /// Pictures, by URL.
+        /// Photos, by URL.
         photos: Vec<Object<Photo>>,
-        /// The provisioning system's id of them.
+        /// The user's ID in the provisioning system.
         external_id: String,
-        /// Attributes, which attribute certificates tell.
+        /// Attributes, which are included in attribute certificates.
         attributes: Vec<Object<Attribute>>,
         /// Labels.
         labels: Vec<Object<Label>>,
-        /// Not a person but a program with an account.
+        /// Whether this is a service account, used by a program rather than a human.
         service_account: bool,
-        /// Institute.
+        /// The user's institution.
         affiliation: String,
-        /// What the organisation knows of them.
+        /// The user's organisational details.
         enterprise: Object<Enterprise>,
         /// Roles.
         roles: Vec<Object<Role>>,
         /// Entitlements.
         entitlements: Vec<Object<Role>>,
-        /// How well their identity was checked, such as `https://refeds.org/assurance/IAP/medium`.
+        /// The user's identity assurance levels, such as `https://refeds.org/assurance/IAP/medium`.
         assurance: Vec<String>,
-        /// A page of theirs.
+        /// The URL of the user's website.
         website: String,
-        /// Their gender; `female` and `male` are those that OpenID Connect knows.
+        /// The user's gender. OpenID Connect defines `female` and `male`.
         gender: String,
-        /// When they were born: `2000-12-31`, `0000-12-31` without the year, or the year alone.
+        /// The date of birth: `2000-12-31`, `0000-12-31` without the year, or only the year.
         birthdate: String,
-        /// A UUID; without one it is drawn.
+        /// The user's UUID. Default: a generated one.
         id: String,
-        /// Their password.
+        /// The user's password.
         password: Secret,
-        /// Who says all this: `administrator` or `import`.
+        /// The origin of this data: `administrator` or `import`.
         provenance: String,
-        /// When the account ends, ms since 1970.
+        /// The account's end time, in ms since the Unix epoch.
         end_time_ms: u64,
-        /// Whether they administer the realm.
+        /// Whether the user is an administrator of the realm.
         administrator: bool,
-        /// Whether they see all of the realm.
+        /// Whether the user has read access to the whole realm.
         reader: bool,
-        /// Certificates by which they are known.
+        /// Certificates that identify the user.
         certificates: Vec<Object<Certificate>>,
         /// Public SSH keys.
         ssh_keys: Vec<Object<SshKey>>,
-        /// Accounts at other providers.
+        /// Linked accounts at external identity providers.
         linked: Vec<Object<LinkedAccount>>,
     }
 }
 
-/// An administrator to be.
+/// An administrator to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
 pub struct CreateAdministrator {
-    /// Their user name.
+    /// User name of the administrator.
     #[arg(long, value_name = "NAME", default_value = "admin")]
     pub user_name: String,
-    /// Their e-mail address.
+    /// Email address of the administrator.
     #[arg(long, value_name = "MAIL", default_value = "", hide_default_value = true)]
     #[serde(default)]
     pub email: String,
@@ -224,125 +224,125 @@ pub struct CreateAdministrator {
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     #[serde(default)]
     pub family: String,
-    /// Make one even though the realm has an active administrator.
+    /// Create the administrator even if the realm already has an active one.
     #[arg(long)]
     #[serde(default)]
     pub another: bool,
 }
 
-/// Users of a batch at most: a transaction may change so many records.
+/// The maximum number of users in a batch, set by the number of records that a transaction may change.
 pub const MOST_AT_ONCE: usize = 10;
 
-/// Several people to be.
+/// A batch of users to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateUsers {
-    /// As for one of them, without passwords.
+    /// The users, with the same fields as for a single user but without passwords.
     pub users: Vec<UserFields>,
 }
 
-/// When an account ends.
+/// The end time of an account.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetEndTime {
-    /// ms since 1970, above zero.
+    /// The end time, in ms since the Unix epoch. Must be greater than zero.
     pub end_time_ms: u64,
 }
 
-/// What an attribute or a label says.
+/// The value of an attribute or a label.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetValue {
-    /// The text.
+    /// The value.
     pub value: String,
 }
 
-/// A password.
+/// A password to set.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetPassword {
-    /// It.
+    /// The new password.
     pub password: Secret,
-    /// Whether it only lets the person choose another one, when they sign in.
+    /// Whether the password is temporary: it only lets the user choose a new one at sign-in.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub temporary: bool,
 }
 
 fields! {
-    /// A page, good once, where somebody sets their password.
+    /// Options for a one-time link at which a user sets their password.
     CreateLink {
-        /// For how long it is good; without it, as long as one may be.
+        /// The lifetime of the link, in seconds. Default: the maximum.
         valid_seconds: u64,
     }
 }
 
 endpoints! {
-    /// Make somebody who administers the realm, and a page, good once, where they set their password.
+    /// Create a realm administrator, with a one-time link at which they set their password.
     CREATE_ADMINISTRATOR: Post "/v1/realms/{realm}/administrators" [Required CreateAdministrator];
-    /// Make a person.
+    /// Create a user.
     CREATE: Post "/v1/realms/{realm}/users" [Required UserFields];
-    /// Make up to ten people without passwords at once.
+    /// Create up to ten users without passwords in one request.
     CREATE_BATCH: Post "/v1/realms/{realm}/users/batch" [Required CreateUsers];
-    /// List the people of a realm in pages: all by id, those of a search in an order, or those of a name or an address.
+    /// List a realm's users in pages: all by ID, sorted search results, or matches for a name or email address.
     LIST: Get "/v1/realms/{realm}/users" {"count" "after" "name" "email" "search" "status" "authority" "sort" "reverse" "stale"};
-    /// Show a person with their groups, never their password.
+    /// Show a user with their groups, without the password.
     SHOW: Get "/v1/realms/{realm}/users/{user}" {"stale"};
-    /// Change the fields of a person that are named.
+    /// Update the specified fields of a user.
     UPDATE: Patch "/v1/realms/{realm}/users/{user}" [Required UserFields];
-    /// Delete a person. Their name is free and their tokens are dead at every node once this has answered. `erase=true`: see erasures.
+    /// Delete a user. On return, the name is free and tokens are invalid on every node. `erase=true`: see erasures.
     DELETE: Delete "/v1/realms/{realm}/users/{user}" {"erase"};
-    /// Show everything that is held of a person, for that person.
+    /// Export all data held about a user, to be given to that user.
     DATA: Get "/v1/realms/{realm}/users/{user}/data";
-    /// Keep a person from signing in. Their sessions and tokens are dead at every node once this has answered.
+    /// Suspend a user. Their sessions and tokens are invalid on every node when the call returns.
     SUSPEND: Post "/v1/realms/{realm}/users/{user}/suspend";
-    /// Let a suspended person sign in again. What they had before stays dead.
+    /// Allow a suspended user to sign in again. Their earlier sessions and tokens stay invalid.
     RESTORE: Post "/v1/realms/{realm}/users/{user}/restore";
-    /// Set when an account ends.
+    /// Set an account's end time.
     SET_END_TIME: Put "/v1/realms/{realm}/users/{user}/end-time" [Required SetEndTime];
-    /// Let an account never end.
+    /// Remove an account's end time.
     CLEAR_END_TIME: Delete "/v1/realms/{realm}/users/{user}/end-time";
-    /// List the end dates of accounts and memberships that don't count since a restore; all, or those of one person.
+    /// List the end times of accounts and memberships that are on hold since a restore, for all users or one.
     HELD_END_DATES: Get "/v1/realms/{realm}/held-end-dates" {"count" "after" "user"};
-    /// Put a page of these end dates back. What should have ended already ends at once.
+    /// Reinstate a page of held end times. Accounts and memberships that are overdue expire immediately.
     APPLY_HELD_END_DATES: Post "/v1/realms/{realm}/held-end-dates/apply" {"count" "after" "user"};
-    /// Drop a page of these end dates for good.
+    /// Permanently discard a page of held end times.
     DROP_HELD_END_DATES: Post "/v1/realms/{realm}/held-end-dates/drop" {"count" "after" "user"};
-    /// Make a person an administrator or a reader of the realm.
+    /// Grant a user the administrator or reader authority of the realm.
     GRANT: Put "/v1/realms/{realm}/users/{user}/authorities/{authority}";
-    /// Take that from them again.
+    /// Revoke the administrator or reader authority from a user.
     WITHDRAW: Delete "/v1/realms/{realm}/users/{user}/authorities/{authority}";
-    /// Set one attribute of a person; the others stay.
+    /// Set one attribute of a user. Other attributes are left unchanged.
     SET_ATTRIBUTE: Put "/v1/realms/{realm}/users/{user}/attributes/{name}" [Required SetValue];
-    /// Remove one attribute of a person.
+    /// Remove one attribute of a user.
     REMOVE_ATTRIBUTE: Delete "/v1/realms/{realm}/users/{user}/attributes/{name}";
-    /// Set one label of a person, named as `[prefix/]name`; the others stay.
+    /// Set one label of a user, given as `[prefix/]name`. Other labels are left unchanged.
     SET_LABEL: Put "/v1/realms/{realm}/users/{user}/labels/{label}" [Required SetValue];
-    /// Remove one label of a person.
+    /// Remove one label of a user.
     REMOVE_LABEL: Delete "/v1/realms/{realm}/users/{user}/labels/{label}";
-    /// Add a certificate by which a person is known, or change label and rank of one that they have.
+    /// Add a certificate to a user, or update the label and primary flag of an existing one.
     ADD_CERTIFICATE: Post "/v1/realms/{realm}/users/{user}/certificates" [Required Certificate];
-    /// Remove a certificate of a person. The body names it, since names of certificates may be longer than a path.
+    /// Remove a user's certificate. It is given in the body, because its names may be too long for a path.
     REMOVE_CERTIFICATE: Post "/v1/realms/{realm}/users/{user}/certificates/remove" [Required Certificate];
-    /// Add a public SSH key of a person, or change label and rank of one that they have.
+    /// Add a public SSH key to a user, or update the label and primary flag of an existing one.
     ADD_SSH_KEY: Post "/v1/realms/{realm}/users/{user}/ssh-keys" [Required SshKey];
-    /// Remove a public SSH key of a person.
+    /// Remove a user's public SSH key.
     REMOVE_SSH_KEY: Post "/v1/realms/{realm}/users/{user}/ssh-keys/remove" [Required KnownSshKey];
-    /// Link an account that a person has at another provider.
+    /// Link a user's account at an external identity provider.
     LINK_ACCOUNT: Post "/v1/realms/{realm}/users/{user}/linked" [Required LinkedAccount];
-    /// Remove such a link.
+    /// Unlink a user's account at an external identity provider.
     UNLINK_ACCOUNT: Post "/v1/realms/{realm}/users/{user}/linked/remove" [Required LinkedAccount];
-    /// Set a person's password, for good or until they sign in. Their sessions and tokens are dead at every node then.
+    /// Set a user's permanent or temporary password. Their sessions and tokens become invalid on every node.
     SET_PASSWORD: Put "/v1/realms/{realm}/users/{user}/password" [Required SetPassword];
-    /// Make a page, good once, where a person sets their password.
+    /// Create a one-time link at which a user sets their password.
     CREATE_LINK: Post "/v1/realms/{realm}/users/{user}/set-password-link" [Optional CreateLink];
-    /// List a person's second factors.
+    /// List a user's second factors.
     FACTORS: Get "/v1/realms/{realm}/users/{user}/factors";
-    /// Remove all second factors of a person, and end their sessions.
+    /// Remove all second factors of a user, and terminate their sessions.
     RESET_FACTORS: Delete "/v1/realms/{realm}/users/{user}/factors";
-    /// List a person's sessions.
+    /// List a user's sessions.
     SESSIONS: Get "/v1/realms/{realm}/users/{user}/sessions";
-    /// End a person's sessions, and every token that applications hold in their name.
+    /// Terminate a user's sessions, and revoke every token that clients hold on their behalf.
     END_SESSIONS: Delete "/v1/realms/{realm}/users/{user}/sessions";
-    /// End one of a person's sessions.
+    /// Terminate one of a user's sessions.
     END_SESSION: Delete "/v1/realms/{realm}/users/{user}/sessions/{session}";
 }

@@ -1,4 +1,4 @@
-//! Virtual organisations (VOs) of a realm, for clients and sites that speak VOMS.
+//! A realm's virtual organisations (VOs), for clients and sites that use VOMS.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -9,10 +9,10 @@ use crate::fields::fields;
 use crate::object::Object;
 
 fields! {
-    /// How a VO behaves. What is left out stays, or is the default of a new VO.
+    /// The settings of a VO. Omitted settings are left unchanged, or have their defaults in a new VO.
     #[derive(clap::Args)]
     VoSettings {
-        /// The longest life of an attribute certificate. A new VO has 12 hours.
+        /// Maximum lifetime of an attribute certificate. Default for a new VO: 12 hours.
         #[arg(
             long = "max-lifetime",
             alias = "max-lifetime-seconds",
@@ -20,114 +20,117 @@ fields! {
             value_parser = crate::span::seconds,
         )]
         max_lifetime_seconds: u32,
-        /// Whether FQANs are written without /Role=NULL/Capability=NULL, as sites with old policies may need it.
+        /// Write FQANs without /Role=NULL/Capability=NULL, as sites with old policies may require.
         #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
         short_fqans: bool,
-        /// The label that makes a subgroup a role. A new VO has voms.role.
+        /// Label that marks a subgroup as a role. Default for a new VO: voms.role.
         #[arg(long, value_name = "LABEL")]
         role_label: String,
-        /// The label of groups that are told only when asked for. A new VO has wlcg.optional-group.
+        /// Label of groups that are included only on request. Default for a new VO: wlcg.optional-group.
         #[arg(long, value_name = "LABEL")]
         optional_label: String,
-        /// Whether any host with a certificate may read the list of members, as scripts of sites do.
+        /// Allow any host with a certificate to read the member list, as site scripts do.
         #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
         member_list: bool,
-        /// Whether a proxy that already has attribute certificates of the VO can get groups and roles that these don't name.
+        /// Allow a proxy that already holds attribute certificates of the VO to obtain groups and roles that they do
+        /// not include.
         #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
         extendable_proxies: bool,
     }
 }
 
-/// A VO to be.
+/// A VO to create.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateVo {
-    /// Lower-case letters, digits and hyphens between dots. The realm's top group of this name holds its members.
+    /// The VO name: dot-separated labels of lower-case letters, digits and hyphens. The realm's top-level group of this
+    /// name holds the VO's members.
     pub name: String,
-    /// The host that clients and sites know.
+    /// The host name by which clients and sites know the VO.
     pub host: String,
-    /// The port that they know.
+    /// The port by which clients and sites know the VO.
     pub port: u16,
-    /// How it behaves.
+    /// The VO's settings.
     #[serde(default)]
     pub settings: Object<VoSettings>,
-    /// The certificate that an older server signed with, in PEM; without one a request for a new one is answered.
+    /// The signing certificate of a previous server, in PEM. If omitted, the response contains a certificate signing
+    /// request.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub certificate: String,
-    /// Its private key in PEM.
+    /// The certificate's private key, in PEM.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Secret>,
-    /// The subject to request a certificate for; without one the host name.
+    /// The subject of the certificate signing request. Default: the host name.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
 }
 
 fields! {
-    /// What changes of a VO.
+    /// Changes to a VO.
     UpdateVo {
-        /// The host that clients and sites know.
+        /// The host name by which clients and sites know the VO.
         host: String,
-        /// The port that they know.
+        /// The port by which clients and sites know the VO.
         port: u16,
-        /// How it behaves.
+        /// The VO's settings.
         settings: Object<VoSettings>,
     }
 }
 
-/// A certificate to ask an authority for.
+/// Options for a certificate signing request to send to a CA.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct RequestCertificate {
-    /// For a new key, in place of one that waits for its certificate. Otherwise it is for that one, or else for the present
-    /// key.
+    /// Whether to generate a new key, replacing any key that awaits its certificate. Otherwise the request is for the
+    /// waiting key or, if there is none, for the current key.
     pub new_key: bool,
-    /// Its subject; without one that of the present certificate, or the host name.
+    /// The subject to request. Default: the subject of the current certificate, or the host name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub subject: String,
 }
 
-/// What an authority answered, or another server had.
+/// A certificate issued by a CA, or taken from another server.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportCertificate {
-    /// The certificate with those of its authorities, in PEM.
+    /// The certificate with its CA chain, in PEM.
     pub certificate: String,
-    /// Its private key in PEM, if it is none of the VO's.
+    /// The certificate's private key in PEM, if it is not one of the VO's keys.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Secret>,
 }
 
-/// An authority that has a new name.
+/// A CA whose name has changed.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveIssuer {
-    /// Its name up to now, as `CN=CA,C=IT` or `/C=IT/CN=CA`.
+    /// The CA's previous name, such as `CN=CA,C=IT` or `/C=IT/CN=CA`.
     pub from: String,
-    /// Its new name.
+    /// The CA's new name.
     pub to: String,
 }
 
 endpoints! {
-    /// Make a VO with a new key and a request for its certificate, or with those of an older server.
+    /// Create a VO with a new key and a certificate signing request, or with a previous server's key and certificate.
     CREATE: Post "/v1/realms/{realm}/vos" [Required CreateVo];
-    /// List the VOs of a realm.
+    /// List a realm's VOs.
     LIST: Get "/v1/realms/{realm}/vos" {"stale"};
-    /// Show a VO with its signers and what sites need to know.
+    /// Show a VO with its signers and the details that sites need.
     SHOW: Get "/v1/realms/{realm}/vos/{vo}" {"stale"};
-    /// Change a VO's settings.
+    /// Update a VO's settings.
     UPDATE: Patch "/v1/realms/{realm}/vos/{vo}" [Required UpdateVo];
-    /// Delete a VO with its keys. The groups stay.
+    /// Delete a VO with its keys. Its groups are kept.
     DELETE: Delete "/v1/realms/{realm}/vos/{vo}";
-    /// Answer a certificate request for an authority.
+    /// Create a certificate signing request to send to a CA.
     REQUEST: Post "/v1/realms/{realm}/vos/{vo}/request-certificate" [Optional RequestCertificate];
-    /// Import a VO's certificate. One with another name or issuer waits until it is switched to.
+    /// Import a VO's certificate. If its subject or issuer differs, it is staged until the signer is switched.
     IMPORT: Post "/v1/realms/{realm}/vos/{vo}/certificate" [Required ImportCertificate];
-    /// Switch to the signer that waits, and back.
+    /// Switch to the staged signer, or back to the previous one.
     SWITCH: Post "/v1/realms/{realm}/vos/{vo}/switch";
-    /// List in pages who is in a VO, in one of its groups or has one of its roles, with their certificates.
+    /// List, in pages and with their certificates, the members of a VO, of one of its groups or of one of its roles.
     MEMBERS: Get "/v1/realms/{realm}/vos/{vo}/members" {"fqan" "count" "after"};
-    /// Say what certificates and tokens tell of a person's groups, and of each why.
+    /// Explain which of a user's groups appear in attribute certificates and tokens, and why.
     EXPLAIN: Get "/v1/realms/{realm}/users/{user}/voms";
-    /// Give the people of a page the new name of their certificates' authority.
+    /// Update the CA name in the certificates of one page of users.
     MOVE_ISSUER: Post "/v1/realms/{realm}/certificates/move-issuer" [Required MoveIssuer] {"count" "after"};
 }

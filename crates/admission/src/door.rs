@@ -1,4 +1,4 @@
-//! The places of a kind of listener.
+//! Limits the number of connections on one kind of listener.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -12,16 +12,18 @@ use crate::ledger::{Doing, Ledger};
 use crate::metrics::DoorMetrics;
 use crate::source::{Network, Source};
 
-/// Replaced connections that may still be open when a listener accepts the next one. Each closes when its task next runs, and on
-/// a busy machine a listener that did not wait for that could open hundreds beyond its caps.
+/// Maximum number of evicted connections that may still be open when a listener accepts the next one. An evicted
+/// connection closes only when its task next runs, so on a busy machine a listener that did not wait could exceed its
+/// caps by hundreds of connections.
 pub const MAX_CLOSING: usize = 16;
-/// How long one call of [`Door::accept`] waits for them, so that nothing that keeps one open can stop a listener.
+/// How long one call of [`Door::accept`] waits for evicted connections to close. The wait is bounded so that a
+/// connection that stays open cannot stall the listener.
 const CLOSING_WAIT: Duration = Duration::from_secs(1);
 
-/// How many connections there may be.
+/// Limits on the number of open connections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Caps {
-    /// At once.
+    /// The limit for all open connections together.
     pub total: usize,
     /// The limit for connections from one [`Source`].
     pub per_source: usize,
@@ -29,12 +31,12 @@ pub struct Caps {
     pub fresh: usize,
 }
 
-/// Why a connection is not let in.
+/// The reason a connection was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// Its source has as many as it may, all of them being answered.
+    /// The source is at its limit and all of its connections are busy.
     Source,
-    /// So have all sources together.
+    /// The listener is at its limit and no connection can be evicted.
     Full,
 }
 
@@ -47,34 +49,35 @@ impl Refusal {
     }
 }
 
-/// Hands out places. One that is asked for nothing goes for a new connection: first the oldest fresh one of the source
-/// that has most of these, then the one that is idle longest. So whoever only holds connections keeps nobody out.
+/// Hands out connection slots. When there is no room, a connection without a request in flight is evicted for the new
+/// one: first the oldest fresh connection of the source that has the most fresh connections, then the connection that
+/// has been idle longest. A client that merely holds connections open therefore cannot lock others out.
 pub struct Door {
     caps: Caps,
     exempt: Box<[Network]>,
     metrics: DoorMetrics,
     inside: Mutex<(Ledger, BTreeMap<u64, Arc<Notify>>)>,
-    /// The connections that were replaced and are still open.
+    /// The IDs of evicted connections that are still open.
     closing: Mutex<BTreeSet<u64>>,
     closed: Notify,
 }
 
 impl Door {
-    /// A door; addresses in `exempt` have no cap of their own.
+    /// Creates a limiter. Addresses in `exempt` are not subject to the per-source cap.
     #[must_use]
     pub fn new(caps: Caps, exempt: impl Into<Box<[Network]>>, metrics: DoorMetrics) -> Arc<Self> {
         let (inside, closing) = Default::default();
         Arc::new(Self { caps, exempt: exempt.into(), metrics, inside, closing, closed: Notify::new() })
     }
 
-    /// Its counters.
+    /// Returns the limiter's metrics.
     #[must_use]
     pub const fn metrics(&self) -> &DoorMetrics {
         &self.metrics
     }
 
-    /// Runs `accept` once fewer than [`MAX_CLOSING`] replaced connections are still open. Meanwhile new connections wait in the
-    /// kernel's backlog, where they cost no file descriptor. Cancel-safe if `accept` is.
+    /// Runs `accept` once fewer than [`MAX_CLOSING`] evicted connections are still open. Meanwhile new connections wait
+    /// in the kernel's backlog, where they use no file descriptor. Cancel-safe if `accept` is.
     pub async fn accept<T>(&self, accept: impl Future<Output = T>) -> T {
         let is_crowded = || self.closing.lock().len() >= MAX_CLOSING;
         if is_crowded() {
@@ -92,10 +95,10 @@ impl Door {
         accept.await
     }
 
-    /// A place for a connection.
+    /// Acquires a slot for a new connection.
     ///
     /// # Errors
-    /// When there is none, and none can be made.
+    /// When no slot is free and no connection can be evicted.
     pub fn enter(self: &Arc<Self>, from: Option<IpAddr>) -> Result<Place, Refusal> {
         let place = self.admit(from)?;
         self.metrics.accepted.inc();
@@ -140,7 +143,7 @@ impl Door {
         self.stop_awaiting(id);
     }
 
-    /// Stops waiting for a connection to close, if it was replaced.
+    /// Stops waiting for a connection to close, if it was evicted.
     fn stop_awaiting(&self, id: u64) {
         if self.closing.lock().remove(&id) {
             self.closed.notify_waiters();
@@ -152,11 +155,12 @@ impl Door {
 struct Asked {
     ever: bool,
     next: u64,
-    /// Requests under way, and since when each has been waiting for its answer, or for the next piece of it.
+    /// The requests in flight, each with the time since which it has been waiting for its response or for the next
+    /// chunk of it.
     under_way: BTreeMap<u64, Instant>,
 }
 
-/// A connection's place; given back when dropped.
+/// The slot that a connection occupies. It is released on drop.
 pub struct Place {
     door: Arc<Door>,
     id: u64,
@@ -167,45 +171,46 @@ pub struct Place {
 }
 
 impl Place {
-    /// A proxy says that the connection is from this client: from now on it counts as one of the client's, not of the proxy's.
+    /// Reassigns the connection to the client address that a proxy reported. From now on it counts against the client's
+    /// limit instead of the proxy's.
     ///
     /// # Errors
-    /// When the client has as many connections as it may, all of them being answered.
+    /// When the client is at its limit and all of its connections are busy.
     pub fn vouched_for(self, client: IpAddr) -> Result<Self, Refusal> {
         let door = Arc::clone(&self.door);
-        // Its own place is free for it, however full the node is.
+        // Release the current slot first, so that there is room even when the node is full.
         drop(self);
         door.admit(Some(client))
     }
 
-    /// Counters of the door.
+    /// Returns the limiter's metrics.
     #[must_use]
     pub fn metrics(&self) -> &DoorMetrics {
         self.door.metrics()
     }
 
-    /// Returns when the connection must be closed for another.
+    /// Completes when the connection has been evicted and must be closed.
     pub async fn must_go(&self) {
         self.go.notified().await;
     }
 
-    /// The connection has proved that it belongs here: from now on it goes for nobody, and neither do later ones of its
-    /// source before they had time to prove themselves.
+    /// Marks the connection as authenticated. It is never evicted from now on, and later connections from the same
+    /// source are not evicted before they have had time to authenticate.
     pub fn proved(&self) {
         let mut inside = self.door.inside.lock();
         inside.0.prove(self.source);
         inside.0.does(self.id, Doing::Busy);
         drop(inside);
-        // It may have been replaced in the last instant of its handshake, and then stays all the same.
+        // The connection may have been evicted just as its handshake completed. It stays open anyway.
         self.door.stop_awaiting(self.id);
     }
 
-    /// It was let in, but has proved nothing: it may go for others when idle.
+    /// Marks an admitted but unauthenticated connection as idle, so that it can be evicted.
     pub fn idle(&self) {
         self.door.does(self.id, Doing::Idle);
     }
 
-    /// A request begins; until what is returned is dropped the connection is busy.
+    /// Records the start of a request. The connection is busy until the returned guard is dropped.
     #[must_use]
     pub fn request(&self) -> RequestUnderWay {
         let mut asked = self.asked.lock();
@@ -220,13 +225,14 @@ impl Place {
         RequestUnderWay { door: Arc::clone(&self.door), id: self.id, number, asked: Arc::clone(&self.asked) }
     }
 
-    /// Whether it has been here that long without asking for anything.
+    /// Returns whether the connection has been open for at least `long` without sending a request.
     #[must_use]
     pub fn silent_for(&self, long: Duration) -> bool {
         !self.asked.lock().ever && self.came.elapsed() >= long
     }
 
-    /// Whether one of its requests has been under way that long, without [going on](RequestUnderWay::goes_on).
+    /// Returns whether one of the connection's requests has been in flight for at least `long` without [making
+    /// progress](RequestUnderWay::goes_on).
     #[must_use]
     pub fn answered_for(&self, long: Duration) -> bool {
         self.asked.lock().under_way.values().any(|since| since.elapsed() >= long)
@@ -239,7 +245,7 @@ impl Drop for Place {
     }
 }
 
-/// A request and its answer, until that was taken or given up.
+/// A guard that lives as long as a request is in flight: until its response has been consumed or abandoned.
 pub struct RequestUnderWay {
     door: Arc<Door>,
     id: u64,
@@ -248,7 +254,7 @@ pub struct RequestUnderWay {
 }
 
 impl RequestUnderWay {
-    /// A further piece of a long answer is sent: its time begins anew.
+    /// Records that another chunk of a long response is being sent, which restarts the request's timer.
     pub fn goes_on(&self) {
         self.asked.lock().under_way.insert(self.number, Instant::now());
     }
@@ -384,7 +390,7 @@ mod tests {
         assert!(!place.answered_for(Duration::ZERO));
     }
 
-    /// Random comings and goings: the orders always agree with what there is.
+    /// Opens and closes connections at random. The eviction queues must always match the open connections.
     #[test]
     fn counts_return_to_nothing() {
         let caps = Caps { total: 20, per_source: 5, fresh: 10 };

@@ -1,21 +1,21 @@
-//! The list of connections, and which of them can be closed for a new one. It counts only.
+//! Tracks open connections and selects the one to evict for a new connection. This module only does the bookkeeping.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use crate::door::{Caps, Refusal};
 use crate::source::Source;
 
-/// Sources whose last proofs are remembered.
+/// The number of recently authenticated sources that are remembered.
 const MAX_PROVED: usize = 64;
 
-/// What a connection is doing.
+/// The activity state of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Doing {
-    /// It has asked for nothing yet.
+    /// The connection has not sent a request yet.
     Fresh,
-    /// It has, and now asks for nothing.
+    /// The connection has sent a request before, but has none in flight.
     Idle,
-    /// It is being answered.
+    /// The connection has a request in flight.
     Busy,
 }
 
@@ -23,26 +23,26 @@ struct Known {
     source: Source,
     privileged: bool,
     doing: Doing,
-    /// Since when, as a count of events.
+    /// When the connection entered its current state, as a value of the event counter.
     since: u64,
 }
 
 #[derive(Default)]
 struct Share {
     all: usize,
-    /// In the order of their coming.
+    /// The IDs of fresh connections, in order of arrival.
     fresh: BTreeSet<u64>,
-    /// Idle connections: since when, and their ids.
+    /// Idle connections, as pairs of idle-since time and ID.
     idle: BTreeSet<(u64, u64)>,
 }
 
-/// The connections of a door by id.
+/// The connections of one limiter, by ID.
 #[derive(Default)]
 pub(crate) struct Ledger {
     events: u64,
     known: HashMap<u64, Known>,
     shares: HashMap<Source, Share>,
-    /// Fresh connections of sources without privilege: how many each has. The last has most.
+    /// The number of fresh connections of each unprivileged source. The last entry has the most.
     heaviest: BTreeSet<(usize, Source)>,
     fresh: usize,
     idle: BTreeSet<(u64, u64)>,
@@ -52,12 +52,12 @@ pub(crate) struct Ledger {
 /// The result of admitting a connection.
 pub(crate) struct Entry {
     pub(crate) id: u64,
-    /// The connection that must be closed for it, and what that one was doing.
+    /// The ID and state of the connection that must be closed to make room.
     pub(crate) goes: Option<(u64, Doing)>,
 }
 
 impl Ledger {
-    /// Whether this source has lately shown that it belongs here.
+    /// Returns whether a connection from this source has authenticated recently.
     pub(crate) fn has_proved(&self, source: Source) -> bool {
         self.proved.contains(&source)
     }
@@ -70,7 +70,7 @@ impl Ledger {
         }
     }
 
-    /// Lets a connection in, at another's cost where there is no room.
+    /// Admits a connection, evicting another one if there is no room.
     pub(crate) fn enter(&mut self, source: Source, privileged: bool, caps: &Caps) -> Result<Entry, Refusal> {
         let share = self.shares.get(&source);
         let own = share.map_or(0, |share| share.all);
@@ -94,8 +94,8 @@ impl Ledger {
         Ok(Entry { id, goes })
     }
 
-    /// The oldest fresh connection of the source that has most of them; of a privileged one only for another such, and
-    /// when there is no other.
+    /// Returns the oldest fresh connection of the source that has the most fresh connections. A privileged connection
+    /// is selected only for another privileged one, and only if there is no other candidate.
     fn oldest_fresh(&self, privileged: bool) -> Option<u64> {
         let of = |source: &Source| self.shares.get(source)?.fresh.first().copied();
         if let Some((_, source)) = self.heaviest.last() {
@@ -107,7 +107,7 @@ impl Ledger {
         self.shares.values().filter_map(|share| share.fresh.first().copied()).min()
     }
 
-    /// Notes what a connection does now.
+    /// Records a connection's new state.
     pub(crate) fn does(&mut self, id: u64, doing: Doing) {
         if !self.known.contains_key(&id) {
             return;
@@ -121,7 +121,7 @@ impl Ledger {
         self.put(id);
     }
 
-    /// Forgets a connection; tells what it did, or nothing when it was forgotten already.
+    /// Removes a connection and returns its last state, or `None` if it was already removed.
     pub(crate) fn leave(&mut self, id: u64) -> Option<Doing> {
         self.take(id);
         let known = self.known.remove(&id)?;
@@ -134,7 +134,7 @@ impl Ledger {
         Some(known.doing)
     }
 
-    /// Adds a connection to the orders in which connections go.
+    /// Adds a connection to the eviction queues.
     fn put(&mut self, id: u64) {
         self.order(id, true);
     }
@@ -182,7 +182,7 @@ impl Ledger {
         self.known.len()
     }
 
-    /// Whether nothing at all is left.
+    /// Returns whether all collections and counters are empty.
     pub(crate) fn is_empty(&self) -> bool {
         let Self { known, shares, heaviest, fresh, idle, .. } = self;
         known.is_empty() && shares.is_empty() && heaviest.is_empty() && *fresh == 0 && idle.is_empty()

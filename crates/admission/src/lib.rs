@@ -1,8 +1,8 @@
 //! Admission control: limits on connections, on failed authentications, and on requests.
 //!
-//! Nothing here reads or writes a byte. A [`Door`] counts connections by [`Source`] and says which one must go for
-//! another; whoever holds the connection closes it. A [`Throttle`] counts wrong credentials by source and by whom they were
-//! for, [`Rates`] the requests of whoever was admitted.
+//! This crate does no I/O. A [`Door`] counts connections by [`Source`] and selects the connection to evict for a new
+//! one; the owner of that connection closes it. A [`Throttle`] counts failed authentications by source address and by
+//! the account or client they targeted. [`Rates`] counts the requests of admitted callers.
 
 mod door;
 mod ledger;

@@ -1,9 +1,9 @@
-//! Metrics of a door.
+//! Metrics of a connection limiter.
 
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, Opts};
 
-/// Connections of one kind of listener.
+/// Connection metrics for one kind of listener.
 #[derive(Clone, Debug)]
 pub struct DoorMetrics {
     pub(crate) open: IntGauge,
@@ -12,29 +12,30 @@ pub struct DoorMetrics {
     pub(crate) closed: IntCounterVec,
 }
 
-/// Why a connection was not let in.
+/// Values of the `reason` label for rejected connections.
 pub(crate) const REFUSALS: [&str; 3] = ["source", "full", "system"];
-/// Why one was closed from this side.
+/// Values of the `reason` label for connections closed by this node.
 pub(crate) const CLOSURES: [&str; 6] = ["fresh", "idle", "slow", "handshake", "flood", "proxy_protocol"];
 
 impl DoorMetrics {
-    /// Of the listeners of that name, all at zero.
+    /// Creates the metrics for the listeners with the given name, all set to zero.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new(listener: &str) -> prometheus::Result<Self> {
         let named = |name: &str, help: &str| Opts::new(name, help).const_label("listener", listener);
-        let open = IntGauge::with_opts(named("woad_connections_open", "Connections that are open, by listener."))?;
+        let open = IntGauge::with_opts(named("woad_connections_open", "Open connections, by listener."))?;
         let accepted = prometheus::IntCounter::with_opts(named(
             "woad_connections_accepted_total",
-            "Connections that were let in, by listener.",
+            "Accepted connections, by listener.",
         ))?;
-        let help = "Connections that were not let in, by listener and reason: `source`, its address has as many as it \
-                    may; `full`, all places are busy; `system`, no file descriptor or memory.";
+        let help = "Rejected connections, by listener and reason: `source`, the client's address reached its limit; \
+            `full`, all connection slots are busy; `system`, out of file descriptors or memory.";
         let refused = IntCounterVec::new(named("woad_connections_refused_total", help), &["reason"])?;
-        let help = "Connections that were closed from here, by listener and reason: `fresh` or `idle`, for another; \
-                    `slow`, a head, body or answer took too long; `handshake`, TLS did; `flood`, too many frames that \
-                    carry nothing; `proxy_protocol`, a trusted proxy sent no good header.";
+        let help = "Connections closed by this node, by listener and reason: `fresh` or `idle`, evicted for a new \
+            connection; `slow`, a request head, request body or response timed out; `handshake`, the TLS handshake \
+            timed out; `flood`, too many frames without data; `proxy_protocol`, a trusted proxy sent no valid \
+            header.";
         let closed = IntCounterVec::new(named("woad_connections_closed_total", help), &["reason"])?;
         for reason in REFUSALS {
             refused.with_label_values(&[reason]);
@@ -45,32 +46,32 @@ impl DoorMetrics {
         Ok(Self { open, accepted, refused, closed })
     }
 
-    /// The system had no file descriptor or no memory for a connection.
+    /// Counts a connection that was rejected because the system ran out of file descriptors or memory.
     pub fn system_refused(&self) {
         self.refused.with_label_values(&["system"]).inc();
     }
 
-    /// A head, a body or an answer took too long.
+    /// Counts a connection that was closed because a request head, request body or response took too long.
     pub fn slow(&self) {
         self.closed.with_label_values(&["slow"]).inc();
     }
 
-    /// A handshake took too long.
+    /// Counts a connection that was closed because its handshake took too long.
     pub fn slow_handshake(&self) {
         self.closed.with_label_values(&["handshake"]).inc();
     }
 
-    /// Frames came that only cost.
+    /// Counts a connection that was closed for sending frames that cause work but carry no data.
     pub fn flooded(&self) {
         self.closed.with_label_values(&["flood"]).inc();
     }
 
-    /// A trusted proxy did not say in time whom it connects for.
+    /// Counts a connection that was closed because a trusted proxy did not report the client's address in time.
     pub fn unannounced(&self) {
         self.closed.with_label_values(&["proxy_protocol"]).inc();
     }
 
-    /// For a registry.
+    /// Returns the collectors to add to a registry.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![

@@ -1,7 +1,8 @@
-//! How many requests somebody made in the last minute, at all nodes together.
+//! Cluster-wide rate limiting: counts each caller's requests in the last minute across all nodes.
 //!
-//! Each node counts what came to it, and learns the others' counts every so often ([`Rates::told`], [`Rates::heard`]). What
-//! came to them meanwhile is not seen yet; it counts as soon as it is heard of, so that nobody gains by it for long.
+//! Each node counts the requests it receives and periodically learns the other nodes' counts ([`Rates::told`],
+//! [`Rates::heard`]). Requests that reach other nodes between two exchanges are not seen immediately, but they count as
+//! soon as they are reported, so a caller cannot exploit the delay for long.
 
 use std::collections::HashMap;
 use std::fmt::Write as _;
@@ -9,17 +10,17 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
 
-/// At most so many keys are counted.
+/// Maximum number of keys that are tracked.
 pub const MAX_RATED: usize = 65_536;
-/// A node tells the others about so many keys: those with most requests.
+/// Maximum number of keys that a node shares with the others. It shares those with the most requests.
 const MAX_TOLD: usize = 2_000;
 const MINUTE_MS: u64 = 60_000;
 
-/// The key under which requests are counted: the same bytes at every node.
+/// The key under which requests are counted. It is identical on every node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RateKey(pub u128);
 
-/// Requests in a minute of the clock, and in the one before.
+/// Request counts for one wall-clock minute and for the minute before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Counts {
     minute: u64,
@@ -28,7 +29,7 @@ struct Counts {
 }
 
 impl Counts {
-    /// The same, seen from a later minute.
+    /// Returns the counts as seen from a later minute.
     const fn at(self, minute: u64) -> Self {
         match minute.saturating_sub(self.minute) {
             0 => self,
@@ -47,17 +48,17 @@ struct Usage {
 }
 
 impl Usage {
-    /// At all nodes: in this minute, and in the one before.
+    /// Returns the cluster-wide totals for this minute and for the previous one.
     fn all(&self, minute: u64) -> (u64, u64) {
         let counts = self.there.iter().map(|(_, counts)| counts).chain([&self.here]).map(|counts| counts.at(minute));
         counts.fold((0, 0), |(now, before), one| (now + u64::from(one.now), before + u64::from(one.before)))
     }
 
-    /// How long until one more is within the limit.
+    /// Returns how long it takes until one more request is within the limit.
     fn wait(&self, minute: u64, ms: u64) -> Option<Duration> {
         let (now, before) = self.all(minute);
         let most = u64::from(self.limit);
-        // The window slides: of the minute before, the part counts that lies within the last 60 s.
+        // Sliding window: the previous minute is weighted by the part of it that falls within the last 60 s.
         let used = |ms: u64| now * MINUTE_MS + before * MINUTE_MS.saturating_sub(ms);
         if most == 0 || used(ms) + MINUTE_MS <= most * MINUTE_MS {
             return None;
@@ -71,11 +72,12 @@ impl Usage {
     }
 }
 
-/// Counts them.
+/// Per-key request counters with a limit per minute.
 #[derive(Default)]
 pub struct Rates(Mutex<HashMap<RateKey, Usage>>);
 
-/// The minute of the clock, and the ms since it began. Nodes whose clocks differ by a second differ by that in what they count.
+/// Returns the wall-clock minute and the milliseconds since it began. If the clocks of two nodes differ by a second, so
+/// do their counting windows.
 fn clock() -> (u64, u64) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let ms = u64::try_from(now.as_millis()).unwrap_or(u64::MAX);
@@ -83,13 +85,13 @@ fn clock() -> (u64, u64) {
 }
 
 impl Rates {
-    /// Whether nobody's requests are counted: so it is where no realm has a limit.
+    /// Returns whether no key is tracked, which is the case when no realm has a limit.
     #[must_use]
     pub fn is_idle(&self) -> bool {
         self.0.lock().is_empty()
     }
 
-    /// How long somebody has to wait before the next request; `None`: they are within their limit.
+    /// Returns how long the caller must wait before its next request, or `None` if it is within its limit.
     #[must_use]
     pub fn wait(&self, who: RateKey) -> Option<Duration> {
         self.wait_at(who, clock())
@@ -99,7 +101,8 @@ impl Rates {
         self.0.lock().get(&who)?.wait(minute, ms)
     }
 
-    /// Counts a request. `limit`: how many there may be in a minute; 0: as many as there are, and nothing is counted.
+    /// Records a request. `limit` is the maximum number of requests per minute; 0 means unlimited, and nothing is
+    /// counted.
     pub fn count(&self, who: RateKey, limit: u32) {
         self.count_at(who, limit, clock());
     }
@@ -107,7 +110,7 @@ impl Rates {
     fn count_at(&self, who: RateKey, limit: u32, (minute, _): (u64, u64)) {
         let mut all = self.0.lock();
         if limit == 0 {
-            // Its counts until now are replaced.
+            // Discard any counts recorded under an earlier limit.
             all.remove(&who);
             return;
         }
@@ -118,7 +121,8 @@ impl Rates {
         usage.here.now = usage.here.now.saturating_add(1);
     }
 
-    /// Whether anybody's requests are counted here: otherwise there is nothing to ask the others for.
+    /// Returns whether this node tracks any recent requests, after dropping expired keys. If not, there is no need to
+    /// fetch the other nodes' counts.
     #[must_use]
     pub fn is_needed(&self) -> bool {
         let (mut all, (minute, _)) = (self.0.lock(), clock());
@@ -126,7 +130,7 @@ impl Rates {
         !all.is_empty()
     }
 
-    /// This node's counts, one line for each key, to be sent to the other nodes.
+    /// Returns this node's counts, one line per key, to be sent to the other nodes.
     #[must_use]
     pub fn told(&self) -> String {
         self.told_at(clock())
@@ -139,13 +143,14 @@ impl Rates {
         counted.sort_unstable_by_key(|(who, counts)| (std::cmp::Reverse(counts.now.max(counts.before)), *who));
         counted.truncate(MAX_TOLD);
         counted.into_iter().fold(String::new(), |mut text, (RateKey(who), Counts { minute, now, before })| {
-            // Writing to a text cannot fail.
+            // Writing to a `String` cannot fail.
             let _ = writeln!(text, "{who:x} {minute} {now} {before}");
             text
         })
     }
 
-    /// Takes what another node has counted. Only those count whom this node knows itself: of the others it need not know.
+    /// Merges the counts of another node. Keys that this node does not track itself are ignored, because it has no use
+    /// for them.
     pub fn heard(&self, node: u64, told: &str) {
         let mut all = self.0.lock();
         for line in told.lines().take(MAX_TOLD) {
@@ -164,7 +169,7 @@ impl Rates {
     }
 }
 
-/// Memory is bounded: what is forgotten under a flood of names is forgotten in their favour.
+/// Keeps memory bounded. Counts dropped under a flood of keys are dropped in the callers' favour.
 fn make_room(all: &mut HashMap<RateKey, Usage>, who: RateKey, minute: u64) {
     if all.len() >= MAX_RATED && !all.contains_key(&who) {
         all.retain(|_, usage| usage.all(minute).0 > u64::from(usage.limit / 2));
@@ -184,7 +189,7 @@ mod tests {
         (ms / MINUTE_MS, ms % MINUTE_MS)
     }
 
-    /// Ten times more than they may, through three nodes that hear of each other every half second, for five minutes.
+    /// Sends ten times the limit for five minutes, through three nodes that exchange counts every half second.
     #[test]
     fn three_nodes_together_let_pass_what_is_allowed() {
         for (limit, first) in [(60_u32, 0), (600, 17_300), (6_000, 59_900)] {

@@ -1,23 +1,23 @@
-//! The address block by which we limit rates: an IPv4 address or an IPv6 /64.
+//! Source addresses, by which limits are applied (an IPv4 address or an IPv6 /64), and IP networks.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 
-/// The addresses that one customer usually has: an IPv4 address, or an IPv6 /64, within which new addresses cost
-/// nothing.
+/// The address block that one customer usually controls: an IPv4 address, or an IPv6 /64, within which new addresses
+/// are free.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Source {
-    /// No address: a Unix socket.
+    /// A Unix socket, which has no address.
     Local,
     /// An IPv4 address.
     V4(Ipv4Addr),
-    /// The upper half of an IPv6 address.
+    /// The upper 64 bits of an IPv6 address.
     V6(u64),
 }
 
 impl Source {
-    /// The source of an address. An IPv4 address seen through an IPv6 socket counts as IPv4.
+    /// Returns the block that an IP address belongs to. An IPv4 address seen through an IPv6 socket is treated as IPv4.
     #[must_use]
     pub fn of(address: IpAddr) -> Self {
         match address.to_canonical() {
@@ -37,7 +37,7 @@ impl fmt::Display for Source {
     }
 }
 
-/// An address or a network, as `10.0.0.7` or `10.0.0.0/24`.
+/// An IP address or a network in CIDR notation, such as `10.0.0.7` or `10.0.0.0/24`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Network {
     address: IpAddr,
@@ -45,7 +45,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// Whether the address is in the network. An IPv4 address seen through an IPv6 socket counts as IPv4.
+    /// Returns whether the address is in the network. An IPv4 address seen through an IPv6 socket is treated as IPv4.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         match (self.address, address.to_canonical()) {
@@ -74,7 +74,8 @@ impl FromStr for Network {
         if prefix > bits {
             return Err(wrong());
         }
-        // Addresses are compared as IPv4 where they are: written in IPv6 a network would contain none of its own.
+        // IPv4-mapped addresses are compared as IPv4, so a mapped network that stayed in IPv6 form would not contain
+        // its own addresses.
         match (address, address.to_canonical()) {
             (IpAddr::V6(_), mapped @ IpAddr::V4(_)) => {
                 Ok(Self { address: mapped, prefix: prefix.checked_sub(96).ok_or_else(wrong)? })

@@ -1,8 +1,9 @@
-//! Failed authentications: so many at once, then so many a minute.
+//! Throttles failed authentications: a burst is allowed, then a fixed number per minute.
 //!
-//! Behind one address there may be a whole institute. So failures count for the client that they were for, at that
-//! address, and only those for names that nobody has count for the address itself. Credentials that were right lately
-//! stay admitted. Memory is bounded: what is forgotten under a flood of sources is forgotten in their favour.
+//! A whole institution may share one IP address. Failures therefore count against the pair of address and targeted
+//! client, and only failures for names that do not exist count against the address itself. Credentials that were valid
+//! recently are still admitted. Memory is bounded: counts dropped under a flood of sources are dropped in the callers'
+//! favour.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::{BuildHasher as _, RandomState};
@@ -12,38 +13,39 @@ use parking_lot::Mutex;
 
 use crate::source::Source;
 
-/// Sources whose failures are counted.
+/// Maximum number of sources whose failures are tracked.
 pub const MAX_SOURCES: usize = 65_536;
-/// Credentials that are remembered as right: so many lately, and as many before.
+/// Maximum number of credentials remembered as valid in each of two generations, the current and the previous one.
 pub const MAX_CREDENTIALS: usize = 32_768;
-/// After this long, credentials that were not used are forgotten.
+/// How long unused credentials are remembered.
 const REMEMBERED: Duration = Duration::from_secs(600);
 /// The weight of one failure. It is large, so that fractions of a failure can expire.
 const ONE: u64 = 60_000;
 
-/// How many failures are let pass.
+/// The number of failures that are tolerated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ThrottleLimits {
-    /// At once; 0: nothing is counted.
+    /// Failures allowed in a burst. 0 disables throttling.
     pub burst: u32,
-    /// In each minute after that.
+    /// Failures allowed per minute after the burst.
     pub per_minute: u32,
 }
 
-/// A credential that can't be read back: a hash under a key of this process.
+/// An irreversible hash of a credential, keyed with a secret of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Credential(u64);
 
-/// The account or client that a credential claims to belong to, hashed under a key of this process.
+/// A hash of the account or client that a credential claims to belong to, keyed with a secret of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Named(u64);
 
-/// Why a credential is not looked at.
+/// The credential must not be checked now, because there were too many failures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Throttled {
-    /// After how long to try again.
+    /// How long to wait before trying again.
     pub wait: Duration,
-    /// Too many came from the address for names that nobody has: one that somebody has may pass.
+    /// Whether the address is throttled only because of failures for names that do not exist. If so, an attempt for an
+    /// existing name may proceed.
     pub unless_known: bool,
 }
 
@@ -59,7 +61,7 @@ struct Known {
     since: Option<Instant>,
 }
 
-/// Counts them.
+/// Counts failed authentications and throttles further attempts.
 pub struct Throttle {
     limits: ThrottleLimits,
     key: RandomState,
@@ -68,25 +70,25 @@ pub struct Throttle {
 }
 
 impl Throttle {
-    /// Nobody has failed yet.
+    /// Creates a throttle with no recorded failures.
     #[must_use]
     pub fn new(limits: ThrottleLimits) -> Self {
         Self { limits, key: RandomState::new(), failures: Mutex::default(), known: Mutex::default() }
     }
 
-    /// A keyed hash of the credential, to recognise one that was right before.
+    /// Returns a keyed hash of the credential, used to recognise a credential that was valid before.
     #[must_use]
     pub fn credential(&self, who: &[u8], secret: &[u8]) -> Credential {
         Credential(self.key.hash_one((who, secret)))
     }
 
-    /// The account or client that the credential claims to belong to.
+    /// Returns a keyed hash of the account or client that a credential claims to belong to.
     #[must_use]
     pub fn named(&self, who: &[u8]) -> Named {
         Named(self.key.hash_one(who))
     }
 
-    /// Whether the credential may be looked at.
+    /// Decides whether the credential may be checked now.
     ///
     /// # Errors
     /// See [`Throttled`].
@@ -115,13 +117,13 @@ impl Throttle {
         Err(Throttled { wait, unless_known })
     }
 
-    /// How many failures still count at this time.
+    /// Returns the weight of the failures that have not expired at `now`.
     fn left(&self, failures: &Failures, now: Instant) -> u64 {
         let elapsed = u64::try_from(now.saturating_duration_since(failures.at).as_millis()).unwrap_or(u64::MAX);
         failures.weight.saturating_sub(elapsed.saturating_mul(u64::from(self.limits.per_minute)))
     }
 
-    /// The credential was wrong. `named`: whom it was for; `None`: nobody has that name.
+    /// Records an invalid credential. `named` is the targeted account or client, or `None` if the name does not exist.
     pub fn failed(&self, source: Source, named: Option<Named>) {
         self.failed_at(source, named, Instant::now());
     }
@@ -144,7 +146,7 @@ impl Throttle {
         *failures = Failures { weight, at: now };
     }
 
-    /// The credential was right.
+    /// Records a valid credential.
     pub fn proved(&self, source: Source, credential: Credential) {
         self.proved_at(source, credential, Instant::now());
     }
@@ -192,7 +194,7 @@ mod tests {
         assert_eq!(throttle.admit_at(one, whom, guess(4), start + Duration::from_secs(600)), Ok(()));
     }
 
-    /// One program with an outdated secret, behind the address of a whole institute.
+    /// One client uses an outdated secret from an address that a whole institution shares.
     #[test]
     fn who_fails_by_name_stops_nobody_else() {
         let (throttle, now, here) = (throttle(), Instant::now(), Source::V6(1));

@@ -1,47 +1,47 @@
 //! The content of an attribute certificate.
 
-/// The content of an attribute certificate, for the signer. Whether the person has these rights must have been checked
-/// before.
+/// The content of an attribute certificate to be signed. The caller must already have checked that the user holds these
+/// groups, roles and attributes.
 #[derive(Clone, Copy, Debug)]
 pub struct Content<'a> {
-    /// The subject of the user's certificate, in DER: never that of a proxy, and never its issuer (which RFC 5755 asks
-    /// for and Java sites refuse).
+    /// The DER-encoded subject of the user's certificate. It is never the subject of a proxy, and never the
+    /// certificate's issuer (which RFC 5755 requires, but Java sites reject).
     pub holder: &'a [u8],
-    /// The serial number of that certificate, as its DER has it.
+    /// The serial number of the user's certificate, as encoded in its DER.
     pub holder_serial: &'a [u8],
-    /// `VO://HOST:PORT`. Sites look for the file `VO/HOST.lsc`.
+    /// The policy authority, `VO://HOST:PORT`. Sites look for the file `VO/HOST.lsc`.
     pub authority: &'a str,
-    /// Groups and roles. Sites take the first one for the person's account.
+    /// Groups and roles. Sites use the first one to choose the user's account.
     pub fqans: &'a [String],
-    /// Further attributes of the person.
+    /// Additional attributes of the user.
     pub attributes: &'a [GenericAttribute],
-    /// Hosts that alone may accept the certificate; none means all.
+    /// The only hosts that may accept the certificate. Empty means any host.
     pub targets: &'a [String],
-    /// Its number.
+    /// The serial number of the attribute certificate.
     pub serial: SerialNumber,
-    /// From when on it is valid, in seconds since the Unix epoch.
+    /// The start of the validity period, in seconds since the Unix epoch.
     pub not_before: i64,
-    /// Until when it is valid, in seconds since the Unix epoch.
+    /// The end of the validity period, in seconds since the Unix epoch.
     pub not_after: i64,
 }
 
-/// An attribute that is no group or role, such as a `nickname`.
+/// An attribute other than a group or role, such as `nickname`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GenericAttribute {
-    /// Its name.
+    /// The attribute's name.
     pub name: String,
-    /// Its value.
+    /// The attribute's value.
     pub value: String,
-    /// To what it belongs: the VO, or one of its groups.
+    /// The VO or group that the attribute applies to.
     pub qualifier: String,
 }
 
-/// The number of an attribute certificate: positive, and 16 bytes long.
+/// The serial number of an attribute certificate: a positive 16-byte integer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SerialNumber(pub(crate) [u8; 16]);
 
 impl SerialNumber {
-    /// From random bytes, of which the first two bits are lost.
+    /// Creates a serial number from random bytes, overwriting their two highest bits.
     #[must_use]
     pub const fn from_random(mut bytes: [u8; 16]) -> Self {
         let [first, ..] = &mut bytes;

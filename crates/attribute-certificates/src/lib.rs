@@ -1,8 +1,8 @@
-//! VOMS attribute certificates: what grid sites read to learn a person's groups and roles.
+//! VOMS attribute certificates, from which grid sites learn a user's groups and roles.
 //!
-//! [`Signer`] writes them, [`AttributeCertificate`] reads and verifies them, and [`Proxy`] carries them to a site.
-//! [`Name`] is a distinguished name in the forms that sites' files and programs use; [`lsc`] and [`vomses_line`] write
-//! those files.
+//! [`Signer`] issues them, [`AttributeCertificate`] parses and verifies them, and [`Proxy`] carries them to a site.
+//! [`Name`] is a distinguished name in the formats that site configuration files and software use; [`lsc`] and
+//! [`vomses_line`] generate those files.
 
 mod content;
 mod der;

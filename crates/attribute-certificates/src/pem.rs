@@ -1,18 +1,18 @@
-//! Writing PEM (RFC 7468).
+//! PEM encoding (RFC 7468).
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use zeroize::Zeroizing;
 
-/// Characters of base64 in a line.
+/// The number of base64 characters per line.
 const LINE: usize = 64;
 
-/// The PEM of something in DER, such as a `CERTIFICATE` or `PRIVATE KEY`. It is wiped from memory when dropped.
+/// Encodes DER as PEM with a label such as `CERTIFICATE` or `PRIVATE KEY`. The result is zeroized on drop.
 #[must_use]
 pub fn to_pem(label: &str, der: &[u8]) -> Zeroizing<String> {
     let text = Zeroizing::new(BASE64_STANDARD.encode(der));
     let edges = 2 * ("-----BEGIN -----\n".len() + label.len());
-    // Allocated at its final size: when it grew, a copy of half the key would stay in freed memory.
+    // Allocate the final size up front: growing the buffer would leave a partial copy of the key in freed memory.
     let mut out = Zeroizing::new(String::with_capacity(edges + text.len() + text.len() / LINE + 1));
     out.extend(["-----BEGIN ", label, "-----"]);
     for (place, c) in text.char_indices() {

@@ -1,5 +1,5 @@
-//! A VOMS proxy: a short-lived certificate (RFC 3820) that somebody signs for a program, with attribute certificates in
-//! it.
+//! VOMS proxies: short-lived certificates (RFC 3820) that a user signs for a program and that carry attribute
+//! certificates.
 
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
@@ -9,24 +9,24 @@ use crate::der::{
 };
 use crate::{KeyFault, Malformed, Name, SerialNumber, SigningKey};
 
-/// A proxy before it is signed.
+/// An unsigned proxy certificate.
 #[derive(Clone, Copy, Debug)]
 pub struct Proxy<'a> {
-    /// The certificate of whoever signs it, in DER: a person's, or another proxy.
+    /// The DER-encoded certificate of the signer: a user's certificate or another proxy.
     pub issuer: &'a [u8],
     /// The proxy's own key.
     pub key: &'a SigningKey,
     /// The attribute certificates in the proxy, in DER.
     pub attribute_certificates: &'a [&'a [u8]],
-    /// Its number, which is also its name.
+    /// The serial number, which is also used as the proxy's common name.
     pub serial: SerialNumber,
-    /// From when on it is valid, in seconds since the Unix epoch.
+    /// The start of the validity period, in seconds since the Unix epoch.
     pub not_before: i64,
-    /// Until when it is valid. It ends no later than its issuer.
+    /// The end of the validity period. It is capped at the expiry of the issuer's certificate.
     pub not_after: i64,
 }
 
-/// How the issuer's key signs.
+/// The signature algorithm of the issuer's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Algorithm {
     /// RSA PKCS #1 v1.5 with SHA-256.
@@ -35,22 +35,22 @@ pub enum Algorithm {
     EcdsaSha256,
 }
 
-/// Why there is no proxy.
+/// An error while creating a proxy certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProxyFault {
-    /// The issuer is no certificate, or has no name.
-    #[error("the issuer's certificate can't be read")]
+    /// The issuer is not a valid certificate or has no name.
+    #[error("cannot parse the issuer's certificate")]
     Issuer(#[from] Malformed),
-    /// A time that no certificate can have.
-    #[error("no time that a certificate can have")]
+    /// A validity time cannot be represented in a certificate.
+    #[error("the validity period is out of range for a certificate")]
     Time,
-    /// The issuer's key did not sign.
-    #[error("the issuer's key does not work")]
+    /// Signing with the issuer's key failed.
+    #[error("signing with the issuer's key failed")]
     Key(#[from] KeyFault),
 }
 
 impl Proxy<'_> {
-    /// The proxy in DER. `sign` is called once, with what the issuer's key has to sign.
+    /// Returns the signed proxy in DER. `sign` is called once, with the bytes that the issuer's key must sign.
     ///
     /// # Errors
     /// See [`ProxyFault`].
@@ -62,7 +62,7 @@ impl Proxy<'_> {
         let (_, issuer) = X509Certificate::from_der(self.issuer).map_err(|_| Malformed)?;
         let not_after = self.not_after.min(issuer.validity().not_after.timestamp());
         let time = |at| certificate_time(at).ok_or(ProxyFault::Time);
-        // Other programs write it in decimal digits.
+        // Other software writes the serial number in decimal here.
         let number = u128::from_be_bytes(self.serial.0).to_string();
         let subject = Name::from_der(issuer.subject().as_raw())?.with_common_name(&number);
         let algorithm = algorithm.identifier();
@@ -81,11 +81,11 @@ impl Proxy<'_> {
     }
 
     fn extensions(&self) -> Vec<u8> {
-        // "Inherit all": the program may do what the issuer may do.
+        // The "inherit all" policy: the proxy has all permissions of its issuer.
         let policy = sequence(&[&sequence(&[&object_id(id::INHERIT_ALL)])]);
         let critical =
             |kind, value: &[u8]| sequence(&[&object_id(kind), &element(BOOLEAN, &[&[0xff]]), &octets(value)]);
-        // Digital signature and key encipherment: the two highest of the first byte, where five are not used.
+        // Digital signature and key encipherment. The leading 5 is the number of unused bits.
         let usage = element(BIT_STRING, &[&[5, 0b1010_0000]]);
         let mut all = [critical(id::PROXY, &policy), critical(id::KEY_USAGE, &usage)].concat();
         if !self.attribute_certificates.is_empty() {
@@ -132,7 +132,7 @@ mod tests {
         assert!(rest.is_empty());
         let subject = Name::from_der(read.subject().as_raw()).unwrap().slash();
         assert_eq!(subject, "/C=IT/O=Test Grid/CN=Alice Example/CN=85070591730234615865843651857942052864");
-        // No longer than Alice's own certificate.
+        // The proxy must not outlive Alice's own certificate.
         let (_, own) = X509Certificate::from_der(&alice).unwrap();
         assert_eq!((read.issuer(), read.validity().not_after), (own.subject(), own.validity().not_after));
         let carried = read.extensions().iter().find(|one| one.oid.as_bytes() == id::CERTIFICATES_IN_PROXY).unwrap();

@@ -1,4 +1,4 @@
-//! The request (PKCS #10, RFC 2986) with which an authority is asked for a signer's certificate.
+//! Certificate signing requests (PKCS #10, RFC 2986), used to order a signer's certificate from a CA.
 
 use crate::der::{CONTEXT_0, INTEGER, RSA_KEY, RSA_SHA256, SET, bits, element, id, object_id, octets, sequence};
 use crate::{KeyFault, Name, SigningKey, to_pem};
@@ -7,11 +7,11 @@ use crate::{KeyFault, Name, SigningKey, to_pem};
 const DNS_NAME: u8 = 0x82;
 
 impl SigningKey {
-    /// A certificate request in PEM, with a subject (most authorities put their own parts before it) and the host name
-    /// that sites know.
+    /// Creates a PEM certificate signing request with the given subject (most CAs prepend their own RDNs) and the host
+    /// name that sites know.
     ///
     /// # Errors
-    /// When the key does not sign.
+    /// When signing fails.
     pub fn request(&self, subject: &Name, host: &str) -> Result<String, KeyFault> {
         let names = sequence(&[&element(DNS_NAME, &[host.as_bytes()])]);
         let extension = sequence(&[&object_id(id::ALTERNATIVE_NAMES), &octets(&names)]);

@@ -1,16 +1,16 @@
-//! The lines by which users' and sites' machines know a VO.
+//! Generates the configuration files that describe a VO to user machines and sites.
 
 use crate::Name;
 
-/// The line of a `vomses` file, by which clients find the VO's server. `host` is one that clients reach, and need not
-/// be the one in the attribute certificates.
+/// Formats the line of a `vomses` file that tells clients where the VO's server is. `host` must be reachable by clients
+/// and may differ from the host in the attribute certificates.
 #[must_use]
 pub fn vomses_line(vo: &str, host: &str, port: u16, signer: &Name) -> String {
     format!("\"{vo}\" \"{host}\" \"{port}\" \"{}\" \"{vo}\"\n", signer.slash_before_3())
 }
 
-/// A `.lsc` file: who may sign for a VO. Sites have it as `vomsdir/VO/HOST.lsc`, with the host in the URI of the
-/// attribute certificates.
+/// Formats a `.lsc` file, which lists the signer of a VO. Sites install it as `vomsdir/VO/HOST.lsc`, where `HOST` is
+/// the host in the URI of the attribute certificates.
 #[must_use]
 pub fn lsc(subject: &Name, issuer: &Name) -> String {
     format!("{}\n{}\n", subject.slash(), issuer.slash())

@@ -1,4 +1,4 @@
-//! The keys of backups, out of a cluster's recovery bundle.
+//! Derives the backup keys from a cluster's recovery bundle.
 
 use aws_lc_rs::hmac;
 use base64::Engine as _;
@@ -8,14 +8,14 @@ use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::key::{BackupKey, CryptoError, KeyRing};
 
-/// Separates keys for backups from others that are derived from a cluster key.
+/// Separates backup keys from other keys that are derived from a cluster key.
 const PURPOSE: &[u8] = b"woad backup\0";
 
-/// Why a text gives no keys. Never quotes it.
+/// An error while deriving keys from a recovery bundle. It never quotes the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BundleError {
-    /// Not what `woadctl cluster init` or a rotation gave.
-    #[error("is no recovery bundle")]
+    /// The input is not a bundle produced by `woadctl cluster init` or by a key rotation.
+    #[error("is not a recovery bundle")]
     Malformed,
     /// See [`CryptoError`].
     #[error(transparent)]
@@ -47,7 +47,7 @@ fn key(text: &str) -> Result<BackupKey, BundleError> {
 }
 
 impl KeyRing {
-    /// The keys of a recovery bundle: those of its cluster key, and of the ones that it replaced.
+    /// Derives the backup keys from a recovery bundle: from its current cluster key and from the keys that it replaced.
     ///
     /// # Errors
     /// See [`BundleError`].

@@ -1,30 +1,30 @@
-//! What lies at a target.
+//! The catalogue of backups and log segments at a backup target.
 
 use serde::Serialize;
 
 use crate::manifest::Manifest;
 
-/// Everything that was found at a target.
+/// All backups and log segments found at a target.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Catalogue {
-    /// One for each cluster id, sorted by it.
+    /// One entry per cluster ID, sorted by ID.
     pub lives: Vec<Life>,
 }
 
-/// What one cluster has written in one of its lives.
+/// The backups and log segments that one incarnation of a cluster has written.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Life {
-    /// The cluster's id.
+    /// The cluster ID.
     pub cluster: String,
-    /// Complete backups, the oldest first. Their signatures are not verified yet.
+    /// Complete backups, oldest first. Their signatures have not been verified.
     pub backups: Vec<Backup>,
-    /// Segments of the log in the order of their entries. Only their names were read.
+    /// Log segments in index order. Only their names have been read.
     pub segments: Vec<Segment>,
-    /// Backups without a manifest: an upload that is under way or was cut off.
+    /// Backups without a manifest: uploads that are in progress or were interrupted.
     pub incomplete: Vec<Incomplete>,
-    /// Backups that can't be restored, or not by this version.
+    /// Backups that cannot be restored, at least by this version.
     pub damaged: Vec<Damaged>,
-    /// When anything was last written, by the target's clock.
+    /// The time of the last write, by the target's clock.
     #[serde(skip)]
     pub(crate) modified_ms: u64,
 }
@@ -32,9 +32,9 @@ pub struct Life {
 /// A complete backup.
 #[derive(Clone, Debug, Serialize)]
 pub struct Backup {
-    /// Size of all its parts.
+    /// The total size of the backup's parts.
     pub sealed_bytes: u64,
-    /// What it consists of.
+    /// The backup's manifest.
     #[serde(flatten)]
     pub manifest: Manifest,
 }
@@ -42,75 +42,75 @@ pub struct Backup {
 /// A segment of the log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Segment {
-    /// The cluster's id.
+    /// The cluster ID.
     pub cluster: String,
     /// The segment's name.
     pub name: String,
-    /// Its first entry.
+    /// The index of the first entry.
     pub first_index: u64,
-    /// Its last entry.
+    /// The index of the last entry.
     pub last_index: u64,
-    /// Cluster time of the last entry, whole seconds in milliseconds since 1970.
+    /// The cluster time of the last entry, in milliseconds since the Unix epoch, truncated to whole seconds.
     pub last_ms: u64,
     /// Size of the object.
     pub sealed_bytes: u64,
 }
 
-/// What is left of an upload, or there of one that is under way.
+/// The objects of an upload that was interrupted or is still in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Incomplete {
-    /// The name that the backup would have, or that of the object.
+    /// The name that the backup would have, or the name of the object.
     pub name: String,
-    /// Bytes that are there.
+    /// The number of bytes written so far.
     pub bytes: u64,
-    /// When something was last written, by the target's clock in milliseconds since 1970.
+    /// The time of the last write by the target's clock, in milliseconds since the Unix epoch.
     pub modified_ms: u64,
     #[serde(skip)]
     pub(crate) objects: Vec<String>,
 }
 
-/// A backup that can't be used.
+/// A backup that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Damaged {
     /// The backup's name.
     pub name: String,
-    /// The last log entry in it, as its name says.
+    /// The index of the backup's last log entry, according to its name.
     pub index: u64,
-    /// Cluster time of that entry, whole seconds in milliseconds since 1970.
+    /// The cluster time of that entry, in milliseconds since the Unix epoch, truncated to whole seconds.
     pub time_ms: u64,
-    /// What is wrong.
+    /// A description of the problem.
     pub why: String,
-    /// Whether a newer version of Woad made it, and can restore it.
+    /// Whether the backup was created by a newer version of Woad, which can restore it.
     pub newer: bool,
-    /// Whether it may still be restored one day: by a newer version, or when its manifest can be read again.
+    /// Whether the backup may still become restorable: with a newer version, or once its manifest is readable again.
     #[serde(skip)]
     pub(crate) may_be_whole: bool,
 }
 
-/// Segments that follow each other.
+/// A contiguous run of log segments.
 #[derive(Clone, Debug)]
 pub struct Chain<'a> {
-    /// In order; neighbours may overlap.
+    /// The segments in order. Adjacent segments may overlap.
     pub segments: Vec<&'a Segment>,
-    /// The first entry that no segment holds although later ones do.
+    /// The first range of entries that is missing although later segments exist.
     pub hole: Option<Hole>,
 }
 
-/// Entries that no segment holds.
+/// A range of log entries that no segment contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Hole {
-    /// The last entry before it.
+    /// The index of the last entry before the gap.
     pub after_index: u64,
-    /// Cluster time of that entry; `None` when it is the one where the chain was to begin.
+    /// The cluster time of that entry, or `None` if it is the entry from which the chain was to start.
     pub after_ms: Option<u64>,
-    /// The first entry behind it.
+    /// The index of the first entry after the gap.
     pub before_index: u64,
-    /// Cluster time of the last entry of the segment behind it.
+    /// The cluster time of the last entry of the segment after the gap.
     pub before_ms: u64,
 }
 
 impl Catalogue {
-    /// What the cluster with this id has written.
+    /// Returns the backups and segments of the cluster with the given ID.
     #[must_use]
     pub fn life(&self, cluster: &str) -> Option<&Life> {
         self.lives.iter().find(|life| life.cluster == cluster)
@@ -118,7 +118,7 @@ impl Catalogue {
 }
 
 impl Life {
-    /// The segments that lead on from the entry `index`, such as that of a backup, as far as there is no hole.
+    /// Returns the segments that continue from the entry `index`, such as a backup's last entry, up to the first gap.
     #[must_use]
     pub fn chain(&self, index: u64) -> Chain<'_> {
         let mut segments: Vec<&Segment> = Vec::new();
@@ -139,8 +139,8 @@ impl Life {
         Chain { segments, hole }
     }
 
-    /// Cluster time of the last moment that can be restored, in milliseconds since 1970: the end of the segments that lead on from
-    /// the newest backup.
+    /// Returns the latest cluster time that can be restored, in milliseconds since the Unix epoch: the end of the
+    /// segments that continue from the newest backup.
     #[must_use]
     pub fn restorable_until(&self) -> Option<u64> {
         let newest = &self.backups.last()?.manifest.about;
@@ -179,7 +179,7 @@ mod tests {
             (&[][..], 5, "", None),
             (&[(1, 3), (4, 9), (10, 12)], 5, "4-9 10-12", None),
             (&[(1, 3), (4, 9), (10, 12)], 12, "", None),
-            // A new leader shipped again what the old one had shipped.
+            // A new leader shipped entries that the old leader had already shipped.
             (&[(1, 4), (3, 4), (3, 9), (10, 12)], 0, "1-4 3-9 10-12", None),
             (&[(1, 3), (5, 9)], 0, "1-3", Some(hole(3, Some(3000), 5, 9000))),
             (&[(7, 9)], 5, "", Some(hole(5, None, 7, 9000))),

@@ -1,4 +1,4 @@
-//! SHA-256 hashes as manifests write them.
+//! SHA-256 hashes in the format that manifests use.
 
 use std::fmt;
 
@@ -6,13 +6,13 @@ use aws_lc_rs::digest::{Context, SHA256, digest};
 use data_encoding::HEXLOWER_PERMISSIVE;
 use serde::{Deserialize, Serialize};
 
-/// A SHA-256 hash; its text is 64 hexadecimal digits.
+/// A SHA-256 hash, serialized as 64 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Sha256([u8; 32]);
 
 impl Sha256 {
-    /// The hash of these bytes.
+    /// Computes the hash of `bytes`.
     #[must_use]
     pub fn of(bytes: &[u8]) -> Self {
         Self::from_digest(digest(&SHA256, bytes).as_ref())
@@ -34,7 +34,7 @@ impl TryFrom<String> for Sha256 {
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
         let bytes = HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok();
-        bytes.and_then(|bytes| bytes.try_into().ok()).map(Self).ok_or("a SHA-256 hash has 64 hexadecimal digits")
+        bytes.and_then(|bytes| bytes.try_into().ok()).map(Self).ok_or("a SHA-256 hash must have 64 hexadecimal digits")
     }
 }
 

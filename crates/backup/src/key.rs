@@ -10,7 +10,8 @@ use zeroize::Zeroizing;
 use crate::age::{Identity, Recipient, derive};
 use crate::hash::Sha256;
 
-/// The cryptographic library failed, which it does only without memory or randomness, or for a recipient that nobody can be.
+/// The cryptographic library failed. This happens only when memory or randomness is unavailable, or for an invalid
+/// recipient key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the cryptographic library failed")]
 pub struct CryptoError;
@@ -27,7 +28,7 @@ impl From<KeyRejected> for CryptoError {
     }
 }
 
-/// The keys that open backups and sign their manifests.
+/// The keys that decrypt backups and sign their manifests.
 #[derive(Clone)]
 pub struct BackupKey {
     id: String,
@@ -36,7 +37,7 @@ pub struct BackupKey {
 }
 
 impl BackupKey {
-    /// The key that follows from these secret bytes: always the same.
+    /// Derives the key deterministically from a secret.
     ///
     /// # Errors
     /// [`CryptoError`].
@@ -49,19 +50,20 @@ impl BackupKey {
         Ok(Self { id, identity, signer: Arc::new(signer) })
     }
 
-    /// 16 hexadecimal digits by which objects name the key. Not secret.
+    /// Returns the 16 hexadecimal digits by which objects refer to the key. The ID is not secret.
     #[must_use]
     pub fn id(&self) -> &str {
         &self.id
     }
 
-    /// Its public half.
+    /// Returns the public encryption key.
     #[must_use]
     pub fn recipient(&self) -> Recipient {
         self.identity.recipient()
     }
 
-    /// `AGE-SECRET-KEY-1…`: with it the program `age` opens the parts of a backup. Secret.
+    /// Returns the secret key as `AGE-SECRET-KEY-1…`, with which the `age` tool can decrypt the parts of a backup. Keep
+    /// it secret.
     #[must_use]
     pub fn identity_text(&self) -> Zeroizing<String> {
         self.identity.text()
@@ -86,17 +88,17 @@ impl fmt::Debug for BackupKey {
     }
 }
 
-/// The key of today, and those from before rotations.
+/// The current backup key and the keys that rotations have replaced.
 #[derive(Clone, Debug)]
 pub struct KeyRing {
-    /// Seals and signs what is written.
+    /// The key that seals and signs new objects.
     pub sealing: BackupKey,
-    /// Only open and verify what was written with them.
+    /// Replaced keys, used only to decrypt and verify the objects written with them.
     pub earlier: Vec<BackupKey>,
 }
 
 impl KeyRing {
-    /// The key with this id.
+    /// Returns the key with the given ID.
     #[must_use]
     pub fn find(&self, id: &str) -> Option<&BackupKey> {
         self.all().find(|key| key.id == id)

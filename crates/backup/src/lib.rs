@@ -1,5 +1,5 @@
-//! Backups as objects in a folder or an object store: their format, their encryption, and how long they are kept. Knows
-//! nothing of what is in them.
+//! Stores backups as objects in a directory or an object store, and defines their format, encryption and retention.
+//! This crate treats their contents as opaque.
 //!
 //! ```text
 //! woad-backups.json                            the target's mark
@@ -8,8 +8,8 @@
 //! <cluster id>/log/<name>                      a segment of the log
 //! ```
 //!
-//! A backup is made by a [`Packer`] and written by an [`Upload`]; [`Target::catalogue`] finds it again, [`verify`] reads all of
-//! it, and [`open_part`] gives its bytes back.
+//! A backup is created by a [`Packer`] and written by an [`Upload`]. [`Target::catalogue`] lists it, [`verify`] reads
+//! all of it back, and [`open_part`] returns its plaintext.
 
 mod age;
 mod bundle;
@@ -44,5 +44,5 @@ pub use target::{Address, AddressError, Credentials, CredentialsError, Target, T
 pub use upload::{Upload, UploadError};
 pub use verify::{VerifyError, verify};
 
-/// Plain bytes of a part or a segment at most.
+/// Maximum plaintext size of a part or a segment, in bytes.
 pub const MAX_PLAIN: u64 = 64 * 1024 * 1024;

@@ -1,4 +1,4 @@
-//! From a target's list of objects to its catalogue.
+//! Builds a target's catalogue from its object listing.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -10,22 +10,22 @@ use crate::name::{BackupName, SegmentName, is_word};
 use crate::signed::SignedError;
 use crate::target::{MARK, Stored, Target, TargetError};
 
-/// Bytes of a manifest: some fifty thousand parts.
+/// Maximum size of a manifest, enough for about fifty thousand parts.
 const MAX_MANIFEST: u64 = 16 * 1024 * 1024;
-/// Manifests that are read at once.
+/// The number of manifests that are read concurrently.
 const READERS: usize = 8;
 
 impl Target {
     /// Lists the target and reads every manifest.
     ///
     /// # Errors
-    /// When the target can't be read. What is wrong with one backup is part of the answer.
+    /// When the target cannot be read. A problem with a single backup is reported in the catalogue instead.
     pub async fn catalogue(&self) -> Result<Catalogue, TargetError> {
         Ok(Catalogue { lives: self.lives("").await? })
     }
 
-    /// What one cluster has written here, if anything. Whatever else lies at the target is not looked at, so that it can't be in
-    /// the way.
+    /// Returns the backups and segments of one cluster, if it has any. Other objects at the target are not read, so
+    /// they cannot interfere.
     ///
     /// # Errors
     /// As for [`Self::catalogue`].
@@ -82,7 +82,7 @@ impl Target {
                 let read = self.get(&format!("{cluster}/full/{name}/manifest"), MAX_MANIFEST).await;
                 (name, objects, read)
             };
-            // Else the compiler doesn't see that the whole may go to another thread.
+            // Without boxing, the compiler cannot prove that the enclosing future is `Send`.
             read.boxed()
         });
         let manifests = stream::iter(manifests.collect::<Vec<_>>());
@@ -94,16 +94,16 @@ impl Target {
                     changed => Flaw::Damage(format!("its manifest {changed}")),
                 }),
                 Err(TargetError { kind, .. }) => {
-                    // If the target still answers, it is this object alone that can't be read, and the others are of use.
+                    // If the target still responds, only this object is unreadable and the other backups remain usable.
                     self.content().await?;
-                    Err(Flaw::Unread(format!("its manifest can't be read: {kind}")))
+                    Err(Flaw::Unread(format!("its manifest cannot be read: {kind}")))
                 }
             };
             let complete = |manifest| complete_backup(cluster, &name, &objects, manifest).map_err(Flaw::Damage);
             match backup.and_then(complete) {
                 Ok(backup) => life.backups.push(backup),
                 Err(flaw) => {
-                    // Others were not taken for backups.
+                    // The name always parses: other names were not collected as backups.
                     let Some(name_says) = BackupName::parse(&name) else { continue };
                     life.damaged.push(flaw.of(name, name_says));
                 }
@@ -117,20 +117,20 @@ impl Target {
     }
 }
 
-/// Objects of one cluster id.
+/// The objects stored under one cluster ID.
 #[derive(Default)]
 struct Found {
     backups: BTreeMap<String, HashMap<String, Stored>>,
     log: Vec<(String, Stored)>,
 }
 
-/// Why a backup can't be used, in words.
+/// The reason a backup cannot be used, with a message.
 enum Flaw {
-    /// A newer version made it.
+    /// A newer version created the backup.
     Newer(String),
-    /// Its manifest can't be read now: a bad sector, another user's file, a store that is overloaded.
+    /// The manifest cannot be read at present: a bad sector, another user's file, or an overloaded store.
     Unread(String),
-    /// Something is missing, or was changed.
+    /// Something is missing or was modified.
     Damage(String),
 }
 
@@ -149,7 +149,7 @@ fn complete_backup(
     manifest: Manifest,
 ) -> Result<Backup, String> {
     if manifest.about.cluster != cluster || manifest.name != name {
-        return Err(format!("its manifest is that of {}/full/{}", manifest.about.cluster, manifest.name));
+        return Err(format!("its manifest belongs to {}/full/{}", manifest.about.cluster, manifest.name));
     }
     for part in &manifest.parts {
         match objects.get(&part.name) {

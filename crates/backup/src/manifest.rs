@@ -12,24 +12,24 @@ use crate::key::KeyRing;
 use crate::name::{BackupName, is_word};
 use crate::signed::{self, Kind, Signature, SignedError};
 
-/// The state that a backup is of, and who made it.
+/// Identifies the state that a backup contains and the node that created it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct About {
-    /// The cluster's id: lower case letters, digits and hyphens.
+    /// The cluster ID: lower-case letters, digits and hyphens.
     pub cluster: String,
-    /// How often the cluster had begun a new life.
+    /// The cluster's incarnation number.
     pub incarnation: u64,
-    /// The node that made it.
+    /// The node that created the backup.
     pub node: u64,
     /// The version of that node.
     pub version: String,
-    /// The cluster's level.
+    /// The cluster level.
     pub level: u32,
-    /// The last log entry that the state contains.
+    /// The index of the last log entry that the state includes.
     pub index: u64,
     /// The term of that entry.
     pub term: u64,
-    /// Cluster time at that entry, in milliseconds since 1970.
+    /// The cluster time at that entry, in milliseconds since the Unix epoch.
     pub time_ms: u64,
 }
 
@@ -38,63 +38,63 @@ pub struct About {
 pub struct Part {
     /// The object's name within the backup.
     pub name: String,
-    /// Which piece of the state it belongs to.
+    /// The section of the state that the part belongs to.
     pub section: String,
     /// Size of the object.
     pub sealed_bytes: u64,
-    /// Its size when it is opened.
+    /// The size of the plaintext.
     pub plain_bytes: u64,
     /// Hash of the object.
     pub sha256: Sha256,
 }
 
-/// The list of a backup's parts. Who uses them verifies it first.
+/// The list of a backup's parts. Verify it before using the parts.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Manifest {
-    /// Number of the format.
+    /// The format version.
     pub format: u32,
     /// The backup's name.
     pub name: String,
-    /// Of what.
+    /// The state that the backup contains.
     #[serde(flatten)]
     pub about: About,
-    /// When it was begun by that node's clock, in milliseconds since 1970.
+    /// When the backup was started, by the creating node's clock, in milliseconds since the Unix epoch.
     pub made_ms: u64,
-    /// Id of the key that sealed and signed it.
+    /// The ID of the key that sealed and signed the backup.
     pub key: String,
-    /// To whom it is sealed beside that key.
+    /// The recipients that can decrypt the backup in addition to that key.
     pub recipients: Vec<String>,
-    /// Hash of all plain bytes, in order.
+    /// The hash of the plaintext of all parts, in order.
     pub sha256: Sha256,
-    /// All plain bytes.
+    /// The total size of the plaintext.
     pub plain_bytes: u64,
-    /// In order.
+    /// The parts, in order.
     pub parts: Vec<Part>,
     #[serde(skip)]
     pub(crate) signature: Option<Signature>,
 }
 
-/// A manifest that one of our keys has signed.
+/// A manifest whose signature was verified with one of the backup keys.
 #[derive(Clone, Debug, Serialize)]
 #[serde(transparent)]
 pub struct Verified(Manifest);
 
 impl Manifest {
-    /// Reads a manifest, without verifying its signature.
+    /// Parses a manifest without verifying its signature.
     ///
     /// # Errors
     /// See [`SignedError`].
     pub fn parse(bytes: &Bytes) -> Result<Self, SignedError> {
         let (mut manifest, signature, rest) = signed::read::<Self>(Kind::Manifest, bytes)?;
         if !rest.is_empty() {
-            return Err(SignedError::Malformed("something follows its signature".to_owned()));
+            return Err(SignedError::Malformed("there is trailing data after its signature".to_owned()));
         }
         manifest.check().map_err(|what| SignedError::Malformed(what.to_owned()))?;
         manifest.signature = Some(signature);
         Ok(manifest)
     }
 
-    /// Verifies that one of these keys has signed it as it was read.
+    /// Verifies that one of `keys` signed the manifest exactly as it was read.
     ///
     /// # Errors
     /// See [`SignedError`].
@@ -103,30 +103,30 @@ impl Manifest {
         Ok(Verified(self.clone()))
     }
 
-    /// All sealed bytes of its parts.
+    /// Returns the total size of the sealed parts.
     #[must_use]
     pub fn sealed_bytes(&self) -> u64 {
         self.parts.iter().fold(0, |sum, part| sum.saturating_add(part.sealed_bytes))
     }
 
-    /// Object name of the backup's folder within the cluster's.
+    /// Returns the name of the backup's directory, relative to the cluster's directory.
     pub(crate) fn folder(&self) -> String {
         format!("full/{}", self.name)
     }
 
-    /// Whether it contradicts itself.
+    /// Checks that the manifest is internally consistent.
     fn check(&self) -> Result<(), &'static str> {
         if !is_word(&self.about.cluster) || BackupName::parse(&self.name).is_none() {
-            return Err("it names no backup");
+            return Err("its cluster ID or backup name is invalid");
         }
         let mut names = HashSet::new();
         let mut plain = 0_u64;
         for part in &self.parts {
             if !is_word(&part.name) || !names.insert(&part.name) {
-                return Err("a part's name is wrong");
+                return Err("a part's name is invalid or duplicated");
             }
             if part.plain_bytes > MAX_PLAIN {
-                return Err("a part is larger than parts can be");
+                return Err("a part exceeds the maximum size");
             }
             plain = plain.saturating_add(part.plain_bytes);
         }

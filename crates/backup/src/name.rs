@@ -1,33 +1,35 @@
-//! Names of backups, parts and segments. They sort by time, and a listing alone tells what a segment covers.
+//! Names of backups, parts and segments. They sort by time, and a segment's name shows which entries it covers, so a
+//! listing is enough to find it.
 
 use time::format_description::BorrowedFormatItem;
 use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 
-/// Without colons, which some file systems refuse.
+/// The timestamp format. It has no colons, which some file systems reject.
 const STAMP: &[BorrowedFormatItem<'_>] = format_description!("[year]-[month]-[day]T[hour]-[minute]-[second]Z");
-/// Characters of a cluster's id or a section's name.
+/// Maximum length of a cluster ID or a section name.
 const MAX_WORD: usize = 64;
 
-/// The parts of a backup's name.
+/// The components of a backup's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct BackupName {
-    /// Whole seconds.
+    /// The cluster time, truncated to whole seconds.
     pub(crate) time_ms: u64,
     pub(crate) index: u64,
 }
 
-/// The parts of a segment's name.
+/// The components of a segment's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SegmentName {
-    /// Of the last entry, whole seconds.
+    /// The cluster time of the last entry, truncated to whole seconds.
     pub(crate) last_ms: u64,
     pub(crate) first_index: u64,
     pub(crate) last_index: u64,
 }
 
 impl BackupName {
-    /// `2026-12-18T10-00-04Z-0000000000012345-kdwqmzab`; `None` for a time that no calendar has.
+    /// Formats a name such as `2026-12-18T10-00-04Z-0000000000012345-kdwqmzab`. Returns `None` if the time is out of
+    /// range.
     pub(crate) fn text(self, random: [u8; 8]) -> Option<String> {
         Some(format!("{}-{:016}-{}", stamp(self.time_ms)?, self.index, letters(random)))
     }
@@ -40,7 +42,7 @@ impl BackupName {
 }
 
 impl SegmentName {
-    /// `2026-12-18T10-00-04Z-0000000000012346-0000000000012400-kdwqmzab`.
+    /// Formats a name such as `2026-12-18T10-00-04Z-0000000000012346-0000000000012400-kdwqmzab`.
     pub(crate) fn text(self, random: [u8; 8]) -> Option<String> {
         let Self { last_ms, first_index, last_index } = self;
         Some(format!("{}-{first_index:016}-{last_index:016}-{}", stamp(last_ms)?, letters(random)))
@@ -55,7 +57,8 @@ impl SegmentName {
     }
 }
 
-/// Whether this can be the folder of a cluster or the name of a section: lower case letters, digits and hyphens.
+/// Returns whether the text is valid as a cluster's directory name or a section name: lower-case letters, digits and
+/// hyphens.
 pub(crate) fn is_word(text: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     !text.is_empty() && text.len() <= MAX_WORD && !text.starts_with('-') && text.bytes().all(plain)
@@ -66,7 +69,7 @@ fn stamp(ms: u64) -> Option<String> {
     time.format(STAMP).ok()
 }
 
-/// The time, and what follows its hyphen.
+/// Parses the leading timestamp, and returns it with the text after the following hyphen.
 fn parse_stamp(text: &str) -> Option<(u64, &str)> {
     let end = text.find('Z')? + 1;
     let (stamp, rest) = text.split_at(end);
@@ -75,7 +78,7 @@ fn parse_stamp(text: &str) -> Option<(u64, &str)> {
 }
 
 fn number(text: &str) -> Option<u64> {
-    // `parse` alone would take a sign.
+    // `parse` on its own would accept a sign.
     text.bytes().all(|byte| byte.is_ascii_digit()).then(|| text.parse().ok())?
 }
 

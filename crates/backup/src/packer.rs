@@ -1,4 +1,4 @@
-//! From plain bytes to the objects of a backup.
+//! Packs plaintext into the objects of a backup.
 
 use std::{fmt, io, mem};
 
@@ -14,28 +14,29 @@ use crate::name::{BackupName, is_word};
 use crate::part::Sealer;
 use crate::signed::{self, FORMAT, Kind};
 
-/// Sealed bytes at which a part is closed: small enough to be in memory, and for one request to an object store.
+/// The sealed size at which a part is closed: small enough to hold in memory and to upload to an object store in one
+/// request.
 const FULL: usize = 16 * 1024 * 1024;
-/// Further recipients. Each costs a public-key operation and 90 bytes a part.
+/// Maximum number of additional recipients. Each costs one public-key operation and 90 bytes per part.
 const MAX_RECIPIENTS: usize = 32;
 
-/// Why nothing can be packed.
+/// An error while packing a backup or a segment.
 #[derive(Debug, thiserror::Error)]
 pub enum PackError {
-    /// The cluster's id can't name a folder.
-    #[error("{0:?} can't name a folder of backups: lower case letters, digits and hyphens do")]
+    /// The cluster ID is not a valid directory name.
+    #[error("{0:?} is not a valid backup directory name: use lower-case letters, digits and hyphens")]
     Cluster(String),
-    /// The section's name can't be part of a file's.
-    #[error("{0:?} can't name a section: lower case letters, digits and hyphens do, 50 at most")]
+    /// The section name cannot be used in a file name.
+    #[error("{0:?} is not a valid section name: use at most 50 lower-case letters, digits and hyphens")]
     Section(String),
-    /// A time outside of the range that names of backups can hold.
-    #[error("{0} ms after 1970 is no time that a backup can have")]
+    /// The time is outside the range that backup names can represent.
+    #[error("backup time {0} ms after the Unix epoch is out of range")]
     Time(u64),
-    /// More than a part can hold.
-    #[error("a piece of {0} bytes does not fit into a part of {MAX_PLAIN}")]
+    /// A single write is larger than a part can hold.
+    #[error("a write of {0} bytes exceeds the maximum part size of {MAX_PLAIN} bytes")]
     Piece(u64),
     /// Too many recipients.
-    #[error("{0} further recipients; {MAX_RECIPIENTS} at most")]
+    #[error("{0} additional recipients were given; the maximum is {MAX_RECIPIENTS}")]
     Recipients(usize),
     /// Nothing was written.
     #[error("there is nothing to back up")]
@@ -43,21 +44,21 @@ pub enum PackError {
     /// See [`CryptoError`].
     #[error(transparent)]
     Crypto(#[from] CryptoError),
-    /// Compressing or sealing failed.
+    /// Compression or encryption failed.
     #[error("sealing failed: {0}")]
     Seal(#[from] io::Error),
 }
 
-/// Something to be written to a target.
+/// An object to be written to a target.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Object {
-    /// Its name within the cluster's folder.
+    /// The object's name, relative to the cluster's directory.
     pub name: String,
-    /// Its content.
+    /// The object's content.
     pub bytes: Bytes,
 }
 
-/// Makes a backup's objects one after the other. It holds one part in memory, and does nothing but compute.
+/// Produces a backup's objects one at a time. It holds one part in memory and does no I/O.
 pub struct Packer {
     key: BackupKey,
     recipients: Vec<Recipient>,
@@ -73,10 +74,11 @@ struct OpenPart {
 }
 
 impl Packer {
-    /// Begins a backup that is sealed to `keys.sealing` and to `recipients`. `random` keeps two backups of the same second apart.
+    /// Starts a backup that is encrypted for the current key of `keys` and for `recipients`. `random` distinguishes two
+    /// backups created in the same second.
     ///
     /// # Errors
-    /// When `about` can't be written down, or there are too many recipients.
+    /// When the cluster ID or time in `about` cannot be used in a name, or there are too many recipients.
     pub fn new(
         keys: &KeyRing,
         recipients: &[Recipient],
@@ -106,17 +108,17 @@ impl Packer {
         Ok(Self { key, recipients, manifest, state: Context::new(&SHA256), open: None })
     }
 
-    /// The backup's name.
+    /// Returns the backup's name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.manifest.name
     }
 
-    /// Adds bytes to a section; gives the part before when these begin the next one. The bytes of one call are never split over
-    /// two parts.
+    /// Appends bytes to a section. If they start a new part, returns the previous part. The bytes of one call are never
+    /// split across two parts.
     ///
     /// # Errors
-    /// When `plain` is larger than [`MAX_PLAIN`], or `section` can't name an object.
+    /// When `plain` is larger than [`MAX_PLAIN`], or `section` is not valid in an object name.
     pub fn write(&mut self, section: &str, plain: &[u8]) -> Result<Option<Object>, PackError> {
         let size = plain.len() as u64;
         if size > MAX_PLAIN {
@@ -129,7 +131,7 @@ impl Packer {
         let open = match &mut self.open {
             Some(open) => open,
             none => {
-                // With a number behind it it must still be a word.
+                // The name must still be valid with the part number appended.
                 if !is_word(section) || section.len() > 50 {
                     return Err(PackError::Section(section.to_owned()));
                 }
@@ -142,7 +144,7 @@ impl Packer {
         Ok(finished)
     }
 
-    /// Gives the last part and the manifest, in this order.
+    /// Finishes the backup and returns the last part and the manifest, in that order.
     ///
     /// # Errors
     /// When nothing was written.
@@ -172,7 +174,7 @@ impl Packer {
     }
 }
 
-/// The key's own recipient, and the further ones: each once.
+/// Returns the key's own recipient followed by the additional ones, without duplicates.
 pub(crate) fn all_recipients(key: &BackupKey, further: &[Recipient]) -> Result<Vec<Recipient>, PackError> {
     let mut all = vec![key.recipient()];
     for recipient in further {

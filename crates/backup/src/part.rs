@@ -10,28 +10,28 @@ use crate::hash::Sha256;
 use crate::key::{BackupKey, KeyRing};
 use crate::manifest::Part;
 
-/// zstd's fastest of the usual levels: a backup is made beside people who sign in.
+/// The fastest of zstd's standard levels, because backups run while users are signing in.
 const LEVEL: i32 = 1;
 
-/// Why a part is not what the manifest says.
+/// A mismatch between a part and its manifest entry.
 #[derive(Debug, thiserror::Error)]
 pub enum PartError {
-    /// It is longer or shorter.
+    /// The size differs from the one in the manifest.
     #[error("has {found} bytes instead of {expected}")]
     Size {
-        /// Bytes that are there.
+        /// The actual size in bytes.
         found: u64,
-        /// Bytes that were written.
+        /// The size that was written, in bytes.
         expected: u64,
     },
-    /// Its hash is another.
-    #[error("was changed: its hash is not the one in the manifest")]
+    /// The hash differs from the one in the manifest.
+    #[error("was modified: its hash does not match the manifest")]
     Changed,
-    /// It can't be decrypted.
+    /// The part cannot be decrypted.
     #[error(transparent)]
     Age(#[from] AgeError),
-    /// It can't be decompressed.
-    #[error("can't be unpacked: {0}")]
+    /// The part cannot be decompressed.
+    #[error("cannot be decompressed: {0}")]
     Unpack(io::Error),
 }
 
@@ -44,7 +44,7 @@ impl From<io::Error> for PartError {
     }
 }
 
-/// Compresses and seals what is written to it, in memory.
+/// Compresses and encrypts the data written to it, in memory.
 pub(crate) struct Sealer(zstd::Encoder<'static, Encryptor<Vec<u8>>>);
 
 impl Sealer {
@@ -52,7 +52,7 @@ impl Sealer {
         Ok(Self(zstd::Encoder::new(Encryptor::new(Vec::new(), recipients)?, LEVEL)?))
     }
 
-    /// Sealed bytes up to now; some hundred kilobytes may be waiting.
+    /// Returns the number of sealed bytes produced so far. A few hundred kilobytes may still be buffered.
     pub(crate) fn sealed(&self) -> usize {
         self.0.get_ref().get_ref().len()
     }
@@ -66,22 +66,22 @@ impl Sealer {
     }
 }
 
-/// Gives the plain bytes of a part: exactly as many as the manifest says, else an error.
+/// Reads the plaintext of a part. It fails unless the plaintext has exactly the size given in the manifest.
 pub struct PartReader {
     from: zstd::Decoder<'static, BufReader<Decryptor<Reader<Bytes>>>>,
     left: u64,
 }
 
-/// Opens a part that was read from a target. `part` is of a manifest that was verified.
+/// Opens a part that was read from a target. `part` must come from a verified manifest.
 ///
 /// # Errors
-/// When size or hash are not as the manifest says, or none of the keys opens it.
+/// When the size or hash does not match the manifest, or none of the keys can decrypt the part.
 pub fn open_part(keys: &KeyRing, part: &Part, sealed: Bytes) -> Result<PartReader, PartError> {
     check(&sealed, part.sealed_bytes, part.sha256)?;
     PartReader::new(keys, sealed, part.plain_bytes)
 }
 
-/// Compares size and hash.
+/// Checks the size and hash of sealed bytes.
 pub(crate) fn check(sealed: &[u8], bytes: u64, sha256: Sha256) -> Result<(), PartError> {
     let found = sealed.len() as u64;
     if found != bytes {
@@ -105,10 +105,10 @@ impl Read for PartReader {
         }
         let wrong = |what| Err(io::Error::new(io::ErrorKind::InvalidData, what));
         if self.left == 0 {
-            return if self.from.read(&mut [0])? == 0 { Ok(0) } else { wrong("it holds more than the manifest says") };
+            return if self.from.read(&mut [0])? == 0 { Ok(0) } else { wrong("it is larger than the manifest specifies") };
         }
         let count = self.from.by_ref().take(self.left).read(into)?;
         self.left -= count as u64;
-        if count == 0 { wrong("it holds less than the manifest says") } else { Ok(count) }
+        if count == 0 { wrong("it is smaller than the manifest specifies") } else { Ok(count) }
     }
 }

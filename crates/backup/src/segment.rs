@@ -1,4 +1,4 @@
-//! Segments of the log: what happened between two backups.
+//! Log segments, which hold the changes made between two backups.
 
 use std::io::Read as _;
 
@@ -15,78 +15,78 @@ use crate::packer::{Object, PackError, all_recipients};
 use crate::part::{PartError, PartReader, Sealer, check};
 use crate::signed::{self, FORMAT, Kind, SignedError};
 
-/// Which entries a segment holds, and who shipped it.
+/// Identifies the entries in a segment and the node that shipped it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SegmentAbout {
-    /// The cluster's id.
+    /// The cluster ID.
     pub cluster: String,
-    /// How often the cluster had begun a new life.
+    /// The cluster's incarnation number.
     pub incarnation: u64,
-    /// The node that shipped it.
+    /// The node that shipped the segment.
     pub node: u64,
     /// The version of that node.
     pub version: String,
-    /// The cluster's level.
+    /// The cluster level.
     pub level: u32,
-    /// The first entry.
+    /// The index of the first entry.
     pub first_index: u64,
-    /// The last entry.
+    /// The index of the last entry.
     pub last_index: u64,
     /// The term of the last entry.
     pub term: u64,
-    /// Cluster time of the first entry, in milliseconds since 1970.
+    /// The cluster time of the first entry, in milliseconds since the Unix epoch.
     pub first_ms: u64,
     /// Cluster time of the last entry.
     pub last_ms: u64,
 }
 
-/// The signed line with which a segment begins.
+/// The signed first line of a segment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SegmentHead {
-    /// Number of the format.
+    /// The format version.
     pub format: u32,
-    /// Which entries.
+    /// The entries that the segment contains.
     #[serde(flatten)]
     pub about: SegmentAbout,
-    /// Id of the key that sealed and signed it.
+    /// The ID of the key that sealed and signed the segment.
     pub key: String,
-    /// To whom it is sealed beside that key.
+    /// The recipients that can decrypt the segment in addition to that key.
     pub recipients: Vec<String>,
-    /// Hash of the plain bytes.
+    /// The hash of the plaintext.
     pub sha256: Sha256,
-    /// Plain bytes.
+    /// The size of the plaintext.
     pub plain_bytes: u64,
     /// Hash of the sealed body.
     pub sealed_sha256: Sha256,
-    /// Bytes of the sealed body.
+    /// The size of the sealed body.
     pub sealed_bytes: u64,
 }
 
-/// Why a segment can't be used.
+/// An error while opening a segment.
 #[derive(Debug, thiserror::Error)]
 pub enum SegmentError {
-    /// Its first line can't be trusted.
+    /// The header cannot be verified.
     #[error(transparent)]
     Head(#[from] SignedError),
-    /// It lies under the name of another one.
-    #[error("holds entries {first_index} to {last_index} of cluster {cluster}, which is not what its name says")]
+    /// The segment is stored under the name of a different segment.
+    #[error("contains entries {first_index} to {last_index} of cluster {cluster}, which does not match its name")]
     Name {
-        /// The cluster it is of.
+        /// The cluster that the segment belongs to.
         cluster: String,
-        /// Its first entry.
+        /// The index of the segment's first entry.
         first_index: u64,
-        /// Its last entry.
+        /// The index of the segment's last entry.
         last_index: u64,
     },
-    /// Its body is not what the first line says.
+    /// The body does not match the header.
     #[error(transparent)]
     Body(#[from] PartError),
 }
 
-/// Makes the object of a segment. `random` keeps two that were shipped at once apart.
+/// Packs a segment into an object. `random` distinguishes two segments that are shipped at the same time.
 ///
 /// # Errors
-/// When `plain` is larger than [`MAX_PLAIN`], or see [`PackError`].
+/// When `plain` is larger than [`MAX_PLAIN`], and in the other cases of [`PackError`].
 pub fn pack_segment(
     keys: &KeyRing,
     recipients: &[Recipient],
@@ -126,10 +126,10 @@ pub fn pack_segment(
     Ok(Object { name: format!("log/{name}"), bytes: text.into() })
 }
 
-/// Verifies a segment that was read from a target, and gives its plain bytes.
+/// Verifies a segment that was read from a target, and returns its header and plaintext.
 ///
 /// # Errors
-/// When it was changed, is sealed to other keys, or is not the one that its name promises.
+/// When the segment was modified, is encrypted for other keys, or does not match its name.
 pub fn open_segment(keys: &KeyRing, segment: &Segment, bytes: &Bytes) -> Result<(SegmentHead, Vec<u8>), SegmentError> {
     let (head, signature, body) = signed::read::<SegmentHead>(Kind::Segment, bytes)?;
     signature.verify(keys)?;

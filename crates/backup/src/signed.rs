@@ -1,4 +1,5 @@
-//! A line of JSON and a line with its signature: a manifest, and how a segment begins.
+//! Signed documents: a line of JSON followed by a line with its signature. Manifests and segment headers use this
+//! format.
 
 use std::fmt;
 
@@ -10,36 +11,36 @@ use serde::{Deserialize, Serialize};
 
 use crate::key::{BackupKey, CryptoError, KeyRing};
 
-/// The format that is written, and the newest that can be read.
+/// The format version that is written, and the newest that can be read.
 pub(crate) const FORMAT: u32 = 1;
 
-/// Why a manifest or the head of a segment can't be trusted.
+/// An error while parsing or verifying a manifest or a segment header.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignedError {
-    /// It ends before its signature.
-    #[error("is cut off")]
+    /// The document ends before its signature.
+    #[error("is truncated")]
     Cut,
-    /// Its format is a later one.
-    #[error("was made by a newer version of Woad{} in format {format}; this version reads format {FORMAT}", named(.version.as_ref()))]
+    /// The document has a newer format version.
+    #[error("was created by a newer version of Woad{} in format {format}; this version reads format {FORMAT}", named(.version.as_ref()))]
     Newer {
-        /// The format's number.
+        /// The format version.
         format: u32,
-        /// The version that made it.
+        /// The version of Woad that created the document.
         version: Option<String>,
     },
-    /// It does not say what it should.
-    #[error("was changed: {0}")]
+    /// The content is invalid.
+    #[error("was modified: {0}")]
     Malformed(String),
-    /// None of the keys has this id.
-    #[error("was sealed with key {key}; the keys at hand are {known}")]
+    /// None of the available keys has the document's key ID.
+    #[error("was sealed with key {key}; the available keys are {known}")]
     OtherKey {
-        /// The key's id.
+        /// The ID of the key that signed the document.
         key: String,
-        /// Ids of the keys that were tried.
+        /// The IDs of the available keys.
         known: String,
     },
-    /// The key has not signed this.
-    #[error("was changed: its signature does not fit")]
+    /// The signature is invalid.
+    #[error("was modified: its signature is invalid")]
     Signature,
 }
 
@@ -47,14 +48,14 @@ fn named(version: Option<&String>) -> String {
     version.map(|version| format!(" ({version})")).unwrap_or_default()
 }
 
-/// The kind of document. It is part of the signed bytes, so that the head of a segment is never taken for a manifest.
+/// The kind of document. It is part of the signed bytes, so that a segment header can never be mistaken for a manifest.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Manifest,
     Segment,
 }
 
-/// The signed line as it was read, which a later version may have given more fields.
+/// A signature with the signed line exactly as it was read, since a newer version may have added fields.
 #[derive(Clone)]
 pub(crate) struct Signature {
     kind: Kind,
@@ -80,15 +81,16 @@ impl Kind {
     }
 }
 
-/// Both lines.
+/// Serializes and signs a value, and returns both lines.
 pub(crate) fn write(kind: Kind, value: &impl Serialize, key: &BackupKey) -> Result<Vec<u8>, CryptoError> {
-    // It fails only for types that JSON can't hold.
+    // This fails only for types that JSON cannot represent.
     let line = serde_json::to_vec(value).map_err(|_| CryptoError)?;
     let signature = key.sign(&kind.message(&line))?;
     Ok([line.as_slice(), b"\n", BASE64.encode(signature).as_bytes(), b"\n"].concat())
 }
 
-/// The value, what is needed to verify it, and what follows the two lines. Nothing is verified yet.
+/// Parses a signed document, and returns the value, its signature and the bytes after the two lines. Nothing is
+/// verified yet.
 pub(crate) fn read<T: DeserializeOwned>(kind: Kind, bytes: &Bytes) -> Result<(T, Signature, Bytes), SignedError> {
     let (line, rest) = first_line(bytes)?;
     let malformed = |error: serde_json::Error| SignedError::Malformed(error.to_string());
@@ -108,10 +110,10 @@ fn first_line(bytes: &Bytes) -> Result<(Bytes, Bytes), SignedError> {
 }
 
 impl Signature {
-    /// Whether one of the keys has signed the line.
+    /// Verifies that one of `keys` signed the line.
     pub(crate) fn verify(&self, keys: &KeyRing) -> Result<(), SignedError> {
         let key = keys.find(&self.key).ok_or_else(|| SignedError::OtherKey {
-            // The text may be an attacker's: nothing is verified yet.
+            // Sanitise the key ID: it is not verified yet and may come from an attacker.
             key: self.key.chars().filter(char::is_ascii_alphanumeric).take(16).collect(),
             known: keys.all().map(BackupKey::id).collect::<Vec<_>>().join(", "),
         })?;

@@ -1,4 +1,4 @@
-//! A backup's objects on their way from a node to `woadctl`: for each a line of JSON, then its bytes.
+//! Streams a backup's objects from a node to `woadctl`: for each object a line of JSON, then its bytes.
 
 use bytes::{Buf as _, Bytes, BytesMut};
 use futures::{Stream, StreamExt as _};
@@ -6,60 +6,60 @@ use serde::{Deserialize, Serialize};
 
 use crate::packer::Object;
 
-/// Bytes of an object at most: a full part, compressed badly, and its frame.
+/// Maximum size of an object: a full part that compresses badly, plus its overhead.
 const MAX_OBJECT: u64 = crate::MAX_PLAIN + 1024 * 1024;
-/// Bytes of a line at most.
+/// Maximum size of a header line.
 const MAX_LINE: usize = 64 * 1024;
 
-/// The lines.
+/// The JSON line that starts a frame.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Line {
-    /// It begins; about so many records are expected.
+    /// The start of the stream, with the approximate number of records expected.
     Begin(u64),
-    /// An object of so many bytes follows. The third number: records that were read up to here.
+    /// An object follows. Holds its name, its size in bytes, and the number of records read so far.
     Object(String, u64, u64),
     /// Everything was sent.
     End,
-    /// The node can't go on.
+    /// The node cannot continue.
     Failed(String),
 }
 
-/// A frame that was received.
+/// A frame of a backup stream.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Frame {
-    /// It begins; about so many records are to be read.
+    /// The start of the stream, with the approximate number of records to be read.
     Begin(u64),
-    /// An object, and how many records were read up to here.
+    /// An object, with the number of records read so far.
     Object(Object, u64),
 }
 
-/// Why a stream can't be used.
+/// An error while reading a backup stream.
 #[derive(Debug, thiserror::Error)]
 pub enum StreamError {
-    /// It ended early.
-    #[error("the node's answer was cut off")]
+    /// The stream ended early.
+    #[error("the node's response was truncated")]
     Cut,
-    /// It is none.
-    #[error("the node's answer is no backup")]
+    /// The data is not a backup stream.
+    #[error("the node's response is not a backup stream")]
     Malformed,
-    /// The node's own words.
+    /// The node reported a failure with this message.
     #[error("{0}")]
     Failed(String),
-    /// The connection broke.
-    #[error("the connection to the node broke: {0}")]
+    /// The connection failed.
+    #[error("the connection to the node failed: {0}")]
     Connection(String),
 }
 
 fn line(line: &Line) -> Bytes {
-    // Lines are strings and numbers, which always have a JSON form.
+    // A header contains only strings and numbers, so serialization cannot fail.
     let mut text = serde_json::to_vec(line).unwrap_or_default();
     text.push(b'\n');
     text.into()
 }
 
 impl Frame {
-    /// The bytes of a frame.
+    /// Encodes the frame as its header line and its body.
     #[must_use]
     pub fn to_bytes(self) -> [Bytes; 2] {
         match self {
@@ -70,14 +70,14 @@ impl Frame {
         }
     }
 
-    /// The end of a stream: `Err` says why there is no backup.
+    /// Encodes the end of a stream. An `Err` carries the reason the backup failed.
     #[must_use]
     pub fn end(outcome: Result<(), String>) -> Bytes {
         line(&outcome.map_or_else(Line::Failed, |()| Line::End))
     }
 }
 
-/// Reads frames from the pieces of an answer.
+/// Reads frames from the chunks of a response body.
 pub struct Frames<S> {
     from: S,
     held: BytesMut,
@@ -88,7 +88,7 @@ where
     S: Stream<Item = Result<Bytes, E>> + Unpin,
     E: std::fmt::Display,
 {
-    /// Nothing is read yet.
+    /// Creates a reader without reading anything yet.
     pub fn new(from: S) -> Self {
         Self { from, held: BytesMut::new() }
     }
@@ -104,7 +104,7 @@ where
         }
     }
 
-    /// The next frame; `None` once everything has arrived.
+    /// Returns the next frame, or `None` at the end of a complete stream.
     ///
     /// # Errors
     /// See [`StreamError`].

@@ -1,4 +1,4 @@
-//! Writing a backup to a target.
+//! Writes a backup to a target.
 
 use std::collections::HashMap;
 
@@ -11,41 +11,42 @@ use crate::signed::SignedError;
 use crate::target::TargetErrorKind::{Busy, Silent, Unreachable};
 use crate::target::{Target, TargetError};
 
-/// A backup that is being written. What is left of one that fails counts as nothing; it is removed where the target allows that,
-/// because it takes the room of others.
+/// A backup that is being written. The remains of a failed upload never count as a backup. They are deleted if the
+/// target allows it, to free the space.
 #[derive(Debug)]
 pub struct Upload {
     target: Target,
     cluster: String,
-    /// Size and hash of what was written and read back. `None`: it was begun, and may be there.
+    /// The size and hash of each object that was written and read back. `None` means that the write was started, so the
+    /// object may exist.
     written: HashMap<String, Option<(u64, Sha256)>>,
 }
 
-/// Why there is no backup.
+/// An error while uploading a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum UploadError {
     /// The target failed.
     #[error(transparent)]
     Target(#[from] TargetError),
-    /// The cluster's id can't name a folder.
-    #[error("{0:?} can't name a folder of backups: lower case letters, digits and hyphens do")]
+    /// The cluster ID is not a valid directory name.
+    #[error("{0:?} is not a valid backup directory name: use lower-case letters, digits and hyphens")]
     Cluster(String),
-    /// The last object is no manifest.
+    /// The last object is not a valid manifest.
     #[error("the manifest {0}")]
     Manifest(#[from] SignedError),
-    /// The manifest is of another cluster.
-    #[error("the manifest is of cluster {0}")]
+    /// The manifest belongs to another cluster.
+    #[error("the manifest belongs to cluster {0}")]
     OtherCluster(String),
-    /// The manifest lists a part that was not written, or is not at the target any more.
-    #[error("{0} was written, but is not there as it was; something else removes or changes objects at the target")]
+    /// The manifest lists a part that was not written or is no longer at the target.
+    #[error("{0} was written, but is now missing or modified; something else is deleting or changing objects at the target")]
     Part(String),
 }
 
 impl Upload {
-    /// Begins after the target has shown the mark that it should have; a new and empty one gets a mark.
+    /// Starts an upload after checking the target's marker. A new, empty target gets a marker.
     ///
     /// # Errors
-    /// When the target is another one, holds other things, or can't be reached.
+    /// When the target has a different marker, contains other data, or cannot be reached.
     pub async fn begin(target: &Target, cluster: &str) -> Result<Self, UploadError> {
         if !is_word(cluster) {
             return Err(UploadError::Cluster(cluster.to_owned()));
@@ -57,7 +58,7 @@ impl Upload {
     /// Writes a part, reads it back, and compares it.
     ///
     /// # Errors
-    /// When it can't be written, or reads back differently. The whole upload is given up then.
+    /// When the part cannot be written or reads back differently. The whole upload is then aborted.
     pub async fn put(&mut self, object: Object) -> Result<(), UploadError> {
         let written = self.write(object).await;
         if written.is_err() {
@@ -71,33 +72,33 @@ impl Upload {
         self.written.insert(name.clone(), None);
         self.target.put(&format!("{}/{name}", self.cluster), bytes.clone()).await?;
         let about = move || (bytes.len() as u64, Sha256::of(&bytes));
-        // It ends early only when the runtime does.
+        // The task fails only when the runtime shuts down.
         let about = tokio::task::spawn_blocking(about).await.map_err(|_| UploadError::Part(name.clone()))?;
         self.written.insert(name, Some(about));
         Ok(())
     }
 
-    /// Removes what was written, as far as the target allows it.
+    /// Deletes the objects written so far, as far as the target allows.
     pub async fn give_up(&mut self) {
         let mut names: Vec<String> = std::mem::take(&mut self.written).into_keys().collect();
-        // A manifest whose parts are gone would be a damaged backup, so it goes first.
+        // Delete the manifest first: without its parts it would look like a damaged backup.
         names.sort_by_key(|name| !name.ends_with("/manifest"));
         for name in names {
             if self.target.delete(&format!("{}/{name}", self.cluster)).await.is_err() {
-                // `prune` finds the rest.
+                // `prune` cleans up the rest.
                 return;
             }
         }
     }
 
-    /// Writes the manifest, after every part that it lists was found at the target. Then there is a backup.
+    /// Completes the backup by writing its manifest, after checking that every listed part is at the target.
     ///
     /// # Errors
-    /// When a part is missing, or the target is another one by now. The whole upload is given up then.
+    /// When a part is missing or the target's marker has changed. The whole upload is then aborted.
     pub async fn complete(mut self, manifest: Object) -> Result<Backup, UploadError> {
         let completed = self.publish(manifest).await;
         match &completed {
-            // The manifest may still arrive, and then needs its parts.
+            // The manifest write may still succeed, and the backup would then need its parts.
             Ok(_) | Err(UploadError::Target(TargetError { kind: Silent(_) | Unreachable(_) | Busy(_), .. })) => {}
             Err(_) => self.give_up().await,
         }
@@ -127,7 +128,7 @@ impl Upload {
 }
 
 impl Target {
-    /// Writes a segment, reads it back, and compares it. `cluster` is the id of the cluster that it is of.
+    /// Writes a segment, reads it back, and compares it. `cluster` is the ID of the cluster that it belongs to.
     ///
     /// # Errors
     /// As for a backup.

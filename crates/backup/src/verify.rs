@@ -1,4 +1,4 @@
-//! Reading a whole backup, to know that it could be restored.
+//! Reads a whole backup to confirm that it can be restored.
 
 use std::io::Read as _;
 
@@ -13,35 +13,35 @@ use crate::part::{PartError, open_part};
 use crate::signed::SignedError;
 use crate::target::{Target, TargetError, TargetErrorKind};
 
-/// Plain bytes that are hashed at once.
+/// The number of plaintext bytes that are hashed at a time.
 const PIECE: usize = 64 * 1024;
 
-/// Why a backup can't be restored.
+/// The reason a backup cannot be restored.
 #[derive(Debug, thiserror::Error)]
 pub enum VerifyError {
-    /// The manifest can't be trusted.
+    /// The manifest cannot be verified.
     #[error("{backup}/manifest {error}")]
     Manifest {
         /// The backup's name.
         backup: String,
-        /// What is wrong.
+        /// The underlying error.
         error: SignedError,
     },
-    /// A part is missing or can't be read.
+    /// A part is missing or cannot be read.
     #[error(transparent)]
     Target(#[from] TargetError),
-    /// A part is not what it was.
+    /// A part is damaged.
     #[error("{backup}/{part} {error}")]
     Part {
         /// The backup's name.
         backup: String,
         /// The part's name.
         part: String,
-        /// What is wrong.
+        /// The underlying error.
         error: PartError,
     },
-    /// Every part is as the manifest says, but together they are another state.
-    #[error("{backup}: its parts together do not have the digest that the manifest names")]
+    /// Every part matches the manifest, but the hash of their combined plaintext does not.
+    #[error("{backup}: the combined digest of its parts does not match the manifest")]
     Digest {
         /// The backup's name.
         backup: String,
@@ -49,7 +49,7 @@ pub enum VerifyError {
 }
 
 impl VerifyError {
-    /// Whether the backup itself is to blame. Else it may be whole, but could not be read.
+    /// Returns whether the backup itself is damaged. Otherwise it may be intact but could not be read.
     #[must_use]
     pub const fn is_damage(&self) -> bool {
         match self {
@@ -61,10 +61,10 @@ impl VerifyError {
     }
 }
 
-/// Reads, opens and hashes every part. `progress` hears how many of how many sealed bytes are done.
+/// Reads, decrypts and hashes every part. `progress` is called with the sealed bytes processed so far and their total.
 ///
 /// # Errors
-/// Names the first part that is wrong.
+/// When the manifest or a part is invalid or unreadable. The error identifies the first such part.
 pub async fn verify(
     target: &Target,
     backup: &Backup,

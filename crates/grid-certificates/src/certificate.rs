@@ -1,4 +1,4 @@
-//! The fields of a certificate, read once. Nothing is verified here.
+//! Parses the fields of a certificate once. Nothing is verified here.
 
 use rustls_pki_types::CertificateDer;
 use x509_parser::certificate::X509Certificate;
@@ -10,15 +10,15 @@ use crate::key::{Key, SignatureFault, Signed};
 use crate::name::Name;
 use crate::proxy::{self, ProxyInformation};
 
-/// The extension that makes a proxy certificate: `proxyCertInfo` of RFC 3820.
+/// The extension that marks a proxy certificate: `proxyCertInfo` in RFC 3820.
 const PROXY_INFORMATION: &str = "1.3.6.1.5.5.7.1.14";
-/// The same in the draft, as Globus Toolkit 3 wrote it.
+/// The draft version of that extension, as Globus Toolkit 3 wrote it.
 const DRAFT_PROXY_INFORMATION: &str = "1.3.6.1.4.1.3536.1.222";
-/// Where VOMS clients put the attribute certificates that they were given.
+/// The extension in which VOMS clients store their attribute certificates.
 const ATTRIBUTE_CERTIFICATES: &str = "1.3.6.1.4.1.8005.100.100.5";
 
-/// Critical extensions that are checked here, or that restrict nothing which is asked here. Policies are not evaluated:
-/// nobody here asks for one.
+/// Critical extensions that are either checked here or restrict nothing that matters here. Certificate policies are not
+/// evaluated, because no particular policy is required.
 const UNDERSTOOD: [&str; 10] = [
     "2.5.29.15", // keyUsage
     "2.5.29.17", // subjectAltName
@@ -32,69 +32,69 @@ const UNDERSTOOD: [&str; 10] = [
     "2.5.29.54", // inhibitAnyPolicy
 ];
 
-/// A certificate.
+/// A parsed X.509 certificate.
 #[derive(Clone, Debug)]
 pub(crate) struct Certificate {
     pub(crate) der: CertificateDer<'static>,
     pub(crate) subject: Name,
     pub(crate) issuer: Name,
-    /// The content of the integer.
+    /// The content bytes of the serial number's INTEGER.
     pub(crate) serial: Vec<u8>,
-    /// Seconds since 1970, the first and the last in which it is valid.
+    /// The first and last second of the validity period, since the Unix epoch.
     pub(crate) valid: (i64, i64),
     pub(crate) key: Key,
     signed: Vec<u8>,
     algorithm: Vec<u8>,
     signature: Vec<u8>,
     pub(crate) is_v3: bool,
-    /// Whether `basicConstraints` says so, if it says anything.
+    /// The CA flag of `basicConstraints`, if the extension is present.
     pub(crate) authority: Option<bool>,
-    /// How many authorities may be below this one.
+    /// The maximum number of CAs below this one.
     pub(crate) path_length: Option<u32>,
     pub(crate) usage: Option<KeyUsage>,
     pub(crate) purposes: Option<Purposes>,
     pub(crate) other_names: Vec<GeneralName>,
-    /// Whether there are alternative names of the subject or the issuer, even none in a list.
+    /// Whether there is a subject or issuer alternative name extension, even an empty one.
     pub(crate) has_alternative_names: bool,
     pub(crate) constraints: Option<Constraints>,
     pub(crate) proxy: Option<ProxyInformation>,
     pub(crate) is_draft_proxy: bool,
     pub(crate) attribute_certificates: Vec<Vec<u8>>,
-    /// A critical extension that nothing here understands.
+    /// The OID of a critical extension that is not recognised.
     pub(crate) not_understood: Option<String>,
 }
 
-/// The uses of the key (key usage).
+/// The relevant bits of the key usage extension.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct KeyUsage {
     pub(crate) digital_signature: bool,
     pub(crate) certificates: bool,
 }
 
-/// The uses of the certificate in TLS (extended key usage).
+/// The TLS purposes in the extended key usage extension.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Purposes {
     pub(crate) client: bool,
     pub(crate) server: bool,
 }
 
-/// Bytes that are no certificate.
+/// The bytes are not a valid certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Malformed(pub(crate) &'static str);
 
 impl Certificate {
-    /// Reads DER that is one certificate and nothing else.
+    /// Parses DER that consists of exactly one certificate.
     pub(crate) fn new(der: &[u8]) -> Result<Self, Malformed> {
         let (rest, certificate) = Self::read(der)?;
-        if rest.is_empty() { Ok(certificate) } else { Err(Malformed("there are bytes behind the certificate")) }
+        if rest.is_empty() { Ok(certificate) } else { Err(Malformed("there is trailing data after the certificate")) }
     }
 
-    /// Reads the certificate at the beginning; returns what is behind it.
+    /// Parses the certificate at the start of `der`, and returns it with the remaining bytes.
     pub(crate) fn read(der: &[u8]) -> Result<(&[u8], Self), Malformed> {
-        let (rest, parsed) = X509Certificate::from_der(der).map_err(|_| Malformed("no certificate in DER"))?;
+        let (rest, parsed) = X509Certificate::from_der(der).map_err(|_| Malformed("not a DER-encoded certificate"))?;
         if parsed.signature_algorithm != parsed.signature {
-            return Err(Malformed("it names two algorithms for one signature"));
+            return Err(Malformed("its two signature algorithm fields differ"));
         }
         let signed =
             Signed::new(parsed.tbs_certificate.as_ref(), &parsed.signature_algorithm, &parsed.signature_value.data);
@@ -129,7 +129,7 @@ impl Certificate {
         }
         seen.sort_unstable();
         if seen.windows(2).any(|pair| matches!(pair, [a, b] if a == b)) {
-            return Err(Malformed("it has an extension twice"));
+            return Err(Malformed("it has a duplicate extension"));
         }
         Ok((rest, read))
     }
@@ -158,12 +158,12 @@ impl Certificate {
                 PROXY_INFORMATION => self.proxy = Some(ProxyInformation::new(extension)?),
                 DRAFT_PROXY_INFORMATION => self.is_draft_proxy = true,
                 ATTRIBUTE_CERTIFICATES => self.attribute_certificates = proxy::attribute_certificates(extension.value)?,
-                // Key identifiers help to find an issuer. Here its name and the signature do.
+                // Key identifiers only help to find an issuer. This crate uses the name and the signature for that.
                 "2.5.29.14" | "2.5.29.35" => {}
                 id if extension.critical && !UNDERSTOOD.contains(&id) => self.not_understood = Some(id.to_owned()),
-                // These extensions are checked later, so they must be readable.
+                // These extensions are checked later, so failing to parse them is an error.
                 "2.5.29.15" | "2.5.29.17" | "2.5.29.18" | "2.5.29.19" | "2.5.29.30" | "2.5.29.37" => {
-                    return Err(Malformed("it has an extension that can't be read"));
+                    return Err(Malformed("it has an extension that cannot be parsed"));
                 }
                 _ => {}
             },
@@ -171,23 +171,23 @@ impl Certificate {
         Ok(())
     }
 
-    /// What its issuer has signed.
+    /// Returns the signed bytes with their algorithm and signature.
     pub(crate) fn signed(&self) -> Signed<'_> {
         Signed { message: &self.signed, algorithm: &self.algorithm, signature: &self.signature }
     }
 
-    /// Whether its issuer is named like the subject of `other`. Key identifiers are not looked at: many certificates of
-    /// the grid have none, or an empty one, and the signature decides.
+    /// Returns whether the issuer name equals the subject of `other`. Key identifiers are ignored: many grid
+    /// certificates have none or an empty one, and the signature is decisive.
     pub(crate) fn names_as_issuer(&self, other: &Self) -> bool {
         self.issuer == other.subject
     }
 
-    /// Succeeds when it was signed with the key of `other`.
+    /// Verifies that the certificate was signed with the key of `other`.
     pub(crate) fn is_signed_by(&self, other: &Self) -> Result<(), SignatureFault> {
         other.key.verify(self.signed())
     }
 
-    /// Whether it names itself as its issuer, as roots do.
+    /// Returns whether the issuer equals the subject, as in a root certificate.
     pub(crate) fn is_self_issued(&self) -> bool {
         self.subject == self.issuer
     }

@@ -1,23 +1,24 @@
-//! Name constraints (RFC 5280 §4.2.1.10): for which names an authority may issue certificates, as those above it say.
+//! Name constraints (RFC 5280 §4.2.1.10): the names for which a CA may issue certificates, as restricted by the CAs
+//! above it.
 
 use x509_parser::extensions::{GeneralName as Parsed, GeneralSubtree, NameConstraints};
 
 use crate::certificate::Certificate;
 use crate::name::{EMAIL, Name};
 
-/// A name of somebody, or a part of the names there are.
+/// A name in a certificate, or the base of a subtree in a constraint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum GeneralName {
     Directory(Name),
     Mail(String),
     Host(String),
-    /// An address; in constraints with its mask behind.
+    /// An IP address. In a constraint it is followed by its mask.
     Address(Vec<u8>),
-    /// Any other kind, by its tag.
+    /// Any other name type, identified by its tag.
     Other(u32),
 }
 
-/// The extension `nameConstraints`.
+/// The `nameConstraints` extension.
 #[derive(Clone, Debug)]
 pub(crate) struct Constraints {
     permitted: Vec<GeneralName>,
@@ -40,12 +41,12 @@ impl GeneralName {
         }
     }
 
-    /// Whether both are of one kind, so that a constraint concerns a name.
+    /// Returns whether both names have the same type, so that a constraint applies to a name.
     fn is_like(&self, other: &Self) -> bool {
         use std::mem::discriminant;
         match (self, other) {
             (Self::Other(a), Self::Other(b)) => a == b,
-            // A name that can't be read is of the kind that its tag says.
+            // A name that cannot be parsed still has the type given by its tag.
             (Self::Other(tag), known) | (known, Self::Other(tag)) => known.tag() == Some(*tag),
             (a, b) => discriminant(a) == discriminant(b),
         }
@@ -61,7 +62,7 @@ impl GeneralName {
         }
     }
 
-    /// Whether this name is in that part; `None` when it can't be said.
+    /// Returns whether the name is within the subtree, or `None` if that cannot be determined.
     fn is_within(&self, part: &Self) -> Option<bool> {
         match (self, part) {
             (Self::Directory(name), Self::Directory(part)) => Some(name.is_within(part)),
@@ -69,7 +70,7 @@ impl GeneralName {
             (Self::Mail(address), Self::Mail(part)) if part.contains('@') => Some(address == part),
             (Self::Mail(address), Self::Mail(part)) => {
                 let (_, host) = address.rsplit_once('@')?;
-                // Without a dot in front it is that host alone.
+                // Without a leading dot, the constraint matches only that exact host.
                 Some(if part.starts_with('.') { host_is_within(host, part) } else { host == part })
             }
             (Self::Address(address), Self::Address(part)) => {
@@ -91,11 +92,11 @@ impl Constraints {
         Self { permitted: names(&constraints.permitted_subtrees), excluded: names(&constraints.excluded_subtrees) }
     }
 
-    /// Whether an authority with these constraints may issue `certificate`, or let it be issued below it.
+    /// Returns whether a CA with these constraints may issue `certificate`, directly or through the CAs below it.
     pub(crate) fn allow(&self, certificate: &Certificate) -> bool {
         let subject =
             Some(GeneralName::Directory(certificate.subject.clone())).filter(|_| !certificate.subject.is_empty());
-        // Older certificates have the address in the subject alone.
+        // Older certificates have the email address only in the subject.
         let has_mail = certificate.other_names.iter().any(|name| matches!(name, GeneralName::Mail(_)));
         let mail =
             certificate.subject.texts(EMAIL).filter(|_| !has_mail).map(|text| GeneralName::Mail(text.to_owned()));
@@ -105,7 +106,7 @@ impl Constraints {
     fn allow_name(&self, name: &GeneralName) -> bool {
         let permitted: Vec<_> = self.permitted.iter().filter(|part| part.is_like(name)).collect();
         let excluded = self.excluded.iter().filter(|part| part.is_like(name));
-        // A name that can't be compared counts as excluded and as not permitted.
+        // A name that cannot be compared is treated as excluded and as not permitted.
         (permitted.is_empty() || permitted.iter().any(|part| name.is_within(part) == Some(true)))
             && excluded.into_iter().all(|part| name.is_within(part) == Some(false))
     }

@@ -1,7 +1,7 @@
-//! Reads DER element by element, without copying: for lists with a million entries, and for extensions that
-//! `x509-parser` leaves as bytes.
+//! A zero-copy DER reader, for revocation lists with a million entries and for extensions that `x509-parser` leaves
+//! unparsed.
 
-/// Tags that are read here.
+/// The tags that this crate reads.
 pub(crate) mod tag {
     pub(crate) const BOOLEAN: u8 = 0x01;
     pub(crate) const INTEGER: u8 = 0x02;
@@ -11,24 +11,24 @@ pub(crate) mod tag {
     pub(crate) const UTC_TIME: u8 = 0x17;
     pub(crate) const GENERALIZED_TIME: u8 = 0x18;
     pub(crate) const SEQUENCE: u8 = 0x30;
-    /// `[0]` with elements inside.
+    /// Constructed tag `[0]`.
     pub(crate) const CONTEXT_0: u8 = 0xa0;
 }
 
-/// Bytes that are no DER, or another element than the format has there.
+/// The input is not DER, or has a different element than the format requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct BadDer;
 
-/// One element.
+/// A DER element.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Element<'a> {
     pub(crate) tag: u8,
     pub(crate) content: &'a [u8],
-    /// Tag, length and content.
+    /// The whole element: tag, length and content.
     pub(crate) whole: &'a [u8],
 }
 
-/// The rest of an element's content.
+/// A reader over the unread part of an element's content.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reader<'a>(&'a [u8]);
 
@@ -41,21 +41,21 @@ impl<'a> Reader<'a> {
         self.0.is_empty()
     }
 
-    /// All that is left.
+    /// Returns the unread bytes.
     pub(crate) fn rest(self) -> &'a [u8] {
         self.0
     }
 
-    /// The tag that comes next.
+    /// Returns the tag of the next element.
     pub(crate) fn peek(self) -> Option<u8> {
         self.0.first().copied()
     }
 
-    /// The next element.
+    /// Reads the next element.
     pub(crate) fn any(&mut self) -> Result<Element<'a>, BadDer> {
         let (tag, rest) = self.0.split_first().ok_or(BadDer)?;
         let (first, rest) = rest.split_first().ok_or(BadDer)?;
-        // No format that is read here has tags above 30, which take more bytes.
+        // None of the formats read here uses multi-byte tags (above 30).
         if tag & 0x1f == 0x1f {
             return Err(BadDer);
         }
@@ -65,7 +65,7 @@ impl<'a> Reader<'a> {
                 let (digits, rest) = rest.split_at_checked(usize::from(first & 0x7f)).ok_or(BadDer)?;
                 (digits.iter().fold(0, |length, digit| length << 8 | usize::from(*digit)), rest)
             }
-            // An indefinite length is no DER, and nothing that long is read.
+            // DER has no indefinite length, and nothing needs more than four length bytes.
             _ => return Err(BadDer),
         };
         let (content, rest) = rest.split_at_checked(length).ok_or(BadDer)?;
@@ -74,28 +74,28 @@ impl<'a> Reader<'a> {
         Ok(Element { tag: *tag, content, whole })
     }
 
-    /// The next element, which must have this tag.
+    /// Reads the next element, which must have the given tag.
     pub(crate) fn expect(&mut self, tag: u8) -> Result<Element<'a>, BadDer> {
         Some(self.any()?).filter(|element| element.tag == tag).ok_or(BadDer)
     }
 
-    /// The next element if it has this tag.
+    /// Reads the next element if it has the given tag.
     pub(crate) fn optional(&mut self, tag: u8) -> Result<Option<Element<'a>>, BadDer> {
         if self.peek() == Some(tag) { self.any().map(Some) } else { Ok(None) }
     }
 
-    /// The content of the next element, which must be a sequence.
+    /// Reads the next element, which must be a SEQUENCE, and returns a reader for its content.
     pub(crate) fn sequence(&mut self) -> Result<Self, BadDer> {
         self.expect(tag::SEQUENCE).map(|element| Self(element.content))
     }
 
-    /// Succeeds when nothing is left.
+    /// Fails unless all input has been consumed.
     pub(crate) fn end(self) -> Result<(), BadDer> {
         if self.is_empty() { Ok(()) } else { Err(BadDer) }
     }
 }
 
-/// An integer's bytes without zeros that add nothing, so that each number has one form.
+/// Strips redundant leading zeros from an integer, so that each number has a single representation.
 pub(crate) fn integer(mut content: &[u8]) -> &[u8] {
     while let [0, rest @ ..] = content {
         if rest.first().is_none_or(|next| *next >= 0x80) {

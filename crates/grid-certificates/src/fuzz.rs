@@ -1,4 +1,4 @@
-//! Entry points for the fuzz targets of `tests/fuzz`. No part of the crate's interface.
+//! Entry points for the fuzz targets in `tests/fuzz`. Not part of the crate's API.
 
 use x509_parser::prelude::{FromDer, X509Name};
 
@@ -7,15 +7,15 @@ use crate::name::Name;
 use crate::policy;
 use crate::revocation::RevocationList;
 
-/// How many certificates a list has, if it is one of this authority; both in DER.
+/// Returns the number of entries in a revocation list, if it was issued by the given CA. Both inputs are DER.
 #[must_use]
 pub fn revocation_list(authority: &[u8], list: &[u8]) -> Option<usize> {
     let authority = Certificate::new(authority).ok()?;
     RevocationList::new(list, std::iter::once(&authority)).ok().map(|list| list.len())
 }
 
-/// Whether the rules in a file let an authority name `subject`, a name in DER. `None` if the file can't be used.
-/// `signing_policy` tells which of the two formats it is in.
+/// Returns whether the rules in a policy file allow a CA to certify `subject`, a DER-encoded name, or `None` if the
+/// file cannot be used. `signing_policy` selects which of the two formats the file has.
 #[must_use]
 pub fn permits(signing_policy: bool, text: &str, subject: &[u8]) -> Option<bool> {
     let (_, subject) = X509Name::from_der(subject).ok()?;

@@ -1,4 +1,4 @@
-//! The part of TLS: whoever presents a certificate proves that they have its key.
+//! The TLS integration: a client that presents a certificate must prove possession of its key.
 
 use std::sync::Arc;
 
@@ -15,14 +15,15 @@ use crate::key::Key;
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES};
 use crate::refused::{Refused, Whose};
 
-/// Ends every handshake in which the client proves the key of the certificate that it presents, whoever has issued that.
+/// A client certificate verifier that completes every handshake in which the client proves possession of its
+/// certificate's key, regardless of the issuer.
 ///
-/// So the answer to the request can say why somebody is refused, which a failed handshake can't. **Who has a connection
-/// is nobody yet**: give `peer_certificates()` to [`crate::Authorities::judge`] for each request, also after a resumed
-/// handshake, which doesn't come by here.
+/// This lets the response to a request explain why a client is rejected, which a failed handshake cannot. **An
+/// established connection is not yet authenticated**: pass `peer_certificates()` to [`crate::Authorities::judge`] for
+/// every request, including after a resumed handshake, which bypasses this verifier.
 ///
-/// Refused at once are clients whose proof would be worth nothing, because their key is too small or of an unknown kind:
-/// see [`refused_handshake`].
+/// A client is rejected during the handshake if its proof would be worthless because its key is too small or of an
+/// unknown type: see [`refused_handshake`].
 #[derive(Debug)]
 pub struct ProvenKey {
     algorithms: WebPkiSupportedAlgorithms,
@@ -30,20 +31,20 @@ pub struct ProvenKey {
 }
 
 impl ProvenKey {
-    /// Clients without a certificate are refused.
+    /// Creates a verifier that rejects clients without a certificate.
     #[must_use]
     pub fn mandatory(provider: &CryptoProvider) -> Arc<Self> {
         Arc::new(Self { algorithms: provider.signature_verification_algorithms, mandatory: true })
     }
 
-    /// Clients may have a certificate.
+    /// Creates a verifier for which the client certificate is optional.
     #[must_use]
     pub fn optional(provider: &CryptoProvider) -> Arc<Self> {
         Arc::new(Self { algorithms: provider.signature_verification_algorithms, mandatory: false })
     }
 }
 
-/// Why a handshake failed, if [`ProvenKey`] refused the client's certificate.
+/// Returns the reason for a failed handshake, if [`ProvenKey`] rejected the client's certificate.
 #[must_use]
 pub fn refused_handshake(error: &Error) -> Option<&Refused> {
     match error {
@@ -57,7 +58,7 @@ impl ClientCertVerifier for ProvenKey {
         self.mandatory
     }
 
-    /// None: a list of a hundred authorities is larger than some clients expect, and all of them do without.
+    /// Sends no hints: a list of a hundred CAs is larger than some clients can handle, and no client needs it.
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
         &[]
     }
@@ -89,7 +90,7 @@ impl ClientCertVerifier for ProvenKey {
         let key = RawPublicKeyEntity::try_from(&info).map_err(|_| CertificateError::BadEncoding)?;
         let algorithms = self.algorithms.mapping.iter().find(|(scheme, _)| *scheme == signed.scheme);
         let (_, algorithms) = algorithms.ok_or(PeerMisbehaved::SignedHandshakeWithUnadvertisedSigScheme)?;
-        // In TLS 1.2 a scheme doesn't name the curve of the key.
+        // In TLS 1.2, a signature scheme does not specify the key's curve.
         let proven = algorithms.iter().any(|one| key.verify_signature(*one, message, signed.signature()).is_ok());
         if proven { Ok(HandshakeSignatureValid::assertion()) } else { Err(CertificateError::BadSignature.into()) }
     }
@@ -100,7 +101,8 @@ impl ClientCertVerifier for ProvenKey {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        // rustls' own check of certificates would refuse proxies, since it does not know their critical extension.
+        // The built-in certificate check of rustls would reject proxies, because it does not know their critical
+        // extension.
         verify_tls13_signature_with_raw_key(message, &key(certificate)?.info(), signed, &self.algorithms)
     }
 

@@ -1,4 +1,4 @@
-//! Public keys, and the signatures that they verify.
+//! Public keys and signature verification.
 
 use aws_lc_rs::signature::{RSA_PKCS1_2048_8192_SHA1_FOR_LEGACY_USE_ONLY, UnparsedPublicKey};
 use rustls_pki_types::{SignatureVerificationAlgorithm, SubjectPublicKeyInfoDer};
@@ -10,14 +10,14 @@ use x509_parser::public_key::PublicKey;
 
 use crate::certificate::Malformed;
 
-/// Bits of an RSA key below which nothing is trusted.
+/// The smallest RSA key size that is trusted, in bits.
 const MIN_RSA_BITS: usize = 2048;
-/// Bits above which a signature takes too long to verify.
+/// The largest RSA key size that is accepted, in bits. Larger keys take too long to verify.
 const MAX_RSA_BITS: usize = 8192;
 
 const SHA1_WITH_RSA: &[u8] = b"\x2a\x86\x48\x86\xf7\x0d\x01\x01\x05";
 
-/// How certificates may be signed.
+/// The signature algorithms accepted for certificates.
 static ALGORITHMS: [&dyn SignatureVerificationAlgorithm; 16] = [
     algorithms::RSA_PKCS1_2048_8192_SHA256,
     algorithms::RSA_PKCS1_2048_8192_SHA384,
@@ -40,44 +40,44 @@ static ALGORITHMS: [&dyn SignatureVerificationAlgorithm; 16] = [
 /// A public key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Key {
-    /// Its `SubjectPublicKeyInfo`.
+    /// The encoded `SubjectPublicKeyInfo`.
     info: Vec<u8>,
-    /// The bits inside of that.
+    /// The key bits inside the `SubjectPublicKeyInfo`.
     bits: Vec<u8>,
     fault: Option<KeyFault>,
 }
 
-/// Why a key proves nothing.
+/// The reason a public key is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyFault {
-    /// An RSA key that others may have found out.
+    /// The RSA key is small enough to have been broken.
     #[error("key too small: {0} bits")]
     TooSmall(usize),
-    /// An RSA key that is made to cost time.
+    /// The RSA key is so large that it could be used to waste CPU time.
     #[error("key too large: {0} bits")]
     TooLarge(usize),
-    /// Neither RSA, nor on one of the curves P-256, P-384, P-521 and Ed25519.
-    #[error("key of a kind that is not supported (use RSA, P-256, P-384, P-521 or Ed25519)")]
+    /// The key is neither RSA nor on one of the curves P-256, P-384, P-521 and Ed25519.
+    #[error("key of an unsupported type (use RSA, P-256, P-384, P-521 or Ed25519)")]
     Unsupported,
 }
 
-/// Something signed, as certificates and revocation lists are.
+/// Signed bytes with their signature, as in a certificate or a revocation list.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Signed<'a> {
     pub(crate) message: &'a [u8],
-    /// The object id of the algorithm, in DER without tag and length.
+    /// The algorithm's OID, in DER without tag and length.
     pub(crate) algorithm: &'a [u8],
     pub(crate) signature: &'a [u8],
 }
 
-/// Why a signature does not count.
+/// The reason a signature is not accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SignatureFault {
-    /// It is not this key's.
+    /// The signature was not made with this key.
     Wrong,
-    /// By SHA-1 or MD5, for which signatures can be forged, or by an algorithm that hardly anybody uses.
+    /// The algorithm uses SHA-1 or MD5, which allow forged signatures, or is too rare to be supported.
     Algorithm,
-    /// The signer's key is too weak, or of an unknown kind.
+    /// The signer's key is too weak or of an unknown type.
     Key(KeyFault),
 }
 
@@ -85,7 +85,7 @@ impl Key {
     pub(crate) fn new(info: &SubjectPublicKeyInfo<'_>) -> Self {
         let fault = match info.parsed() {
             Ok(PublicKey::RSA(key)) => rsa_fault(key.modulus),
-            // Ed25519 is unknown to that parser. What `webpki` has no algorithm for verifies nothing.
+            // The parser does not recognise Ed25519. A key for which `webpki` has no algorithm cannot verify anything.
             Ok(PublicKey::EC(_) | PublicKey::Unknown(_)) => {
                 let known = ALGORITHMS.iter().any(|one| is_of(info.raw, one.public_key_alg_id().as_ref()));
                 (!known).then_some(KeyFault::Unsupported)
@@ -95,27 +95,27 @@ impl Key {
         Self { info: info.raw.to_vec(), bits: info.subject_public_key.data.to_vec(), fault }
     }
 
-    /// The key in a certificate of which nothing else is looked at.
+    /// Extracts the key from a certificate without examining its other fields.
     pub(crate) fn of(certificate: &[u8]) -> Result<Self, Malformed> {
         let parsed = X509CertificateParser::new().with_deep_parse_extensions(false).parse(certificate);
-        let (rest, parsed) = parsed.map_err(|_| Malformed("no certificate in DER"))?;
+        let (rest, parsed) = parsed.map_err(|_| Malformed("not a DER-encoded certificate"))?;
         if !rest.is_empty() {
-            return Err(Malformed("there are bytes behind the certificate"));
+            return Err(Malformed("there is trailing data after the certificate"));
         }
         Ok(Self::new(parsed.public_key()))
     }
 
-    /// Why this key proves nothing, if so.
+    /// Returns the reason this key is not accepted, if there is one.
     pub(crate) fn fault(&self) -> Option<KeyFault> {
         self.fault
     }
 
-    /// The `SubjectPublicKeyInfo`.
+    /// Returns the `SubjectPublicKeyInfo`.
     pub(crate) fn info(&self) -> SubjectPublicKeyInfoDer<'_> {
         SubjectPublicKeyInfoDer::from(self.info.as_slice())
     }
 
-    /// Succeeds when this key has signed it.
+    /// Verifies that the data was signed with this key.
     pub(crate) fn verify(&self, signed: Signed<'_>) -> Result<(), SignatureFault> {
         if let Some(fault) = self.fault {
             return Err(SignatureFault::Key(fault));
@@ -123,7 +123,7 @@ impl Key {
         let info = self.info();
         let key = RawPublicKeyEntity::try_from(&info).map_err(|_| SignatureFault::Key(KeyFault::Unsupported))?;
         let mut fault = SignatureFault::Algorithm;
-        // Some algorithms differ in their parameters alone, or in the curve of the key.
+        // Several algorithms can share an OID and differ only in their parameters or in the key's curve.
         for algorithm in ALGORITHMS.iter().filter(|one| begins_with(one.signature_alg_id().as_ref(), signed.algorithm))
         {
             match key.verify_signature(*algorithm, signed.message, signed.signature) {
@@ -134,7 +134,8 @@ impl Key {
         Err(fault)
     }
 
-    /// Like [`Self::verify`], but SHA-1 is good enough. For what the operator has installed and can only take rights away.
+    /// Like [`Self::verify`], but also accepts SHA-1. Use it only for data that the operator installed and that can
+    /// only restrict access.
     pub(crate) fn verify_installed(&self, signed: Signed<'_>) -> Result<(), SignatureFault> {
         if signed.algorithm != SHA1_WITH_RSA || self.fault.is_some() {
             return self.verify(signed);
@@ -161,13 +162,13 @@ fn rsa_fault(modulus: &[u8]) -> Option<KeyFault> {
     }
 }
 
-/// Whether a `SubjectPublicKeyInfo` begins with this algorithm: the content of its first sequence.
+/// Returns whether a `SubjectPublicKeyInfo` has this algorithm, given as the content of its first SEQUENCE.
 fn is_of(info: &[u8], algorithm: &[u8]) -> bool {
     let mut reader = crate::der::Reader::new(info);
     reader.sequence().and_then(|mut inner| inner.sequence()).is_ok_and(|found| found.rest() == algorithm)
 }
 
-/// Whether an `AlgorithmIdentifier`'s content begins with this object id.
+/// Returns whether the content of an `AlgorithmIdentifier` starts with this OID.
 fn begins_with(identifier: &[u8], object_id: &[u8]) -> bool {
     crate::der::Reader::new(identifier).any().is_ok_and(|first| first.content == object_id)
 }

@@ -1,14 +1,14 @@
-//! Verifies client certificates and proxies as the sites of research grids do.
+//! Validates client certificates and proxies the way research grid sites do.
 //!
-//! People there seldom use their own certificate. They sign a short-lived proxy certificate for a program (RFC 3820), which
-//! may sign another one. Authorities are installed as a folder of files, with revocation lists and with policies that say
-//! whom each may name.
+//! Grid users seldom present their own certificate. They sign a short-lived proxy certificate for a program (RFC 3820),
+//! which may in turn sign another proxy. CAs are installed as a directory of files, with revocation lists and with
+//! policies that restrict the subjects each CA may certify.
 //!
-//! - [`ProvenKey`] is the part of TLS: it lets clients prove their key.
-//! - [`Trust`] keeps the newest [`Authorities`] of such a folder.
-//! - [`Authorities::judge`] tells who has presented a certificate, or in words for people why they are refused.
+//! - [`ProvenKey`] plugs into TLS and makes clients prove possession of their key.
+//! - [`Trust`] holds the current [`Authorities`] of such a directory.
+//! - [`Authorities::judge`] returns the identity behind a certificate chain, or a readable reason for rejecting it.
 //!
-//! The crate knows nothing of HTTP, of accounts, or of what VOMS writes into proxies.
+//! This crate knows nothing about HTTP, accounts, or the contents of the VOMS attributes in proxies.
 
 mod authorities;
 mod certificate;

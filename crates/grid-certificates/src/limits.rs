@@ -1,18 +1,18 @@
-//! How much is read of what others send or install.
+//! Limits on the input that clients send and operators install.
 
-/// Certificates that somebody may present: proxies, their own, and authorities'.
+/// Maximum number of certificates that a client may present, counting proxies, its own certificate and CA certificates.
 pub const MAX_CERTIFICATES: usize = 12;
-/// Bytes of these together.
+/// Maximum total size of the presented certificates, in bytes.
 pub const MAX_CHAIN_BYTES: usize = 32 * 1024;
-/// Proxies one behind the other.
+/// Maximum number of proxies in a chain.
 pub const MAX_PROXIES: usize = 10;
 
-/// Files in a folder of authorities.
+/// Maximum number of files in a CA directory.
 pub(crate) const MAX_FILES: usize = 20_000;
-/// Bytes of a file with certificates, or with a signing policy.
+/// Maximum size of a certificate file or a signing policy file, in bytes.
 pub(crate) const MAX_FILE_BYTES: u64 = 1024 * 1024;
-/// Bytes of a file with a revocation list.
+/// Maximum size of a revocation list file, in bytes.
 pub(crate) const MAX_LIST_BYTES: u64 = 64 * 1024 * 1024;
 
-/// Seconds by which clocks may differ: somebody's certificate may begin so much later than now.
+/// The tolerated clock skew: a certificate's validity may start this many seconds in the future.
 pub(crate) const SKEW: i64 = 300;

@@ -1,4 +1,4 @@
-//! Names of subjects and authorities: how they are compared, and how people read them.
+//! Subject and issuer names: comparison and display.
 
 use std::char::decode_utf16;
 use std::fmt;
@@ -8,10 +8,10 @@ use std::sync::Arc;
 use x509_parser::der_parser::asn1_rs::{Any, Tag};
 use x509_parser::prelude::{FromDer, X509Name};
 
-/// Characters of a name that messages show.
+/// Maximum number of characters of a name that messages show.
 const SHOWN: usize = 300;
 
-/// What OpenSSL calls the attributes of names. Others are written as numbers.
+/// OpenSSL's keywords for name attributes. Other attributes are written as OIDs.
 const KEYWORDS: [(&str, &str); 21] = [
     ("C", "2.5.4.6"),
     ("CN", "2.5.4.3"),
@@ -40,9 +40,9 @@ pub(crate) const EMAIL: &str = "1.2.840.113549.1.9.1";
 
 /// A distinguished name.
 ///
-/// Two are equal when their texts are: encodings, the case of ASCII letters and repeated spaces do not count, as OpenSSL
-/// compares them and RFC 5280 §7.1 asks. Programs that make proxies, and authorities that renew their certificate, write
-/// the same text in another encoding.
+/// Names are compared by their text. The string encoding, the case of ASCII letters and repeated spaces are ignored, as
+/// in OpenSSL and as RFC 5280 §7.1 requires. Software that creates proxies, and CAs that renew their certificate, may
+/// write the same text in a different encoding.
 #[derive(Clone)]
 pub struct Name(Arc<Parsed>);
 
@@ -60,9 +60,9 @@ pub(crate) struct Attribute {
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Value {
-    /// In the form in which texts are compared.
+    /// A string, normalized for comparison.
     Text(String),
-    /// The tag and the bytes of what is no text.
+    /// The tag and bytes of a value that is not a string.
     Other(u32, Vec<u8>),
 }
 
@@ -70,7 +70,7 @@ impl Name {
     pub(crate) fn new(name: &X509Name<'_>) -> Self {
         let part = |attributes: &mut dyn Iterator<Item = Attribute>| {
             let mut part: Vec<_> = attributes.collect();
-            // They are a set.
+            // The attributes of an RDN are a set, so their order is irrelevant.
             part.sort();
             part
         };
@@ -86,34 +86,35 @@ impl Name {
         Self(Arc::new(Parsed { der: name.as_raw().to_vec(), parts: parts.collect() }))
     }
 
-    /// The DER, as it stands in the certificate.
+    /// Returns the DER exactly as it appears in the certificate.
     #[must_use]
     pub fn der(&self) -> &[u8] {
         &self.0.der
     }
 
-    /// Whether it has no attribute.
+    /// Returns whether the name has no attributes.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.parts.is_empty()
     }
 
-    /// The relative names, from the country or domain on.
+    /// Returns the RDNs, starting with the country or domain.
     pub(crate) fn parts(&self) -> &[Vec<Attribute>] {
         &self.0.parts
     }
 
-    /// The texts of this kind of attribute, in the form in which texts are compared.
+    /// Returns the normalized string values of the attributes with this OID.
     pub(crate) fn texts(&self, kind: &str) -> impl Iterator<Item = &str> {
         self.0.parts.iter().flatten().filter(move |attribute| attribute.kind == kind).filter_map(Attribute::text)
     }
 
-    /// Whether it is below `other` or is it.
+    /// Returns whether the name equals `other` or is below it.
     pub(crate) fn is_within(&self, other: &Self) -> bool {
         self.0.parts.starts_with(&other.0.parts)
     }
 
-    /// The form with slashes, as sites write names in their files, complete and as it is. Not for logs: see `Display`.
+    /// Returns the complete, unescaped name in the slash format that sites use in their files. Not safe for logs: use
+    /// `Display` there.
     pub(crate) fn slashes(&self) -> String {
         let Ok((_, name)) = X509Name::from_der(&self.0.der) else { return String::new() };
         let mut out = String::new();
@@ -157,7 +158,7 @@ impl Hash for Name {
     }
 }
 
-/// With slashes, for messages and logs: without control characters, and cut when it is endless.
+/// Formats the name with slashes for messages and logs, escaping control characters and truncating overlong names.
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_empty() {
@@ -173,12 +174,12 @@ impl fmt::Debug for Name {
     }
 }
 
-/// Writes a text from outside into a message.
+/// Writes untrusted text into a message, escaped and truncated.
 pub(crate) fn shown(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     for (place, c) in text.chars().enumerate() {
         match c {
             _ if place == SHOWN => return f.write_str("…"),
-            // Marks of direction would turn round the rest of a line.
+            // Bidirectional control characters would reverse the rest of the line.
             '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {
                 write!(f, "{}", c.escape_unicode())?;
             }
@@ -189,14 +190,14 @@ pub(crate) fn shown(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     Ok(())
 }
 
-/// The text that a value is.
+/// Decodes a value as text, if it has a string type.
 fn text(value: &Any<'_>) -> Option<String> {
     let units = |size: usize| Some(value.data.chunks_exact(size)).filter(|units| units.remainder().is_empty());
     match value.tag() {
         Tag::Utf8String | Tag::PrintableString | Tag::Ia5String | Tag::NumericString | Tag::VisibleString => {
             std::str::from_utf8(value.data).ok().map(str::to_owned)
         }
-        // Authorities write Latin-1 as T.61, where each byte is the code point of the same number.
+        // CAs store Latin-1 as T.61, where each byte equals its code point.
         Tag::T61String => Some(value.data.iter().copied().map(char::from).collect()),
         Tag::BmpString => {
             let pairs = units(2)?.filter_map(|pair| <[u8; 2]>::try_from(pair).ok()).map(u16::from_be_bytes);
@@ -210,7 +211,7 @@ fn text(value: &Any<'_>) -> Option<String> {
     }
 }
 
-/// The form in which texts are compared.
+/// Normalizes text for comparison.
 fn comparable(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for word in text.split_ascii_whitespace() {

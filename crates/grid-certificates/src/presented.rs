@@ -1,4 +1,4 @@
-//! The judgement over the certificates that somebody has presented.
+//! Validates the certificate chain that a client presents.
 
 use rustls_pki_types::{CertificateDer, UnixTime};
 
@@ -11,42 +11,42 @@ use crate::proxy::{self, Behind};
 use crate::refused::{ProxyFault, Refused, Whose};
 use crate::time::{seconds, unix_time};
 
-/// Somebody whom an installed authority vouches for. That they have the key is for TLS to prove: see
+/// A user or host whose certificate chains to an installed CA. Possession of the key must be proved by TLS: see
 /// [`crate::ProvenKey`].
 #[derive(Clone, Debug)]
 pub struct Presented {
-    /// The certificate of the person or host, behind all proxies.
+    /// The end-entity certificate of the user or host, behind all proxies.
     pub certificate: CertificateDer<'static>,
-    /// Its subject.
+    /// The subject of the end-entity certificate.
     pub subject: Name,
-    /// Its issuer, as it is written there.
+    /// The issuer, as encoded in the end-entity certificate.
     pub issuer: Name,
-    /// The content of its serial number in DER: most significant byte first, perhaps with a zero in front.
+    /// The DER content of its serial number: big-endian, possibly with a leading zero.
     pub serial: Vec<u8>,
-    /// The last second in which it is valid.
+    /// The last second in which the end-entity certificate is valid.
     pub not_after: UnixTime,
-    /// The last second in which all certificates are valid that lead from what was presented to the authority.
+    /// The last second in which all certificates from the presented one up to the CA are valid.
     pub ends: UnixTime,
-    /// How many proxies there are between what was presented and the person or host.
+    /// The number of proxies in the chain.
     pub proxies: usize,
-    /// Whether one of them is limited: such a proxy may do less, which is up to each service.
+    /// Whether any of the proxies is limited. Each service decides what a limited proxy may not do.
     pub limited: bool,
-    /// Attribute certificates that a VOMS client has put into the proxies, in DER: of each proxy that has some, the one that was
-    /// presented first. Nobody has verified them.
+    /// The unverified, DER-encoded attribute certificates that a VOMS client put into the proxies: one list for each
+    /// proxy that has any, starting with the presented proxy.
     pub attribute_certificates: Vec<Vec<Vec<u8>>>,
 }
 
-/// For whom certificates have to be issued.
+/// The kind of caller that a certificate must have been issued for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Callers {
     Clients,
-    /// Many hosts have a certificate for servers only, also when they call others.
+    /// Many hosts have only a server certificate, and also use it when they call other services.
     Hosts,
 }
 
 impl Authorities {
-    /// Judges the certificates that a client has presented, its own first, in the order in which TLS brings them.
-    /// Those that lead nowhere are ignored.
+    /// Validates the certificates that a client presented, in TLS order with its own first. Certificates that are not
+    /// part of the path are ignored.
     ///
     /// # Errors
     /// See [`Refused`].
@@ -54,7 +54,7 @@ impl Authorities {
         self.judge_for(chain, Callers::Clients, now)
     }
 
-    /// Like [`Self::judge`], but takes certificates for servers, too, which public authorities issue to hosts.
+    /// Like [`Self::judge`], but also accepts server certificates, which public CAs issue to hosts.
     ///
     /// # Errors
     /// See [`Refused`].
@@ -65,7 +65,7 @@ impl Authorities {
     fn judge_for(&self, chain: &[CertificateDer<'_>], callers: Callers, now: UnixTime) -> Result<Presented, Refused> {
         let (chain, unreadable) = read(chain)?;
         self.judge_read(&chain, callers, seconds(now)).map_err(|refused| match refused {
-            // The one that is missing may be the one that can't be read.
+            // The missing certificate may be the one that could not be parsed.
             Refused::UnknownAuthority(_) | Refused::Proxy { fault: ProxyFault::NoIssuer { .. }, .. } => {
                 unreadable.unwrap_or(refused)
             }
@@ -99,8 +99,8 @@ impl Authorities {
         })
     }
 
-    /// The way from somebody's certificate to the first installed authority. Each certificate is looked at once, so that
-    /// authorities which have signed each other cost no more than others.
+    /// Builds the path from an end-entity certificate to the first installed CA. Each certificate is visited once, so
+    /// CAs that signed each other cost no more than others.
     fn path<'a>(
         &'a self,
         person: &'a Certificate,
@@ -110,7 +110,7 @@ impl Authorities {
     ) -> Result<Path<'a>, Refused> {
         let mut seen = vec![false; sent.len()];
         let mut ways = vec![vec![person]];
-        // What is wrong with the nearest certificate says most.
+        // Keep the first error: the one closest to the end entity is the most informative.
         let mut refused = None;
         while let Some(way) = ways.pop() {
             let Some(last) = way.last().copied() else { continue };
@@ -119,7 +119,8 @@ impl Authorities {
                 Ok(authority) => return Ok(Path { way, authority }),
                 Err(Some((authority, fault))) => {
                     refused.get_or_insert_with(|| Refused::signature(whose, last, &authority.certificate, fault));
-                    // Nobody but an installed authority signs in its name: people are known by the names of their issuers.
+                    // Only an installed CA may sign under its name, because users are identified by the name of their
+                    // issuer.
                     continue;
                 }
                 Err(None) => {}
@@ -130,7 +131,7 @@ impl Authorities {
                 }
                 let fit = match last.is_signed_by(candidate) {
                     Ok(()) => check_sent_authority(candidate, last, callers, now),
-                    // Another one of that name may have signed it.
+                    // Another certificate with the same name may have signed it.
                     Err(SignatureFault::Wrong) => continue,
                     Err(fault) => Err(Refused::signature(whose.clone(), last, candidate, fault)),
                 };
@@ -148,9 +149,9 @@ impl Authorities {
     }
 }
 
-/// A way from somebody to an installed authority.
+/// A certification path from a user or host to an installed CA.
 struct Path<'a> {
-    /// The person's or host's certificate, then those of authorities that were sent along.
+    /// The end-entity certificate, followed by the intermediate CA certificates that the client sent.
     way: Vec<&'a Certificate>,
     authority: &'a Authority,
 }
@@ -160,8 +161,8 @@ impl<'a> Path<'a> {
         self.way.iter().copied().chain([&self.authority.certificate]).collect()
     }
 
-    /// Checks what the authorities say about those below them: the installed one, and those above it as far as they are
-    /// installed.
+    /// Checks the restrictions that CAs place on the certificates below them, for the installed CA and for the
+    /// installed CAs above it.
     fn check(&self, authorities: &Authorities, now: i64) -> Result<(), Refused> {
         let Some(nearest) = self.way.last() else { return Ok(()) };
         if !self.authority.may_name(&nearest.subject) {
@@ -185,12 +186,13 @@ impl<'a> Path<'a> {
     }
 }
 
-/// Whose certificate the last one of a way is.
+/// Returns the role of the last certificate in a path of the given length.
 fn whose(last: &Certificate, length: usize) -> Whose {
     if length == 1 { Whose::EndEntity } else { Whose::Authority(last.subject.clone()) }
 }
 
-/// Reads them, within limits. The first has to be readable; why another one is not comes along.
+/// Parses the presented certificates, within the size limits. The first must be parsable; a parse error in another one
+/// is returned alongside the result.
 fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<Refused>), Refused> {
     if chain.len() > MAX_CERTIFICATES || chain.iter().map(|one| one.len()).sum::<usize>() > MAX_CHAIN_BYTES {
         return Err(Refused::TooLarge);
@@ -207,7 +209,7 @@ fn read(chain: &[CertificateDer<'_>]) -> Result<(Vec<Certificate>, Option<Refuse
     Ok((certificates, unreadable))
 }
 
-/// Checks what a person's or host's certificate has to be by itself.
+/// Checks the requirements that an end-entity certificate must meet on its own.
 fn check_end_entity(person: &Certificate, callers: Callers, now: i64) -> Result<(), Refused> {
     if person.is_draft_proxy {
         return Err(Refused::Proxy { subject: person.subject.clone(), fault: ProxyFault::Legacy });
@@ -224,7 +226,7 @@ fn check_end_entity(person: &Certificate, callers: Callers, now: i64) -> Result<
     Ok(())
 }
 
-/// Checks an authority's certificate that nobody has installed.
+/// Checks an intermediate CA certificate that the client sent and that is not installed.
 fn check_sent_authority(
     authority: &Certificate,
     below: &Certificate,
@@ -256,9 +258,10 @@ fn is_for(certificate: &Certificate, callers: Callers) -> bool {
     certificate.purposes.is_none_or(|purposes| purposes.client || (callers == Callers::Hosts && purposes.server))
 }
 
-/// Checks what an authority says about the certificates under it, nearest last: how many authorities, and which names.
+/// Checks a CA's path length and name constraints against the certificates below it, which are ordered with the nearest
+/// last.
 fn check_below(authority: &Certificate, under: &[&Certificate]) -> Result<(), Refused> {
-    // Authorities that have signed a new certificate for themselves count for neither.
+    // Self-issued intermediate certificates are exempt from both constraints.
     let counted = |place: usize, one: &&Certificate| place == 0 || !one.is_self_issued();
     let under = || under.iter().enumerate().filter(|(place, one)| counted(*place, one)).map(|(_, one)| *one);
     if authority.path_length.is_some_and(|most| under().count().saturating_sub(1) > most as usize) {

@@ -1,14 +1,15 @@
-//! Cryptography for TLS with the grid's clients.
+//! The TLS crypto provider for grid clients.
 
 use ::aws_lc_rs::agreement::{ECDH_P521, EphemeralPrivateKey, PublicKey, UnparsedPublicKey, agree_ephemeral};
 use ::aws_lc_rs::rand::SystemRandom;
 use rustls::crypto::{ActiveKeyExchange, CryptoProvider, GetRandomFailed, SharedSecret, SupportedKxGroup, aws_lc_rs};
 use rustls::{Error, NamedGroup, PeerMisbehaved};
 
-/// Bytes of a point on P-521 as TLS has it: uncompressed, both coordinates behind a `4`.
+/// The size of a P-521 point in TLS: uncompressed, with a leading `4` followed by both coordinates.
 const POINT_BYTES: usize = 1 + 2 * 66;
 
-/// What rustls uses by default, and key exchange on P-521 as the last choice: ARC's clients offer nothing else.
+/// Returns the default rustls provider with P-521 key exchange added as the last choice, because ARC clients offer
+/// nothing else.
 #[must_use]
 pub fn crypto_provider() -> CryptoProvider {
     let mut provider = aws_lc_rs::default_provider();
@@ -40,7 +41,7 @@ impl SupportedKxGroup for Secp521r1 {
 impl ActiveKeyExchange for KeyExchange {
     fn complete(self: Box<Self>, peer: &[u8]) -> Result<SharedSecret, Error> {
         let invalid = || Error::from(PeerMisbehaved::InvalidKeyShare);
-        // The library reads other forms of points, too, which TLS forbids.
+        // The library also accepts other point formats, which TLS forbids.
         if peer.len() != POINT_BYTES || peer.first() != Some(&4) {
             return Err(invalid());
         }
@@ -66,7 +67,7 @@ mod tests {
         let (one, other) = (Secp521r1.start().unwrap(), Secp521r1.start().unwrap());
         let (of_one, of_other) = (one.pub_key().to_vec(), other.pub_key().to_vec());
         let secret = one.complete(&of_other).unwrap();
-        // RFC 8446 §7.4.2: with the zeros in front.
+        // RFC 8446 §7.4.2: leading zeros are kept.
         assert_eq!(secret.secret_bytes().len(), 66);
         assert_eq!(secret.secret_bytes(), other.complete(&of_one).unwrap().secret_bytes());
     }

@@ -1,4 +1,4 @@
-//! Proxy certificates (RFC 3820): what somebody signs for a program that acts for them.
+//! Proxy certificates (RFC 3820), which a user signs for a program that acts on their behalf.
 
 use x509_parser::prelude::X509Extension;
 
@@ -8,24 +8,24 @@ use crate::limits::MAX_PROXIES;
 use crate::name::{COMMON_NAME, Name};
 use crate::refused::{ProxyFault, Refused, Whose};
 
-/// `id-ppl-inheritAll`: the proxy may do all that its issuer may.
+/// `id-ppl-inheritAll`: the proxy has all permissions of its issuer.
 const INHERIT_ALL: &[u8] = b"\x2b\x06\x01\x05\x05\x07\x15\x01";
-/// `id-ppl-independent`: it may do nothing that its issuer may.
+/// `id-ppl-independent`: the proxy has none of its issuer's permissions.
 const INDEPENDENT: &[u8] = b"\x2b\x06\x01\x05\x05\x07\x15\x02";
-/// Globus's limited proxy: it may do all but start jobs.
+/// The Globus limited proxy, which may do everything except start jobs.
 const LIMITED: &[u8] = b"\x2b\x06\x01\x04\x01\x9b\x50\x01\x01\x01\x09";
 
-/// The extension `proxyCertInfo`.
+/// The `proxyCertInfo` extension.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ProxyInformation {
     critical: bool,
-    /// How many proxies may be below this one.
+    /// The maximum number of proxies below this one.
     path_length: Option<u64>,
     language: Language,
     has_policy: bool,
 }
 
-/// In what the policy of a proxy is written, which mostly says all.
+/// The policy language of a proxy. In most cases it defines the policy on its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Language {
     InheritAll,
@@ -34,12 +34,12 @@ enum Language {
     Other,
 }
 
-/// The holder behind the proxies of a chain.
+/// The validated proxies of a chain and the end entity that they belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Behind {
-    /// The place in the chain of the certificate that is no proxy.
+    /// The index of the end-entity certificate in the chain.
     pub(crate) end_entity: usize,
-    /// The places of the proxies, from the one that was presented.
+    /// The indexes of the proxies, starting with the presented one.
     pub(crate) proxies: Vec<usize>,
     pub(crate) limited: bool,
 }
@@ -47,7 +47,7 @@ pub(crate) struct Behind {
 impl ProxyInformation {
     pub(crate) fn new(extension: &X509Extension<'_>) -> Result<Self, Malformed> {
         Self::read(extension.critical, extension.value)
-            .map_err(|_| Malformed("it has proxy information that can't be read"))
+            .map_err(|_| Malformed("its proxy information cannot be parsed"))
     }
 
     fn read(critical: bool, value: &[u8]) -> Result<Self, BadDer> {
@@ -69,7 +69,7 @@ impl ProxyInformation {
     }
 }
 
-/// A path length. Those above `u64` limit nothing.
+/// Parses a path length. A value too large for `u64` means no limit.
 fn number(content: &[u8]) -> Result<u64, BadDer> {
     match crate::der::integer(content) {
         [] | [0x80..=0xff, ..] => Err(BadDer),
@@ -78,7 +78,7 @@ fn number(content: &[u8]) -> Result<u64, BadDer> {
     }
 }
 
-/// The attribute certificates that a VOMS client has put into this extension.
+/// Parses the attribute certificates that a VOMS client stored in this extension.
 pub(crate) fn attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>, Malformed> {
     let read = || {
         let mut outer = Reader::new(value);
@@ -90,10 +90,11 @@ pub(crate) fn attribute_certificates(value: &[u8]) -> Result<Vec<Vec<u8>>, Malfo
         }
         Ok(found)
     };
-    read().map_err(|BadDer| Malformed("it has VOMS attributes that can't be read"))
+    read().map_err(|BadDer| Malformed("its VOMS attributes cannot be parsed"))
 }
 
-/// Goes from the certificate that was presented, the first of `chain`, to the one of a person or a host.
+/// Validates the proxies from the presented certificate, the first of `chain`, up to the certificate of the user or
+/// host.
 pub(crate) fn walk(chain: &[Certificate], now: i64) -> Result<Behind, Refused> {
     let mut current = chain.first().ok_or(Refused::NoCertificate)?;
     let mut behind = Behind { end_entity: 0, proxies: Vec::new(), limited: false };
@@ -130,18 +131,18 @@ fn check_form(proxy: &Certificate, information: &ProxyInformation) -> Result<(),
     match information.language {
         _ if !proxy.is_v3 || !information.critical => Err(ProxyFault::Form("the proxy information is not critical")),
         _ if proxy.has_alternative_names => Err(ProxyFault::Form("it has alternative names")),
-        _ if proxy.authority == Some(true) => Err(ProxyFault::Form("it says that it is an authority's")),
-        _ if !signs => Err(ProxyFault::Form("its key usage is not that of a proxy")),
-        _ if proxy.purposes.is_some_and(|purposes| !purposes.client) => Err(ProxyFault::Form("it is not for clients")),
+        _ if proxy.authority == Some(true) => Err(ProxyFault::Form("it is marked as a CA certificate")),
+        _ if !signs => Err(ProxyFault::Form("its key usage is not valid for a proxy")),
+        _ if proxy.purposes.is_some_and(|purposes| !purposes.client) => Err(ProxyFault::Form("it is not valid for client authentication")),
         _ if proxy.not_understood.is_some() => Err(ProxyFault::Form("it has an unknown critical extension")),
-        Language::InheritAll if information.has_policy => Err(ProxyFault::Form("it has a policy where none may be")),
+        Language::InheritAll if information.has_policy => Err(ProxyFault::Form("it has a policy although its policy language allows none")),
         Language::InheritAll | Language::Limited => Ok(()),
         Language::Independent => Err(ProxyFault::Independent),
         Language::Other => Err(ProxyFault::Policy),
     }
 }
 
-/// Whether somebody with this certificate can have proxies.
+/// Checks that the holder of this certificate may issue proxies.
 fn check_issuer(issuer: &Certificate) -> Result<(), ProxyFault> {
     if issuer.authority == Some(true) {
         return Err(ProxyFault::OfAuthority);
@@ -152,7 +153,7 @@ fn check_issuer(issuer: &Certificate) -> Result<(), ProxyFault> {
     Ok(())
 }
 
-/// The certificate that has signed `proxy`, and its place in the chain.
+/// Returns the certificate that signed `proxy`, with its index in the chain.
 fn issuer<'c>(
     chain: &'c [Certificate],
     proxy: &Certificate,
@@ -170,7 +171,8 @@ fn issuer<'c>(
         }
     }
     let fault = || {
-        // Somebody may have signed it under another name than it says: the two names show what went wrong.
+        // The proxy may have been signed by a certificate other than its stated issuer. Reporting both names shows what
+        // went wrong.
         let signer = others().find(|(_, one)| proxy.is_signed_by(one).is_ok());
         match signer {
             Some((_, signer)) => ProxyFault::Issuer { named: proxy.issuer.clone(), signer: signer.subject.clone() },
@@ -180,13 +182,14 @@ fn issuer<'c>(
     Err(refused.unwrap_or_else(|| Refused::Proxy { subject: proxy.subject.clone(), fault: fault() }))
 }
 
-/// Whether `proxy` is `issuer` and one common name more.
+/// Returns whether `proxy` equals `issuer` with one common name appended.
 fn extends(proxy: &Name, issuer: &Name) -> bool {
     let Some((last, before)) = proxy.parts().split_last() else { return false };
     before == issuer.parts() && matches!(last.as_slice(), [only] if only.kind == COMMON_NAME)
 }
 
-/// Whether `subject` is that of a proxy as Globus Toolkit 2 made them: without an extension, known by its name alone.
+/// Returns whether the certificate is a Globus Toolkit 2 proxy, which has no extension and is recognised only by its
+/// name.
 pub(crate) fn is_legacy(certificate: &Certificate) -> bool {
     let last = certificate.subject.parts().last().and_then(|part| part.first()).and_then(|last| last.text());
     matches!(last, Some("proxy" | "limited proxy")) && extends(&certificate.subject, &certificate.issuer)

@@ -1,4 +1,4 @@
-//! Why somebody is refused, in words for them and for whoever reads the log.
+//! The reasons for rejecting a certificate, worded for both the client and the log.
 
 use std::fmt;
 
@@ -9,202 +9,202 @@ use crate::key::{KeyFault, SignatureFault};
 use crate::limits::{MAX_CERTIFICATES, MAX_CHAIN_BYTES, MAX_PROXIES, SKEW};
 use crate::name::Name;
 
-/// Why a certificate was refused.
+/// The reason a certificate chain was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// None was presented.
+    /// No certificate was presented.
     #[error("no certificate was presented")]
     NoCertificate,
-    /// More than [`MAX_CERTIFICATES`], or than [`MAX_CHAIN_BYTES`].
-    #[error("too many or too large certificates: at most {MAX_CERTIFICATES} with {} KiB together", MAX_CHAIN_BYTES / 1024)]
+    /// The chain exceeds [`MAX_CERTIFICATES`] or [`MAX_CHAIN_BYTES`].
+    #[error("the certificate chain is too large: the limit is {MAX_CERTIFICATES} certificates and {} KiB in total", MAX_CHAIN_BYTES / 1024)]
     TooLarge,
-    /// One of them can't be read.
-    #[error("certificate {place} of those presented can't be read: {fault}")]
+    /// A certificate cannot be parsed.
+    #[error("certificate {place} of the presented chain cannot be parsed: {fault}")]
     Malformed {
-        /// Which one, from 1.
+        /// The certificate's position in the chain, starting at 1.
         place: usize,
-        /// What is wrong with it.
+        /// The parse error.
         fault: Malformed,
     },
-    /// Its time is over.
+    /// A certificate has expired.
     #[error("{whose} expired on {}", Day(*at))]
     Expired {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// The last second in which it was valid, since 1970.
+        /// The last second in which it was valid, since the Unix epoch.
         at: i64,
     },
-    /// Its time has not begun.
-    #[error("{whose} is valid only from {} on: are the clocks right?", Day(*from))]
+    /// A certificate is not valid yet.
+    #[error("{whose} is not valid until {}: are the clocks correct?", Day(*from))]
     NotYetValid {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// The first second in which it is valid, since 1970.
+        /// The first second in which it is valid, since the Unix epoch.
         from: i64,
     },
-    /// The issuer is not installed, and no certificate was sent that leads to one who is.
-    #[error("unknown authority {0}")]
+    /// The issuer is not installed, and none of the presented certificates leads to an installed CA.
+    #[error("unknown CA {0}")]
     UnknownAuthority(Name),
-    /// An authority of that name did not sign it.
-    #[error("{whose} has a wrong signature: it is not by the key of {issuer}")]
+    /// The signature was not made by the issuer of that name.
+    #[error("{whose} has an invalid signature: it was not made with the key of {issuer}")]
     Signature {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// Who should have signed it.
+        /// The expected signer.
         issuer: Name,
     },
-    /// Signed by SHA-1 or the like.
-    #[error("{whose} was signed by {issuer} with an algorithm that is too weak or not supported: SHA-256 is the least")]
+    /// The signature uses SHA-1 or another weak or unsupported algorithm.
+    #[error("{whose} was signed by {issuer} with an algorithm that is too weak or not supported: the minimum is SHA-256")]
     Algorithm {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// Who has signed it.
+        /// The signer.
         issuer: Name,
     },
-    /// A key in the chain proves nothing.
-    #[error("{whose} can't be used: {fault}")]
+    /// A key in the chain is not acceptable.
+    #[error("{whose} cannot be used: {fault}")]
     Key {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// What is wrong with the key.
+        /// The problem with the key.
         fault: KeyFault,
     },
-    /// The authority has taken it back.
+    /// A certificate has been revoked.
     #[error("{whose} was revoked by {authority}")]
     Revoked {
-        /// The certificate.
+        /// The affected certificate.
         whose: Whose,
-        /// By whom.
+        /// The CA that revoked it.
         authority: Name,
     },
-    /// Whether it is revoked can't be known.
-    #[error("the revocation list of {authority} can't be used: {fault}")]
+    /// The revocation status cannot be determined.
+    #[error("the revocation list of {authority} cannot be used: {fault}")]
     RevocationList {
-        /// Whose list.
+        /// The CA that the list belongs to.
         authority: Name,
-        /// What is wrong with it.
+        /// The problem with the list.
         fault: ListFault,
     },
-    /// A proxy certificate that nobody could have made so.
-    #[error("the proxy certificate {subject} is refused: {fault}")]
+    /// A proxy certificate is invalid.
+    #[error("the proxy certificate {subject} is rejected: {fault}")]
     Proxy {
-        /// Its subject.
+        /// The proxy's subject.
         subject: Name,
-        /// What is wrong with it.
+        /// The problem with the proxy.
         fault: ProxyFault,
     },
-    /// It was issued for something else.
-    #[error("{0} was not issued for clients")]
+    /// A certificate was issued for a different purpose.
+    #[error("{0} was not issued for client authentication")]
     Purpose(Whose),
-    /// It was signed by somebody who is no authority.
-    #[error("{subject} was signed by {issuer}, who is no authority")]
+    /// A certificate was signed by an issuer that is not a CA.
+    #[error("{subject} was signed by {issuer}, which is not a CA")]
     NoAuthority {
-        /// The subject of what was signed.
+        /// The subject of the signed certificate.
         subject: Name,
-        /// Who has signed it.
+        /// The signer.
         issuer: Name,
     },
-    /// More authorities below one than it allows.
-    #[error("there are more authorities below {0} than it allows")]
+    /// There are more CAs below a CA than its path length allows.
+    #[error("there are more CAs below {0} than it allows")]
     PathLength(Name),
-    /// A critical extension that nothing here understands.
+    /// A certificate has a critical extension that is not recognised.
     #[error("{whose} has an unknown critical extension ({id})")]
     Extension {
-        /// Whose.
+        /// The affected certificate.
         whose: Whose,
-        /// The extension's object id.
+        /// The extension's OID.
         id: String,
     },
-    /// An authority may not issue certificates for that name, as its own certificate or that of one above it says.
+    /// The name constraints of the issuing CA, or of a CA above it, exclude the subject.
     #[error("{subject} is outside the names for which {authority} may issue certificates (name constraints)")]
     Constraints {
-        /// The refused subject.
+        /// The rejected subject.
         subject: Name,
-        /// The authority whose certificate excludes it.
+        /// The CA whose certificate excludes the subject.
         authority: Name,
     },
-    /// The same, as the signing policy or namespaces file says that is installed beside the authority.
+    /// The signing policy or namespaces file installed next to the CA excludes the subject.
     #[error("{subject} is outside the names for which {authority} may issue certificates (signing policy)")]
     Policy {
-        /// The refused subject.
+        /// The rejected subject.
         subject: Name,
-        /// The authority whose policy excludes it.
+        /// The CA whose policy excludes the subject.
         authority: Name,
     },
 }
 
-/// What is wrong with a proxy certificate.
+/// The reason a proxy certificate is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProxyFault {
-    /// More than [`MAX_PROXIES`].
-    #[error("there are more than {MAX_PROXIES} proxies behind each other")]
+    /// The chain has more than [`MAX_PROXIES`] proxies.
+    #[error("the chain has more than {MAX_PROXIES} proxies")]
     TooMany,
-    /// RFC 3820 forbids it.
+    /// The proxy violates RFC 3820.
     #[error("{0}")]
     Form(&'static str),
-    /// A proxy above it allows fewer.
+    /// There are more proxies below this proxy than its path length allows.
     #[error("there are more proxies below it than it allows")]
     PathLength,
-    /// It has no rights of its issuer.
-    #[error("it is an independent one, which has none of its issuer's rights")]
+    /// The proxy has none of its issuer's permissions.
+    #[error("it is an independent proxy, which has none of its issuer's permissions")]
     Independent,
-    /// It restricts rights in a language that nobody here speaks.
+    /// The proxy restricts permissions in an unsupported policy language.
     #[error("its policy is in an unknown language")]
     Policy,
-    /// Made the way of Globus Toolkit 2 or 3.
-    #[error("it is of an old kind: make one of RFC 3820 (voms-proxy-init -rfc)")]
+    /// The proxy has the format of Globus Toolkit 2 or 3.
+    #[error("it is a legacy proxy: create an RFC 3820 proxy (voms-proxy-init -rfc)")]
     Legacy,
-    /// Authorities have no proxies.
-    #[error("an authority has signed it")]
+    /// The proxy was signed by a CA, which may not have proxies.
+    #[error("it was signed by a CA")]
     OfAuthority,
-    /// Its subject has to be its issuer's and one common name more.
+    /// The subject is not the issuer's subject with one common name appended.
     #[error("its subject should be {issuer}/CN=…")]
     Subject {
-        /// The subject of its issuer.
+        /// The subject of the proxy's issuer.
         issuer: Name,
     },
-    /// It names somebody else as its issuer than who has signed it.
-    #[error("it names {named} as its issuer, but {signer} has signed it")]
+    /// The stated issuer differs from the actual signer.
+    #[error("its stated issuer is {named}, but it was signed by {signer}")]
     Issuer {
-        /// Whom it names.
+        /// The stated issuer.
         named: Name,
-        /// Who has signed it.
+        /// The actual signer.
         signer: Name,
     },
-    /// The certificate of its issuer was not sent.
-    #[error("the certificate of its issuer {named} was not sent along")]
+    /// The issuer's certificate was not sent.
+    #[error("the certificate of its issuer {named} was not sent")]
     NoIssuer {
-        /// Whom it names.
+        /// The stated issuer.
         named: Name,
     },
 }
 
-/// What is wrong with a revocation list.
+/// The reason a revocation list cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ListFault {
-    /// A newer one should have come by then.
+    /// The list has expired. Holds the time by which a newer one was due.
     #[error("it expired on {}", Day(*.0))]
     Expired(i64),
-    /// It can't be read, or is not the authority's.
+    /// The list cannot be parsed or was not issued by the CA.
     #[error("{0}")]
     Unusable(String),
 }
 
-/// Names a certificate of the chain in messages.
+/// Identifies a certificate of the chain in error messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Whose {
-    /// The one that the client presented, whatever it is.
+    /// The certificate that the client presented, of whatever kind.
     Presented,
-    /// A proxy's.
+    /// A proxy certificate.
     Proxy,
-    /// The certificate of the person or host.
+    /// The certificate of the user or host.
     EndEntity,
-    /// An authority's.
+    /// A CA certificate.
     Authority(Name),
 }
 
 impl Refused {
-    /// The reason in one word, for metrics: one of a few, whatever was sent.
+    /// Returns the reason as a metric label. The set of values is small and does not depend on the client's input.
     #[must_use]
     pub fn reason(&self) -> &'static str {
         match self {
@@ -233,7 +233,7 @@ impl Refused {
         match fault {
             SignatureFault::Wrong => Self::Signature { whose, issuer: name() },
             SignatureFault::Algorithm => Self::Algorithm { whose, issuer: name() },
-            // Told of whose key it is.
+            // Attribute the error to the owner of the key, which is the signer.
             SignatureFault::Key(fault) if of.proxy.is_some() && issuer.proxy.is_some() => {
                 Self::Key { whose: Whose::Proxy, fault }
             }
@@ -244,7 +244,7 @@ impl Refused {
 }
 
 impl Certificate {
-    /// Refuses it before and after its time.
+    /// Rejects the certificate outside its validity period.
     pub(crate) fn check_time(&self, whose: Whose, now: i64) -> Result<(), Refused> {
         let (from, until) = self.valid;
         if now > until {
@@ -262,19 +262,19 @@ impl fmt::Display for Whose {
         match self {
             Self::Proxy => f.write_str("the proxy certificate"),
             Self::Presented | Self::EndEntity => f.write_str("the certificate"),
-            Self::Authority(name) => write!(f, "the certificate of the authority {name}"),
+            Self::Authority(name) => write!(f, "the certificate of the CA {name}"),
         }
     }
 }
 
-/// Seconds since 1970 as people read them.
+/// Displays seconds since the Unix epoch as a UTC date and time.
 pub(crate) struct Day(pub(crate) i64);
 
 impl fmt::Display for Day {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match OffsetDateTime::from_unix_timestamp(self.0) {
             Ok(at) => write!(f, "{} {:02}:{:02} UTC", at.date(), at.hour(), at.minute()),
-            Err(_) => write!(f, "second {} since 1970", self.0),
+            Err(_) => write!(f, "Unix time {}", self.0),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Revocation lists: each is read and verified once; a request looks up a serial number.
+//! Certificate revocation lists. Each is parsed and verified once, so a request only looks up a serial number.
 
 use x509_parser::prelude::{AlgorithmIdentifier, FromDer, X509Name};
 use x509_parser::time::ASN1Time;
@@ -8,40 +8,40 @@ use crate::der::{BadDer, Reader, integer, tag};
 use crate::key::{Key, Signed};
 use crate::name::Name;
 
-/// `issuingDistributionPoint`: of which certificates the list tells.
+/// `issuingDistributionPoint`: the scope of the list.
 const DISTRIBUTION_POINT: &[u8] = b"\x55\x1d\x1c";
-/// `deltaCRLIndicator`: the list has only what is new since another one.
+/// `deltaCRLIndicator`: the list contains only the changes since another list.
 const DELTA: &[u8] = b"\x55\x1d\x1b";
 
-/// The newest list of an authority.
+/// A verified revocation list of a CA.
 #[derive(Debug)]
 pub(crate) struct RevocationList {
     pub(crate) issuer: Name,
-    /// The key that has signed it.
+    /// The key that signed the list.
     pub(crate) signer: Key,
     pub(crate) issued: i64,
-    /// When a newer one should be there, if it says so.
+    /// The time by which a newer list is due, if the list specifies one.
     pub(crate) next: Option<i64>,
-    /// Sorted.
+    /// The revoked serial numbers, sorted.
     revoked: Vec<Box<[u8]>>,
 }
 
-/// Why a list can't be used.
+/// The reason a revocation list cannot be loaded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum BadList {
-    /// So whose it is is unknown, too.
-    #[error("it can't be read, or is cut off")]
+    /// The list cannot be parsed, so its issuer is unknown too.
+    #[error("it cannot be parsed or is truncated")]
     Unreadable,
-    /// It is of no installed authority.
-    #[error("it is of {0}, who is not installed")]
+    /// The list's issuer is not an installed CA.
+    #[error("it was issued by {0}, which is not installed")]
     Stranger(Name),
-    /// It is of the authority with this name.
+    /// The list belongs to the CA with this name, but is invalid.
     #[error("{1}")]
     Of(Name, &'static str),
 }
 
 impl RevocationList {
-    /// Reads a list of one of these authorities.
+    /// Parses a revocation list and verifies that one of the given CAs signed it.
     pub(crate) fn new<'c>(der: &[u8], authorities: impl Iterator<Item = &'c Certificate>) -> Result<Self, BadList> {
         let mut outer = Reader::new(der);
         let mut list = outer.sequence().map_err(|BadDer| BadList::Unreadable)?;
@@ -49,7 +49,7 @@ impl RevocationList {
         let mut inner = Reader::new(signed.content);
         let issuer = issuer(&mut inner).map_err(|BadDer| BadList::Unreadable)?;
         let of = |fault| BadList::Of(issuer.clone(), fault);
-        let unreadable = |BadDer| of("it can't be read, or is cut off");
+        let unreadable = |BadDer| of("it cannot be parsed or is truncated");
 
         let authorities: Vec<_> = authorities.filter(|authority| authority.subject == issuer).collect();
         if authorities.is_empty() {
@@ -61,26 +61,26 @@ impl RevocationList {
         let signature = signature.content.strip_prefix(&[0]).ok_or(BadDer).map_err(unreadable)?;
         let signed = Signed::new(signed.whole, &algorithm, signature);
         let signer = authorities.iter().find(|authority| authority.key.verify_installed(signed).is_ok());
-        let signer = signer.ok_or_else(|| of("its signature is not the authority's"))?.key.clone();
+        let signer = signer.ok_or_else(|| of("it was not signed by the CA"))?.key.clone();
 
         let issued = time(&mut inner).map_err(unreadable)?;
         let has_next = matches!(inner.peek(), Some(tag::UTC_TIME | tag::GENERALIZED_TIME));
         let next = has_next.then(|| time(&mut inner)).transpose().map_err(unreadable)?;
         let entries = inner.optional(tag::SEQUENCE).map_err(unreadable)?;
         let revoked = entries.map_or(Ok(Some(Vec::new())), |entries| revoked(Reader::new(entries.content)));
-        let revoked = revoked.map_err(unreadable)?.ok_or_else(|| of("it tells of other authorities' certificates"))?;
+        let revoked = revoked.map_err(unreadable)?.ok_or_else(|| of("it covers certificates of other CAs"))?;
         if !is_complete(inner).map_err(unreadable)? {
-            return Err(of("it tells only of some certificates"));
+            return Err(of("it covers only some certificates"));
         }
         Ok(Self { issuer, signer, issued, next, revoked })
     }
 
-    /// How many certificates it has.
+    /// Returns the number of revoked certificates.
     pub(crate) fn len(&self) -> usize {
         self.revoked.len()
     }
 
-    /// Whether both are copies of one list.
+    /// Returns whether both are copies of the same list.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         (self.issued, self.next) == (other.issued, other.next)
             && self.signer == other.signer
@@ -88,15 +88,15 @@ impl RevocationList {
             && self.revoked == other.revoked
     }
 
-    /// Whether it has the certificate with this serial number.
+    /// Returns whether the certificate with this serial number is revoked.
     pub(crate) fn has(&self, serial: &[u8]) -> bool {
         self.revoked.binary_search_by(|one| one.as_ref().cmp(integer(serial))).is_ok()
     }
 }
 
-/// Goes over version and algorithm to the name.
+/// Skips the version and the algorithm, and reads the issuer name.
 fn issuer(list: &mut Reader<'_>) -> Result<Name, BadDer> {
-    // Lists without a version are of the first one, which differs by having no extensions.
+    // A list without a version field is version 1, which differs only in having no extensions.
     list.optional(tag::INTEGER)?;
     list.expect(tag::SEQUENCE)?;
     let name = list.expect(tag::SEQUENCE)?;
@@ -108,8 +108,8 @@ fn time(list: &mut Reader<'_>) -> Result<i64, BadDer> {
     Ok(time.timestamp())
 }
 
-/// The serial numbers, sorted. `None` if an entry has a critical extension: none is in use but that for lists which tell
-/// of several authorities.
+/// Reads and sorts the revoked serial numbers. Returns `None` if an entry has a critical extension: the only one in use
+/// belongs to lists that cover several CAs.
 fn revoked(mut entries: Reader<'_>) -> Result<Option<Vec<Box<[u8]>>>, BadDer> {
     let mut found = Vec::new();
     while !entries.is_empty() {
@@ -143,7 +143,7 @@ fn extension<'a>(extensions: &mut Reader<'a>) -> Result<Extension<'a>, BadDer> {
     Ok(Extension { id, critical, value })
 }
 
-/// Whether the list's own extensions leave it one that tells of all certificates of its authority.
+/// Returns whether, according to its extensions, the list covers all certificates of its CA.
 fn is_complete(mut list: Reader<'_>) -> Result<bool, BadDer> {
     let Some(extensions) = list.optional(tag::CONTEXT_0)? else { return Ok(true) };
     let mut extensions = Reader::new(extensions.content).sequence()?;
@@ -154,7 +154,7 @@ fn is_complete(mut list: Reader<'_>) -> Result<bool, BadDer> {
                 let mut scope = Reader::new(one.value).sequence()?;
                 let mut all = true;
                 while !scope.is_empty() {
-                    // [0] says where the list is found, [1] that it tells of users and hosts only: both do for us.
+                    // [0] gives the list's location and [1] restricts it to users and hosts. Both are acceptable here.
                     let one = scope.any()?;
                     all &= matches!(one.tag, 0xa0 | 0x81) || one.content == [0];
                 }

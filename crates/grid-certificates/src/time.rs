@@ -1,4 +1,4 @@
-//! Seconds since 1970, as certificates have them, and as callers do.
+//! Converts between `UnixTime` and the signed seconds since the Unix epoch that certificates use.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ pub(crate) fn seconds(time: UnixTime) -> i64 {
     i64::try_from(time.as_secs()).unwrap_or(i64::MAX)
 }
 
-/// Times before 1970 become its first second.
+/// Converts seconds to a `UnixTime`. Times before 1970 are clamped to the epoch.
 pub(crate) fn unix_time(seconds: i64) -> UnixTime {
     UnixTime::since_unix_epoch(Duration::from_secs(u64::try_from(seconds).unwrap_or_default()))
 }

@@ -1,4 +1,4 @@
-//! The newest state of a folder of authorities.
+//! Tracks the current state of a CA directory.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,21 +11,23 @@ use rustls_pki_types::UnixTime;
 use crate::authorities::{Authorities, EndedLists, Finding, Folder, Known};
 use crate::time::seconds;
 
-/// The installed authorities, as their folder was at the last refresh.
+/// The installed CAs as of the last refresh of their directory.
 #[derive(Debug)]
 pub struct Trust {
     path: PathBuf,
     ended_lists: EndedLists,
     current: ArcSwap<Authorities>,
-    /// The files that were read. Held during a refresh, so that an older state never replaces a newer one.
+    /// The files seen by the last load. The lock is held during a refresh, so that an older state never replaces a
+    /// newer one.
     read: Mutex<Folder>,
 }
 
 impl Trust {
-    /// Reads the folder for the first time: see [`Authorities::load`]. Findings are in [`Self::authorities`].
+    /// Loads the directory for the first time: see [`Authorities::load`]. The findings are available through
+    /// [`Self::authorities`].
     ///
     /// # Errors
-    /// When it can't be listed.
+    /// When the directory cannot be listed.
     pub fn open(path: &Path, ended_lists: EndedLists, now: UnixTime) -> io::Result<Self> {
         let folder = Folder::look(path)?;
         let authorities = Authorities::read(&folder, ended_lists, now, &Known::default());
@@ -37,19 +39,19 @@ impl Trust {
         })
     }
 
-    /// The authorities that count now. One request uses one answer, so that it sees one state.
+    /// Returns the current CAs. Call it once per request, so that the request sees a consistent state.
     #[must_use]
     pub fn authorities(&self) -> Arc<Authorities> {
         self.current.load_full()
     }
 
-    /// Reads the folder again if a file in it has changed, or if time has changed what counts. For a task that calls it
-    /// every few seconds, where blocking is allowed: without a change it only looks at the files' times.
+    /// Reloads the directory if a file has changed, or if something has expired or become valid. Intended to be called
+    /// every few seconds from a task that may block. If nothing has changed, it only reads file metadata.
     ///
-    /// Returns findings that were not there before, or `None` if nothing was read.
+    /// Returns the new findings, or `None` if nothing was reloaded.
     ///
     /// # Errors
-    /// When the folder can't be listed. What was read before goes on counting.
+    /// When the directory cannot be listed. The previously loaded state remains in effect.
     pub fn refresh(&self, now: UnixTime) -> io::Result<Option<Vec<Finding>>> {
         let mut read = self.read.lock();
         let folder = Folder::look(&self.path)?;

@@ -1,34 +1,34 @@
-//! Recognises addresses that may belong to the operator's own network, by IANA's registries of special-purpose
-//! addresses.
+//! Recognises IP addresses that may belong to the operator's own network, based on the IANA special-purpose address
+//! registries.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// Kinds of addresses that are not on the internet.
+/// The kinds of IP address that are not on the public internet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Place {
     /// This machine.
     #[error("this machine")]
     Loopback,
-    /// A network of an organisation's own.
+    /// An organisation's private network.
     #[error("a private network")]
     Private,
-    /// The link of this machine. Clouds also tell secrets there.
-    #[error("the local link")]
+    /// A link-local address. Cloud providers also serve secrets there.
+    #[error("the link-local network")]
     LinkLocal,
     /// The network between a provider and its customers.
-    #[error("a provider's own network")]
+    #[error("a provider's shared address space")]
     Shared,
-    /// Examples in texts.
+    /// An address reserved for examples in documentation.
     #[error("documentation")]
     Documentation,
-    /// Where clouds tell virtual machines about themselves.
-    #[error("a cloud's own services")]
+    /// A cloud provider's metadata service for virtual machines.
+    #[error("a cloud metadata service")]
     Metadata,
-    /// Several machines at once.
+    /// A multicast group.
     #[error("multicast")]
     Multicast,
-    /// Nothing that can be reached.
-    #[error("no use on the internet")]
+    /// A reserved address that is not reachable.
+    #[error("a reserved range")]
     Reserved,
 }
 
@@ -37,7 +37,7 @@ const V4: [([u8; 4], u32, Place); 17] = [
     ([10, 0, 0, 0], 8, Place::Private),
     ([100, 64, 0, 0], 10, Place::Shared),
     ([127, 0, 0, 0], 8, Place::Loopback),
-    // Azure's, in the midst of public addresses.
+    // Azure's service address, which lies within a public range.
     ([168, 63, 129, 16], 32, Place::Metadata),
     ([169, 254, 0, 0], 16, Place::LinkLocal),
     ([172, 16, 0, 0], 12, Place::Private),
@@ -59,14 +59,14 @@ const V6: [(Ipv6Addr, u32, Place); 8] = [
     (Ipv6Addr::new(0xfc00, 0, 0, 0, 0, 0, 0, 0), 7, Place::Private),
     (Ipv6Addr::new(0xfe80, 0, 0, 0, 0, 0, 0, 0), 10, Place::LinkLocal),
     (Ipv6Addr::new(0xff00, 0, 0, 0, 0, 0, 0, 0), 8, Place::Multicast),
-    // IETF protocols, tunnels among them.
+    // IETF protocol assignments, including tunnels.
     (Ipv6Addr::new(0x2001, 0, 0, 0, 0, 0, 0, 0), 23, Place::Reserved),
     (Ipv6Addr::new(0x2001, 0xdb8, 0, 0, 0, 0, 0, 0), 32, Place::Documentation),
     (Ipv6Addr::new(0x3fff, 0, 0, 0, 0, 0, 0, 0), 20, Place::Documentation),
 ];
 
-/// The kind of an address; `None`: it is an ordinary one on the internet. An IPv4 address within an IPv6 address counts
-/// as that IPv4 address.
+/// Returns the kind of a special-purpose address, or `None` for an ordinary public address. An IPv4 address embedded in
+/// an IPv6 address is classified as that IPv4 address.
 #[must_use]
 pub fn place(address: IpAddr) -> Option<Place> {
     match address {
@@ -92,11 +92,12 @@ fn of_v6(address: Ipv6Addr) -> Option<Place> {
         address.to_bits() & mask == network.to_bits() & mask
     };
     let known = V6.into_iter().find(|(network, prefix, _)| within(*network, *prefix)).map(|(.., place)| place);
-    // All of the internet is in 2000::/3.
+    // All public IPv6 addresses are in 2000::/3.
     known.or_else(|| (address.to_bits() >> 125 != 1).then_some(Place::Reserved))
 }
 
-/// The IPv4 address that packets to an IPv6 address reach: mapped ones, NAT64 (RFC 6052) and 6to4 (RFC 3056).
+/// Returns the IPv4 address that packets to an IPv6 address end up at: for IPv4-mapped, NAT64 (RFC 6052) and 6to4
+/// (RFC 3056) addresses.
 fn embedded(address: Ipv6Addr) -> Option<Ipv4Addr> {
     let last = |high: u16, low: u16| {
         let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
@@ -114,7 +115,7 @@ fn embedded(address: Ipv6Addr) -> Option<Ipv4Addr> {
 mod tests {
     use super::*;
 
-    /// Nothing is sent to any of these.
+    /// This only classifies the addresses. Nothing is sent to any of them.
     #[test]
     fn each_address_is_known_for_what_it_is() {
         for (address, expected) in [

@@ -1,4 +1,4 @@
-//! Failures of requests.
+//! Errors of outbound requests.
 
 use std::io;
 use std::net::IpAddr;
@@ -7,58 +7,58 @@ use http::StatusCode;
 
 use crate::address::Place;
 
-/// Why a request came to nothing. For logs and operators: whoever named the server would learn from it what is in the
-/// operator's network.
+/// The reason an outbound request failed. Show it only in logs and to operators: it would reveal the operator's network
+/// to the party that specified the server.
 #[derive(Debug, thiserror::Error)]
 pub enum FetchError {
-    /// Not an `https` URL, or one with credentials in it.
-    #[error("not an https address without credentials")]
+    /// The URL is not an `https` URL, or contains credentials.
+    #[error("must be an https URL without credentials")]
     Address,
-    /// No name server knows the host.
-    #[error("{host} can't be resolved: {error}")]
+    /// The host name cannot be resolved.
+    #[error("{host} cannot be resolved: {error}")]
     Unknown {
         /// The host.
         host: String,
-        /// What the resolver says.
+        /// The resolver's error.
         error: io::Error,
     },
-    /// The host is in a network to which nothing is sent for others.
-    #[error("{host} is at {address}, an address of {place}; `outgoing.allow` can name its network")]
+    /// The host is in a network that requests on behalf of third parties must not reach.
+    #[error("{host} is at {address}, an address of {place}; to allow it, add its network to `outgoing.allow`")]
     Denied {
         /// The host.
         host: String,
-        /// One of its addresses.
+        /// One of the host's IP addresses.
         address: IpAddr,
-        /// What that is for.
+        /// The kind of that address.
         place: Place,
     },
-    /// Another port than the protocol's usual one.
-    #[error("{host} is to be asked at port {port}, which is not the usual one; `outgoing.allow` can name its network")]
+    /// The port is not the protocol's standard port.
+    #[error("{host} would be contacted on the non-standard port {port}; to allow it, add its network to `outgoing.allow`")]
     Port {
         /// The host.
         host: String,
         /// The port.
         port: u16,
     },
-    /// No connection, or no TLS.
-    #[error("no connection: {0}")]
+    /// The connection or the TLS handshake failed.
+    #[error("connection failed: {0}")]
     Connection(#[from] io::Error),
-    /// This machine's authorities can't be read.
+    /// The trusted CA certificates cannot be loaded.
     #[error("{0}")]
     Authorities(String),
-    /// No HTTP, or it broke off.
-    #[error("no answer: {0}")]
+    /// The response was not valid HTTP or was interrupted.
+    #[error("no valid response: {0}")]
     Http(#[from] hyper::Error),
-    /// The status says that it failed. Redirects are not followed.
-    #[error("the answer is {0}")]
+    /// The status code indicates a failure. Redirects are not followed.
+    #[error("the response status is {0}")]
     Status(StatusCode),
-    /// The answer is longer than allowed.
-    #[error("the answer is larger than {0} KiB")]
+    /// The response exceeds the size limit.
+    #[error("the response is larger than {0} KiB")]
     TooLarge(usize),
     /// The caller cancelled the request before any of it was sent.
     #[error("the request was cancelled before it was sent")]
     Cancelled,
-    /// It took longer than so many seconds.
-    #[error("it took longer than {0} s")]
+    /// The request timed out after this many seconds.
+    #[error("the request timed out after {0} s")]
     TimedOut(u64),
 }

@@ -1,4 +1,4 @@
-//! One request and its answer, on a connection of its own.
+//! Sends one request and reads its response, on a dedicated connection.
 
 use std::io;
 use std::net::SocketAddr;
@@ -23,43 +23,43 @@ use url::Url;
 use crate::error::FetchError;
 use crate::trust::Trust;
 
-/// How long one of several addresses may take to answer.
+/// The connect timeout for each of a host's addresses.
 const CONNECT: Duration = Duration::from_secs(2);
 
-/// What came back.
+/// The response to an outbound request.
 #[derive(Clone, Debug)]
 pub struct Answer {
-    /// Its status.
+    /// The status code.
     pub status: StatusCode,
-    /// Its headers.
+    /// The response headers.
     pub headers: HeaderMap,
-    /// Its body, whole.
+    /// The complete response body.
     pub body: Bytes,
 }
 
-/// What becomes of an answer's body.
+/// The way a response body is handled.
 pub(crate) enum Reading {
-    /// Only the status counts, and the rest is not read.
+    /// Only the status matters, so the body is not read.
     None,
-    /// It is returned, if it has at most so many bytes.
+    /// The body is returned if it has at most this many bytes.
     Whole(usize),
-    /// It is handed on as it comes, for as long as somebody takes it.
+    /// The body is forwarded in chunks for as long as the receiver is open.
     Pieces(mpsc::Sender<Bytes>),
 }
 
-/// What is sent.
+/// A request that is ready to be sent.
 pub(crate) struct Asked<'a> {
     pub(crate) method: Method,
     pub(crate) url: &'a Url,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Bytes,
     pub(crate) reading: Reading,
-    /// Which answers are no failures.
+    /// Decides which status codes count as success.
     pub(crate) succeeds: fn(StatusCode) -> bool,
     pub(crate) trust: Trust<'a>,
 }
 
-/// A connection to the first address that answers.
+/// Connects to the first address that accepts the connection.
 pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::Error> {
     let mut failed = io::Error::from(io::ErrorKind::AddrNotAvailable);
     for address in addresses {
@@ -72,7 +72,7 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
     Err(failed)
 }
 
-/// Sends a request, and reads the answer to its end if somebody wants it.
+/// Sends a request and reads as much of the response as the caller wants.
 pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Result<Answer, FetchError> {
     let Asked { method, url, headers, body, reading, succeeds, .. } = asked;
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
@@ -111,13 +111,13 @@ pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Resul
         Ok(Answer { status: parts.status, headers: parts.headers, body: body.to_bytes() })
     };
     tokio::pin!(answer, connection);
-    // The connection lives as long as the answer is being read.
+    // Drive the connection for as long as the response is being read.
     tokio::select! {
         biased;
         answer = &mut answer => answer,
         ended = &mut connection => {
             let answer = answer.await;
-            // An answer that came before the end counts, however the connection ended.
+            // A response that arrived before the connection closed is valid, however it closed.
             if matches!(answer, Err(FetchError::Http(_))) {
                 ended?;
             }
@@ -126,7 +126,8 @@ pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Resul
     }
 }
 
-/// TLS with this machine's authorities, which are read when they are first needed: they take some memory.
+/// Builds a TLS configuration with the system's CAs and those in `file`. They are loaded on first use, because they
+/// take some memory.
 pub(crate) async fn client_config(file: Option<PathBuf>) -> Result<Arc<ClientConfig>, FetchError> {
     let read = move || {
         let mut roots = RootCertStore::empty();

@@ -1,4 +1,4 @@
-//! Requests by https to servers that others name.
+//! HTTPS requests to servers that third parties specify.
 
 use std::future::ready;
 use std::io;
@@ -25,26 +25,26 @@ use crate::exchange::{Answer, Asked, Reading, ask, client_config, connect};
 use crate::slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, Purpose, Requester, Slots};
 use crate::trust::Trust;
 
-/// The port that servers on the internet are asked at.
+/// The only port allowed for HTTPS servers on the public internet.
 const HTTPS: u16 = 443;
 
-/// A request of any kind.
+/// An outbound HTTP request with any method.
 pub struct Call<'a> {
-    /// Its method.
+    /// The HTTP method.
     pub method: Method,
-    /// Its https address.
+    /// The `https` URL.
     pub url: &'a str,
-    /// Its headers.
+    /// The request headers.
     pub headers: HeaderMap,
-    /// Its body.
+    /// The request body.
     pub body: Bytes,
-    /// Bytes of the answer, at most.
+    /// The maximum size of the response body, in bytes.
     pub longest: usize,
-    /// Which certificates count, and which is shown.
+    /// The server certificates to trust and the client certificate to present.
     pub trust: Trust<'a>,
 }
 
-/// Sends requests to servers that others name. Cheap to share.
+/// Sends requests to servers that third parties specify. Cheap to share.
 pub struct Outgoing {
     allowed: Box<[Network]>,
     authorities: Option<PathBuf>,
@@ -53,20 +53,20 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    /// Also reaches these networks, at any port. `authorities` is a file in PEM with authorities that count beside those of
-    /// this machine.
+    /// Creates a client that may also reach the `allowed` networks, on any port. `authorities` is a PEM file with CAs
+    /// to trust in addition to the system's.
     #[must_use]
     pub fn new(allowed: impl Into<Box<[Network]>>, authorities: Option<PathBuf>) -> Self {
         Self { allowed: allowed.into(), authorities, tls: OnceCell::new(), slots: Slots::new(MIN_DELIVERY_CONNECTIONS) }
     }
 
-    /// Allows so many connections for [`Purpose::Webhooks`], and as many for [`Purpose::Receivers`].
+    /// Sets the number of connections for [`Purpose::Webhooks`], and the same number for [`Purpose::Receivers`].
     #[must_use]
     pub fn with_delivery_connections(self, connections: usize) -> Self {
         Self { slots: Slots::new(connections), ..self }
     }
 
-    /// The limits of a purpose.
+    /// Returns the concurrency limits for a purpose.
     #[must_use]
     pub const fn limits(&self, purpose: Purpose) -> ConcurrencyLimits {
         purpose.limits(self.slots.deliveries)
@@ -75,7 +75,7 @@ impl Outgoing {
     /// Fetches a document of at most `longest` bytes.
     ///
     /// # Errors
-    /// See [`FetchError`]. Any other status than 200 is one.
+    /// See [`FetchError`]. Any status other than 200 is an error.
     pub async fn get(&self, purpose: Purpose, url: &str, longest: usize) -> Result<Answer, FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
@@ -84,10 +84,11 @@ impl Outgoing {
         self.send(purpose.into(), Asked { method, url: &url, headers, body, reading, succeeds, trust }).await
     }
 
-    /// Fetches SAML metadata, and hands them on as they come. The receiver limits their size: when it closes, the rest is not read.
+    /// Fetches SAML metadata and forwards it in chunks. The receiver enforces the size limit: once it closes, the rest
+    /// is not read.
     ///
     /// # Errors
-    /// See [`FetchError`]. Any other status than 200 is one.
+    /// See [`FetchError`]. Any status other than 200 is an error.
     pub async fn metadata(&self, url: &str, trust: Trust<'_>, pieces: mpsc::Sender<Bytes>) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let headers =
@@ -97,7 +98,7 @@ impl Outgoing {
         self.send(Purpose::Metadata.into(), asked).await.map(drop)
     }
 
-    /// Sends a request and reads its answer, whatever its status.
+    /// Sends a request and returns the response, whatever its status.
     ///
     /// # Errors
     /// See [`FetchError`].
@@ -105,11 +106,11 @@ impl Outgoing {
         self.call_if(purpose.into(), call, ready(true)).await
     }
 
-    /// The same, if `is_still_wanted` holds. It is awaited after the wait for a slot and the TLS handshake, which can take seconds,
-    /// immediately before the first byte of the request is written.
+    /// Like [`Self::call`], but only if `is_still_wanted` resolves to true. It is awaited immediately before the first
+    /// byte of the request is written, after the wait for a slot and the TLS handshake, which can take seconds.
     ///
     /// # Errors
-    /// [`FetchError::Cancelled`] if it does not hold; otherwise see [`FetchError`].
+    /// [`FetchError::Cancelled`] if it resolves to false; otherwise see [`FetchError`].
     pub async fn call_if(
         &self,
         by: Requester<'_>,
@@ -122,8 +123,8 @@ impl Outgoing {
         self.send_if(by, asked, is_still_wanted).await
     }
 
-    /// A connection to an identity source by another protocol than https, whose servers on the internet are asked at these ports. The caller limits
-    /// how long it takes, and how many there are.
+    /// Connects to an identity source for a protocol other than HTTPS. Servers on the public internet must use one of
+    /// the ports in `usual`. The caller must limit the duration and the number of connections.
     ///
     /// # Errors
     /// See [`FetchError`].
@@ -137,20 +138,20 @@ impl Outgoing {
         Ok(connect(&self.admitted(Purpose::IdentityManagers.into(), &host, port, usual).await?).await?)
     }
 
-    /// How TLS is spoken to a server.
+    /// Returns the TLS configuration for connecting to a server.
     ///
     /// # Errors
-    /// When a certificate or a key can't be read.
+    /// When a certificate or a key cannot be parsed.
     pub async fn tls(&self, trust: Trust<'_>) -> Result<Arc<ClientConfig>, FetchError> {
         trust.over(self.tls.get_or_try_init(|| client_config(self.authorities.clone())).await?)
     }
 
-    /// Posts a body. Of the answer only the status counts: a server that says that it has what was sent, and then breaks off or
-    /// never ends, must not be sent it again.
+    /// Posts a body. Only the response status matters: a server that acknowledges the request and then disconnects or
+    /// never finishes its response must not be sent the request again.
     ///
     /// # Errors
-    /// See [`FetchError`]. Any status that is not one of success is one. Unless no connection came about, the server may have
-    /// taken what was sent.
+    /// See [`FetchError`]. Any status that does not indicate success is an error. Unless the connection could not be
+    /// established, the server may have processed the request.
     pub async fn post(&self, by: Requester<'_>, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let succeeds = |status: StatusCode| status.is_success();
@@ -203,7 +204,8 @@ impl Outgoing {
         if is_still_wanted.await { ask(stream, asked).await } else { Err(FetchError::Cancelled) }
     }
 
-    /// The addresses of a host that may be reached. The name is not looked up again.
+    /// Resolves a host and returns those of its addresses that may be contacted. The name is not resolved again
+    /// afterwards.
     async fn admitted(
         &self,
         by: Requester<'_>,
@@ -217,7 +219,7 @@ impl Outgoing {
             Host::Domain(name) => {
                 let unknown = |error| FetchError::Unknown { host: (*name).to_owned(), error };
                 let (slot, target) = (self.slots.look_up(by).await?, ((*name).to_owned(), port));
-                // A timeout does not end the thread, so the thread holds the slot.
+                // A timeout does not stop the thread, so the thread holds the slot.
                 let resolved = spawn_blocking(move || {
                     let _slot = slot;
                     target.to_socket_addrs()

@@ -1,4 +1,4 @@
-//! All servers here are on loopback, and made by the test.
+//! All servers in these tests are started by the test itself, on the loopback interface.
 
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue};
@@ -65,7 +65,7 @@ async fn nothing_but_a_whole_answer_over_verified_tls_counts() {
     assert_eq!(server.connections(), before + 2);
 }
 
-/// Anybody can name such servers: their names and paths differ, while the address is the same.
+/// Any client can register such servers: their names and paths differ, but their IP address is the same.
 #[tokio::test]
 async fn servers_that_never_answer_keep_nobody_from_the_others() {
     let silent = tokio::net::TcpListener::bind("127.0.0.2:0").await.unwrap();
@@ -77,7 +77,7 @@ async fn servers_that_never_answer_keep_nobody_from_the_others() {
         let (outgoing, url) = (std::sync::Arc::clone(&outgoing), format!("https://127.0.0.2:{port}/{number}"));
         tokio::spawn(async move { outgoing.get(Purpose::ClientKeys, &url, 100).await });
     }
-    // They have come as far as they can.
+    // The requests to the unresponsive server have now progressed as far as they can.
     let _accepted = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
     assert_eq!(&outgoing.get(Purpose::ClientKeys, &server.url("localhost"), 100).await.unwrap().body[..], b"{}");
 }
@@ -103,7 +103,7 @@ async fn a_post_arrives_whole_and_any_success_is_one() {
     assert_eq!(post("503 Service Unavailable", "").await, Err("the answer is 503 Service Unavailable".to_owned()));
 }
 
-/// A server that is slow for one purpose has no place of another one.
+/// A server that is slow for one purpose does not occupy the slots of another.
 #[tokio::test]
 async fn purposes_have_places_of_their_own() {
     let silent = tokio::net::TcpListener::bind("127.0.0.3:0").await.unwrap();

@@ -1,12 +1,13 @@
-//! Requests to servers that somebody else names, where a client's keys are for example, and mails.
+//! Outbound requests to servers that third parties specify, such as the location of a client's keys, and outbound
+//! email.
 //!
-//! Whoever names a server could name one inside the operator's own network, and have this node talk to it. So a name is
-//! resolved once, each of its addresses is judged, and the connection goes to an address that was judged. Redirects are
-//! not followed, proxies are not used, and there is a limit on time, size and number.
+//! A third party could specify a server inside the operator's own network and make this node talk to it (SSRF). To
+//! prevent that, a host name is resolved once, each of its addresses is checked, and the connection goes to a checked
+//! address. Redirects are not followed, proxies are not used, and duration, size and concurrency are limited.
 //!
-//! The mail server is the operator's own, and is not judged.
+//! The mail server is the operator's own and is not subject to these checks.
 //!
-//! The crate knows nothing of what it fetches and sends.
+//! This crate does not interpret the content that it fetches or sends.
 
 mod address;
 mod error;

@@ -1,4 +1,4 @@
-//! Mails to a server that the test makes, on loopback.
+//! Tests sending email to a server that the test starts on the loopback interface.
 
 use std::sync::{Arc, Mutex};
 
@@ -8,11 +8,12 @@ use tokio_rustls::TlsAcceptor;
 
 use crate::{Letter, MailFault, MailServer, MailSettings, Security};
 
-/// Answers each command that begins so with this line; others with 250. Nothing behind `DATA` is answered if there is no
-/// answer to `.`.
+/// Pairs of a command prefix and its reply. Other commands get 250. The message after `DATA` gets no reply unless there
+/// is an entry for `.`.
 type Answers = &'static [(&'static str, &'static str)];
 
-/// A mail server for one connection, and all that it is told.
+/// Starts a mail server for one connection, and returns a client for it and a transcript of all that the server
+/// receives.
 async fn server(answers: Answers) -> (MailServer, Arc<Mutex<String>>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let settings = MailSettings {
@@ -33,7 +34,7 @@ async fn server(answers: Answers) -> (MailServer, Arc<Mutex<String>>) {
     (MailServer::new(settings).unwrap(), told)
 }
 
-/// Answers until the other side ends, or wants TLS: then the connection is given back.
+/// Serves commands until the client disconnects or requests TLS. In the latter case, returns the connection.
 async fn serve<S: AsyncRead + AsyncWrite + Unpin>(stream: S, answers: Answers, heard: &Mutex<String>) -> Option<S> {
     let mut stream = BufReader::new(stream);
     let (mut line, mut in_mail) = (String::new(), false);
@@ -47,7 +48,7 @@ async fn serve<S: AsyncRead + AsyncWrite + Unpin>(stream: S, answers: Answers, h
             (false, _) => answer.or(Some("250 fine")),
         };
         in_mail = (in_mail && line != ".\r\n") || answer == Some("354 go on");
-        // Without an answer, the connection ends.
+        // If there is no reply, close the connection.
         let answer = answer?;
         if !answer.is_empty() {
             stream.write_all(format!("{answer}\r\n").as_bytes()).await.ok()?;
@@ -121,7 +122,7 @@ async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
     }
 }
 
-/// The password travels by TLS alone, which the server's certificate must vouch for.
+/// The password is sent only over TLS, and only after the server's certificate has been verified.
 #[tokio::test]
 async fn a_login_is_for_the_right_server_alone() {
     const OPEN: Answers = &[("EHLO", "250-test\r\n250 STARTTLS"), ("STARTTLS", "220 go on")];
@@ -177,7 +178,7 @@ async fn a_login_is_for_the_right_server_alone() {
     }
 }
 
-/// Whoever only offers a mail has delivered none.
+/// Offering an email does not deliver it.
 #[tokio::test]
 async fn an_offer_that_is_dropped_sends_nothing() {
     let (server, told) = server(&[]).await;

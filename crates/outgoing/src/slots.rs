@@ -1,4 +1,4 @@
-//! How many requests may be under way, to one server and for one purpose.
+//! Limits the number of concurrent requests per server and per purpose.
 
 use std::collections::HashMap;
 use std::io;
@@ -9,51 +9,53 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use woad_admission::Source;
 
-/// The connections for webhooks, and those for event subscriptions, on a node that has no file descriptors to spare.
+/// The number of connections for webhooks, and separately for event subscriptions, on a node that has no file
+/// descriptors to spare.
 pub const MIN_DELIVERY_CONNECTIONS: usize = 32;
 
-/// How many requests of one purpose may be in progress.
+/// Limits on the concurrent requests of one purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConcurrencyLimits {
-    /// In all.
+    /// The total number of connections.
     pub connections: usize,
-    /// To one IP address.
+    /// Connections to one IP address.
     pub per_server: usize,
-    /// Of one realm, if the request names it.
+    /// Connections for one realm, if the request specifies a realm.
     pub per_realm: usize,
-    /// Waiting for a name server. Each occupies a thread, and one realm gets half of them.
+    /// Pending DNS lookups. Each occupies a thread, and one realm may use half of them.
     pub look_ups: usize,
 }
 
 impl ConcurrencyLimits {
-    /// The limits for fetching client keys. A client whose server never responds must not take the connections that others need.
+    /// The limits for fetching client keys. A client whose server never responds must not use up the connections that
+    /// others need.
     pub const CLIENT_KEYS: Self = Self { connections: 8, per_server: 2, per_realm: 8, look_ups: 64 };
 }
 
-/// The purpose of a request. Each purpose has slots of its own: servers that are slow to take one kind of request delay no
-/// other kind.
+/// The purpose of a request. Each purpose has its own slots, so servers that are slow for one kind of request do not
+/// delay any other kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Purpose {
-    /// The keys that clients publish.
+    /// Fetching the keys that clients publish.
     ClientKeys,
-    /// Events for other systems.
+    /// Sending events to other systems.
     Webhooks,
-    /// Providers at which people sign in, and services that tell their groups.
+    /// Calling the providers where users sign in, and the services that return their groups.
     IdentityManagers,
-    /// The metadata of federations, which are large.
+    /// Downloading federation metadata, which is large.
     Metadata,
-    /// A realm's events and people, for the systems that administrators have set up.
+    /// Sending a realm's events and users to the subscriptions that administrators have set up.
     Receivers,
 }
 
 impl Purpose {
-    /// Its limits on a node that can afford so many connections for each kind of delivery.
+    /// Returns the limits on a node that can afford `deliveries` connections for each kind of delivery.
     #[must_use]
     pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
         let (connections, per_server, per_realm, look_ups) = match self {
             Self::ClientKeys => return ConcurrencyLimits::CLIENT_KEYS,
             Self::Metadata => (8, 2, 8, 8),
-            // Administrators name them, and everybody's sign-in may go through one.
+            // Administrators configure these servers, and every sign-in may depend on one of them.
             Self::IdentityManagers => (32, 16, 32, 64),
             // The jobs limit each destination. Many destinations share an IP address, and must not wait for each other.
             Self::Webhooks => (deliveries, deliveries, deliveries, 128),
@@ -62,26 +64,26 @@ impl Purpose {
         ConcurrencyLimits { connections, per_server, per_realm, look_ups }
     }
 
-    /// How long a request may take, from the look-up of the name to the last byte.
+    /// Returns how long a request may take, from the DNS lookup to the last byte.
     #[must_use]
     pub const fn longest(self) -> Duration {
         match self {
-            // Somebody waits for it.
+            // A caller is waiting for the response.
             Self::ClientKeys | Self::IdentityManagers => Duration::from_secs(5),
-            // As long as the Standard Webhooks specification gives receivers.
+            // The time that the Standard Webhooks specification gives receivers.
             Self::Webhooks | Self::Receivers => Duration::from_secs(15),
-            // A hundred megabytes over a slow line.
+            // Enough for a hundred megabytes over a slow link.
             Self::Metadata => Duration::from_secs(300),
         }
     }
 }
 
-/// The origin of a request, which determines the slots that it takes.
+/// The origin of a request, which determines the slots that it uses.
 #[derive(Clone, Copy, Debug)]
 pub struct Requester<'a> {
     /// The purpose of the request.
     pub purpose: Purpose,
-    /// The realm that sends it, if each has a limit of its own.
+    /// The realm that sends the request, if it is subject to a per-realm limit.
     pub realm: Option<&'a str>,
 }
 
@@ -91,21 +93,21 @@ impl From<Purpose> for Requester<'_> {
     }
 }
 
-/// Taken until it is dropped.
+/// The permits of one request. They are released on drop.
 pub(crate) type Slot = Vec<OwnedSemaphorePermit>;
 
-/// Something that only a limited number of requests may use.
+/// A resource that only a limited number of requests may use at a time.
 #[derive(PartialEq, Eq, Hash)]
 enum Resource {
     LookUps,
     RealmLookUps(String),
     Connections,
     RealmConnections(String),
-    /// Names cost nothing, so servers are told apart by their address.
+    /// Servers are identified by IP address, because host names are free to create.
     Server(Source),
 }
 
-/// See the module's documentation.
+/// The semaphores that limit concurrent requests, by purpose and resource.
 pub(crate) struct Slots {
     pub(crate) deliveries: usize,
     in_use: Mutex<HashMap<(Purpose, Resource), Arc<Semaphore>>>,
@@ -129,11 +131,12 @@ impl Slots {
         self.acquire(by.purpose, of_realm.into_iter().chain([Resource::Server(server), Resource::Connections])).await
     }
 
-    /// The shared resource comes last, so that a request that waits for its realm or server holds nothing that others need.
+    /// Acquires a permit for each resource. The shared resource comes last, so that a request waiting for its realm or
+    /// server holds nothing that others need.
     async fn acquire(&self, purpose: Purpose, resources: impl Iterator<Item = Resource>) -> io::Result<Slot> {
         let mut slot = Slot::new();
         for resource in resources {
-            // Closed only with the process.
+            // The semaphores are never closed while the process runs.
             slot.push(self.semaphore(purpose, resource).acquire_owned().await.map_err(io::Error::other)?);
         }
         Ok(slot)
@@ -149,7 +152,7 @@ impl Slots {
             Resource::Server(_) => limits.per_server,
         };
         let mut in_use = self.in_use.lock().unwrap_or_else(PoisonError::into_inner);
-        // Each request that waits for a slot or has one holds the semaphore.
+        // Drop unused semaphores. Every request that waits for a slot or has one holds a reference.
         in_use.retain(|_, slots| Arc::strong_count(slots) > 1);
         Arc::clone(in_use.entry((purpose, resource)).or_insert_with(|| Arc::new(Semaphore::new(limit))))
     }
@@ -161,7 +164,7 @@ mod tests {
 
     use super::*;
 
-    /// Takes slots until there is none.
+    /// Acquires slots until none is left.
     async fn take_all<S>(take: impl AsyncFn() -> io::Result<S>) -> Vec<S> {
         let mut taken = Vec::new();
         while let Ok(slot) = timeout(Duration::from_secs(1), take()).await {

@@ -1,4 +1,4 @@
-//! An https server on loopback, for tests. `api/runtime/http` has it, too.
+//! An HTTPS server on the loopback interface, for tests. `api/runtime/http` includes this file too.
 
 use std::io::Write as _;
 use std::net::Ipv4Addr;
@@ -12,10 +12,10 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
-/// Gives each request the same answer.
+/// A server that sends the same response to every request.
 pub(crate) struct Server {
     port: u16,
-    /// Vouches for itself.
+    /// The server's self-signed certificate.
     certificate: NamedTempFile,
     connections: Arc<AtomicUsize>,
     answer: Arc<Mutex<String>>,
@@ -57,7 +57,7 @@ impl Server {
         server
     }
 
-    /// From now on this is the answer.
+    /// Sets the response for all later requests.
     pub(crate) fn answers(&self, status: &str, headers: &str, body: &str) {
         let length = body.len();
         let answer = format!("HTTP/1.1 {status}\r\n{headers}content-length: {length}\r\n\r\n{body}");
@@ -68,13 +68,13 @@ impl Server {
         format!("https://{host}:{}/jwks", self.port)
     }
 
-    /// The last request, as it came.
-    #[allow(dead_code, reason = "another crate's tests use this server as well, and not all of it")]
+    /// Returns the last request exactly as it was received.
+    #[allow(dead_code, reason = "another crate's tests include this file and use only part of it")]
     pub(crate) fn last_request(&self) -> String {
         self.request.lock().unwrap().clone()
     }
 
-    /// How many connections there were.
+    /// Returns the number of connections accepted so far.
     pub(crate) fn connections(&self) -> usize {
         self.connections.load(Ordering::SeqCst)
     }
@@ -84,7 +84,7 @@ impl Server {
     }
 }
 
-/// Whether a request has come to its end.
+/// Returns whether a request has been received completely.
 fn is_whole(request: &[u8]) -> bool {
     let request = String::from_utf8_lossy(request);
     let Some((head, body)) = request.split_once("\r\n\r\n") else { return false };

@@ -1,4 +1,4 @@
-//! TLS to a server for which somebody has named certificates, or that wants one of ours.
+//! TLS for a server that has pinned certificates or requires a client certificate.
 
 use std::sync::Arc;
 
@@ -12,12 +12,13 @@ use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 
 use crate::error::FetchError;
 
-/// What differs from the usual. Both are PEM, or empty.
+/// Overrides of the default TLS configuration. Both fields are PEM, or empty.
 #[derive(Clone, Copy, Default)]
 pub struct Trust<'a> {
-    /// The only certificates that count. The server's own one counts whatever its name and dates; any other as an authority.
+    /// The only certificates to trust. The server's own certificate is accepted regardless of its name and dates; any
+    /// other is trusted as a CA.
     pub certificates: &'a str,
-    /// Our certificate and its key.
+    /// The client certificate and its key.
     pub identity: &'a str,
 }
 
@@ -27,10 +28,10 @@ impl Trust<'_> {
             return Ok(Arc::clone(usual));
         }
         let (mut config, provider) = (ClientConfig::clone(usual), Arc::clone(usual.crypto_provider()));
-        // A session that is resumed is not checked again.
+        // Disable resumption, because a resumed session is not verified again.
         config.resumption = Resumption::disabled();
         if !self.identity.is_empty() {
-            let unusable = || FetchError::Authorities("the client certificate and its key can't be used".to_owned());
+            let unusable = || FetchError::Authorities("the client certificate and its key cannot be used".to_owned());
             let key = PrivateKeyDer::from_pem_slice(self.identity.as_bytes()).map_err(|_| unusable())?;
             let own = CertifiedKey::from_der(certificates(self.identity)?, key, &provider).map_err(|_| unusable())?;
             config.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(own));
@@ -49,7 +50,7 @@ impl Trust<'_> {
 
 fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, FetchError> {
     let all: Result<_, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
-    all.map_err(|error| FetchError::Authorities(format!("a certificate can't be read: {error}")))
+    all.map_err(|error| FetchError::Authorities(format!("a certificate cannot be parsed: {error}")))
 }
 
 #[derive(Debug)]

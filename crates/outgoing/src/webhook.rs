@@ -1,10 +1,11 @@
-//! Signatures of webhooks.
+//! Webhook signatures.
 
 use aws_lc_rs::hmac::{HMAC_SHA256, Key, sign};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
-/// The value of `webhook-signature`, by the Standard Webhooks specification (version 1.0): over id, time (s) and body.
+/// Computes the `webhook-signature` header according to the Standard Webhooks specification (version 1.0), over the ID,
+/// the timestamp in seconds and the body.
 #[must_use]
 pub fn signature(key: &[u8], id: &str, seconds: u64, body: &[u8]) -> String {
     let signed = [id.as_bytes(), b".", seconds.to_string().as_bytes(), b".", body].concat();
@@ -15,7 +16,7 @@ pub fn signature(key: &[u8], id: &str, seconds: u64, body: &[u8]) -> String {
 mod tests {
     use super::*;
 
-    /// The example of the specification's libraries.
+    /// Uses the example from the specification's reference libraries.
     #[test]
     fn a_signature_is_the_one_that_receivers_expect() {
         let key = BASE64_STANDARD.decode("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap();

@@ -1,4 +1,4 @@
-//! A service provider for which we are the identity provider: its metadata, and its requests to sign somebody in.
+//! A service provider for which Woad is the identity provider: its metadata and its authentication requests.
 
 use std::collections::BTreeMap;
 
@@ -9,61 +9,61 @@ use crate::role::{self, MAX_CERTIFICATES, MAX_ID, address, certificates};
 use crate::xml::{self, Element, Scope};
 use crate::{encryption, instant};
 
-/// Bytes of its metadata.
+/// Maximum size of a service provider's metadata.
 const MAX_METADATA: usize = 48 * 1024;
-/// Bytes of a request's id, and of all the classes that it names: both travel in addresses.
+/// Maximum combined size of a request's ID and its context classes, because both are carried in URLs.
 const MAX_CARRIED: usize = 512;
-/// Seconds for which a request counts.
+/// How long a request is valid, in seconds.
 const MAX_AGE: u64 = 3600;
 
-/// What its metadata say. Addresses that it does not have are empty.
+/// A SAML service provider, as described by its metadata. Endpoints that it does not have are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Application {
-    /// Its entity id.
+    /// The entity ID.
     #[prost(string, tag = "1")]
     pub entity_id: String,
-    /// Where responses may be posted, by index.
+    /// The assertion consumer service URLs, by index.
     #[prost(btree_map = "string, string", tag = "2")]
     pub consumers: BTreeMap<String, String>,
-    /// The one of them for requests that name none.
+    /// The assertion consumer service URL for requests that do not specify one.
     #[prost(string, tag = "3")]
     pub default_consumer: String,
-    /// Those of its signing keys, in DER.
+    /// The signing certificates, in DER.
     #[prost(bytes = "vec", repeated, tag = "4")]
     pub certificates: Vec<Vec<u8>>,
-    /// That of a key for which assertions can be encrypted; empty: none.
+    /// The certificate for encrypting assertions, or empty if there is none.
     #[prost(bytes = "vec", tag = "5")]
     pub encryption_certificate: Vec<u8>,
-    /// Whether it signs all its requests.
+    /// Whether the service provider signs all its requests.
     #[prost(bool, tag = "6")]
     pub signs_requests: bool,
-    /// Where it takes requests to log out by redirect.
+    /// The endpoint for logout requests with the HTTP-Redirect binding.
     #[prost(string, tag = "7")]
     pub logout_url: String,
-    /// Where it takes the answers to its own, if that is elsewhere.
+    /// The endpoint for logout responses, if it is different.
     #[prost(string, tag = "8")]
     pub logout_response_url: String,
-    /// Where it takes requests to log out by SOAP.
+    /// The endpoint for logout requests with the SOAP binding.
     #[prost(string, tag = "9")]
     pub soap_logout_url: String,
 }
 
-/// A request to sign somebody in. What it does not say is empty.
+/// A verified authentication request from a service provider. Values that it does not specify are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Requested {
-    /// Its id; empty: the application has not asked.
+    /// The request ID, or empty if the service provider sent no request.
     pub id: String,
-    /// Where the response goes. It is not checked yet that this is the application's.
+    /// The URL to send the response to. It has not yet been checked that the URL belongs to the service provider.
     pub consumer: String,
-    /// Whether a session is not enough.
+    /// Whether the user must authenticate again despite an existing session.
     pub force: bool,
-    /// Whether no page may be shown.
+    /// Whether the identity provider must not show any page.
     pub passive: bool,
-    /// The format of the `NameID`.
+    /// The requested `NameID` format.
     pub name_format: String,
-    /// Ways to sign in.
+    /// The requested authentication context classes.
     pub contexts: Vec<String>,
-    /// Whether it has to be one of them, not just as good.
+    /// Whether one of these classes must match exactly, rather than by comparable strength.
     pub exact: bool,
 }
 
@@ -72,10 +72,10 @@ fn is_true(element: &Element, attribute: &str) -> bool {
 }
 
 impl Application {
-    /// From metadata that an administrator vouches for: no signature is asked for.
+    /// Parses metadata supplied by an administrator. It is trusted, so no signature is required.
     ///
     /// # Errors
-    /// What they should be.
+    /// When the metadata is invalid. The error describes what it must be.
     pub fn parse(metadata: &str) -> Result<Self, &'static str> {
         if metadata.len() > MAX_METADATA {
             return Err("at most 48 KiB");
@@ -85,7 +85,7 @@ impl Application {
         let entities = root.descendants().filter(|one| one.is(METADATA, "EntityDescriptor"));
         let found: Vec<_> =
             entities.filter_map(|entity| Some((entity, role::find(entity, "SPSSODescriptor")?))).collect();
-        let [(entity, role)] = found[..] else { return Err("the metadata of one service provider of SAML 2") };
+        let [(entity, role)] = found[..] else { return Err("the metadata of exactly one SAML 2 service provider") };
         let consumers = || role.all(METADATA, "AssertionConsumerService").filter(|one| one.value("Binding") == POST);
         let default = consumers().find(|one| is_true(one, "isDefault")).or_else(|| consumers().next());
         let location = |service: &Element| service.value("Location").trim().to_owned();
@@ -114,7 +114,7 @@ impl Application {
         }
     }
 
-    /// Verifies a request of its own that has come to this address.
+    /// Verifies an authentication request from this service provider that arrived at `destination`.
     ///
     /// # Errors
     /// See [`Fault`].
@@ -123,7 +123,7 @@ impl Application {
         if !request.is(PROTOCOL, "AuthnRequest") {
             return Err(Fault::NotOne("AuthnRequest"));
         }
-        // Without a key in its metadata, its signatures tell nothing.
+        // Without a key in the metadata, a signature proves nothing.
         let is_signed = !self.certificates.is_empty() && received.is_signed(&self.certificates)?;
         if self.signs_requests && !is_signed {
             return Err(Fault::Unsigned);
@@ -159,7 +159,7 @@ impl Application {
         let carried =
             requested.contexts.iter().chain([&requested.id, &requested.name_format]).map(|text| text.len() + 3);
         if carried.sum::<usize>() > MAX_CARRIED {
-            return Err(Fault::TooLarge("512 bytes of ID, name format and classes"));
+            return Err(Fault::TooLarge("512 bytes for the ID, name format and context classes together"));
         }
         Ok(requested)
     }

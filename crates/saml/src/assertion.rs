@@ -1,4 +1,5 @@
-//! What an institute asserts, and whether that is meant for us, here and now (SAML Profiles §4.1.4.3).
+//! Reads an identity provider's assertion and checks its audience, recipient and validity period (SAML Profiles
+//! §4.1.4.3).
 
 use std::collections::BTreeMap;
 
@@ -13,34 +14,35 @@ use crate::service_provider::ServiceProvider;
 use crate::xml::Element;
 
 const BEARER: &str = "urn:oasis:names:tc:SAML:2.0:cm:bearer";
-/// Seconds after it was issued for which an assertion counts at most, whatever it says: its id is remembered for so long.
+/// The maximum age of an assertion in seconds, whatever its own conditions say. Its ID is remembered for this long.
 const MAX_AGE: u64 = 3600;
 const MAX_ATTRIBUTES: usize = 256;
 
-/// An assertion that is verified. Whether it was used before, and whether this browser asked for it, is for the caller to find out.
+/// A verified assertion. The caller must still check that it has not been used before and that this browser requested
+/// it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assertion {
-    /// Its id.
+    /// The assertion's ID.
     pub id: String,
-    /// The institute's entity id.
+    /// The identity provider's entity ID.
     pub issuer: String,
-    /// The id of the request that it answers.
+    /// The ID of the request that the assertion responds to.
     pub request: String,
-    /// From when on it would be refused.
+    /// The time from which the assertion would be rejected.
     pub ends: u64,
-    /// Who it is about.
+    /// The subject's name ID.
     pub name_id: Option<NameId>,
-    /// Their session at the institute; empty: not named.
+    /// The user's session at the identity provider, or empty if it is not given.
     pub session_index: String,
-    /// When they proved who they are there.
+    /// The time at which the user authenticated at the identity provider.
     pub authenticated: u64,
-    /// How: the `AuthnContextClassRef`; empty: not said.
+    /// The authentication method (`AuthnContextClassRef`), or empty if it is not given.
     pub context: String,
-    /// Their attributes, by [`attribute::uri`].
+    /// The user's attributes, keyed by [`attribute::uri`].
     pub attributes: BTreeMap<String, Vec<String>>,
 }
 
-/// Returns when it ends.
+/// Checks a subject confirmation and returns its expiry.
 fn confirm(confirmation: &Element, us: &ServiceProvider<'_>, request: &str, now: u64) -> Result<u64, Fault> {
     let data = confirmation.one(ASSERTION, "SubjectConfirmationData")?;
     Fault::unless_equal("Recipient", data.value("Recipient"), &us.consumer_url)?;
@@ -65,7 +67,7 @@ fn check_conditions(conditions: &Element, us: &ServiceProvider<'_>, now: u64) ->
     Ok(())
 }
 
-/// A value is text or, as that of `eduPersonTargetedID`, a persistent `NameID`.
+/// Returns an attribute value, which is either text or, as for `eduPersonTargetedID`, a persistent `NameID`.
 fn value(element: &Element) -> String {
     match element.all(ASSERTION, "NameID").next() {
         Some(name) if ["", NameId::PERSISTENT].contains(&name.value("Format")) => name.text(),
@@ -78,12 +80,12 @@ fn attributes(assertion: &Element) -> Result<BTreeMap<String, Vec<String>>, Faul
     let mut all: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for (count, one) in assertion.all(ASSERTION, "AttributeStatement").flat_map(Element::children).enumerate() {
         if count == MAX_ATTRIBUTES {
-            return Err(Fault::TooLarge("256 attributes of a person"));
+            return Err(Fault::TooLarge("256 attributes per user"));
         }
         if !one.is(ASSERTION, "Attribute") {
             return Err(Fault::unsupported(one.local_name()));
         }
-        // Some institutes send an attribute under two names.
+        // Some identity providers send the same attribute under two names.
         let values = all.entry(attribute::uri(one.value("Name")).to_owned()).or_default();
         values.extend(one.all(ASSERTION, "AttributeValue").map(value).filter(|value| !value.is_empty()));
     }
@@ -95,7 +97,7 @@ fn attributes(assertion: &Element) -> Result<BTreeMap<String, Vec<String>>, Faul
 }
 
 impl Assertion {
-    /// Reads an element that a signature of `issuer` covers.
+    /// Reads and validates an assertion element that is covered by a signature of `issuer`.
     pub(crate) fn of(
         element: &Element,
         us: &ServiceProvider<'_>,
@@ -110,13 +112,13 @@ impl Assertion {
         let subject = element.one(ASSERTION, "Subject")?;
         let bearers = subject.all(ASSERTION, "SubjectConfirmation").filter(|one| one.value("Method") == BEARER);
         let bearers: Vec<_> = bearers.collect();
-        // With several, the assertion could outlive the record of its use.
-        let [bearer] = bearers.as_slice() else { return Err(Fault::NotOne("SubjectConfirmation for a bearer")) };
+        // With several confirmations, the assertion could stay valid longer than the record of its use.
+        let [bearer] = bearers.as_slice() else { return Err(Fault::NotOne("bearer SubjectConfirmation")) };
         let ends = confirm(bearer, us, request, now)?.min(issued + MAX_AGE) + LEEWAY;
         let statement = element.all(ASSERTION, "AuthnStatement").next().ok_or(Fault::NotOne("AuthnStatement"))?;
         let class = statement.one(ASSERTION, "AuthnContext")?.optional(ASSERTION, "AuthnContextClassRef")?;
         if statement.value("SessionIndex").len() > MAX_PART {
-            return Err(Fault::TooLarge("1024 bytes of a SessionIndex"));
+            return Err(Fault::TooLarge("1024 bytes in a SessionIndex"));
         }
         Ok(Self {
             id: element.attribute("ID").filter(|id| !id.is_empty()).ok_or(Fault::NotOne("ID"))?.to_owned(),
@@ -131,7 +133,7 @@ impl Assertion {
         })
     }
 
-    /// Whether its person proved who they are at this time or later, as far as clocks can tell.
+    /// Returns whether the user authenticated at or after `time`, allowing for clock skew.
     #[must_use]
     pub const fn is_proved_after(&self, time: u64) -> bool {
         self.authenticated + LEEWAY >= time

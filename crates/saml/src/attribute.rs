@@ -1,13 +1,13 @@
-//! The attributes that research federations use, by the names that people know and those that travel.
+//! The attributes that research federations use, with their friendly names and their URIs.
 
-/// One of them.
+/// A well-known SAML attribute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Known {
-    /// As in a directory.
+    /// The friendly name, as used in a directory.
     pub name: &'static str,
-    /// As in an assertion.
+    /// The URI, as used in an assertion.
     pub uri: &'static str,
-    /// Whether its values end with `@` and a domain, which has to be the institute's.
+    /// Whether values end with `@` and a domain, which must belong to the identity provider.
     pub is_scoped: bool,
 }
 
@@ -46,7 +46,8 @@ const KNOWN: &[Known] = &[
     plain("displayName", "urn:oid:2.16.840.1.113730.3.1.241"),
 ];
 
-/// The one with this name or URI. In names, letter case and hyphens don't matter: INDIGO IAM writes `subjectId`.
+/// Finds the attribute with this name or URI. Case and hyphens in names are ignored, because INDIGO IAM writes
+/// `subjectId`.
 #[must_use]
 pub fn known(called: &str) -> Option<&'static Known> {
     let letters = |name: &str| name.replace('-', "").to_ascii_lowercase();
@@ -54,7 +55,7 @@ pub fn known(called: &str) -> Option<&'static Known> {
     KNOWN.iter().find(|known| known.uri == called).or_else(|| KNOWN.iter().find(|known| letters(known.name) == name))
 }
 
-/// The one name under which an attribute is filed, however it is called.
+/// Returns the canonical key for an attribute: its URI if it is well known, otherwise the given name.
 #[must_use]
 pub fn uri(called: &str) -> &str {
     known(called).map_or(called, |known| known.uri)

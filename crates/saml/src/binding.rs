@@ -1,4 +1,4 @@
-//! How messages travel with a browser: in an address (SAML Bindings §3.4), or in a form (§3.5).
+//! The browser bindings: HTTP-Redirect (SAML Bindings §3.4) and HTTP-POST (§3.5).
 
 use std::io::{Read as _, Write as _};
 
@@ -16,43 +16,43 @@ use crate::names::ASSERTION;
 use crate::signature::{self, RSA_SHA256};
 use crate::xml::{self, Element, Scope, Tag};
 
-/// Bytes of a message, once it is decoded.
+/// Maximum size of a decoded message.
 pub const MAX_MESSAGE: usize = 256 * 1024;
 
 pub(crate) const REQUEST: &str = "SAMLRequest";
 pub(crate) const RESPONSE: &str = "SAMLResponse";
 const RELAY_STATE: &str = "RelayState";
 
-/// The signature of a message in an address.
+/// The signature of a message in a query string.
 struct QuerySignature {
-    /// The parameters that it covers, encoded as they were sent.
+    /// The signed parameters, encoded exactly as they were sent.
     covered: String,
     algorithm: String,
     value: Vec<u8>,
 }
 
-/// A message that has arrived. Nothing in it is verified yet.
+/// An incoming SAML message. Nothing in it has been verified.
 pub struct Received {
     pub(crate) root: Element,
     signature: Option<QuerySignature>,
-    /// What its sender wants back with the answer.
+    /// The value that the sender wants returned with the response.
     pub relay_state: String,
 }
 
 fn from_base64(text: &str) -> Result<Vec<u8>, Fault> {
     let compact: Vec<u8> = text.bytes().filter(|byte| !byte.is_ascii_whitespace()).collect();
-    BASE64_STANDARD.decode(compact).map_err(|_| Fault::Encoding("no base64"))
+    BASE64_STANDARD.decode(compact).map_err(|_| Fault::Encoding("invalid base64"))
 }
 
 fn parsed(bytes: &[u8]) -> Result<Element, Fault> {
     if bytes.len() > MAX_MESSAGE {
-        Err(Fault::TooLarge("256 KiB of a message"))
+        Err(Fault::TooLarge("256 KiB per message"))
     } else {
         xml::parse(bytes, Scope::default())
     }
 }
 
-/// `name=value`, as it stands in the query.
+/// Returns the raw `name=value` pair from a query string.
 fn pair<'a>(query: &'a str, name: &'static str) -> Result<Option<&'a str>, Fault> {
     let mut all = query.split('&').filter(|pair| pair.split('=').next() == Some(name));
     match (all.next(), all.next()) {
@@ -67,45 +67,45 @@ fn value_of(pair: Option<&str>) -> String {
 }
 
 impl Received {
-    /// From the fields of a form.
+    /// Decodes a message from the form fields of the HTTP-POST binding.
     ///
     /// # Errors
-    /// When it [is malformed](Fault::is_malformed).
+    /// When the message [is malformed](Fault::is_malformed).
     pub fn posted(message: &str, relay_state: &str) -> Result<Self, Fault> {
         Ok(Self { root: parsed(&from_base64(message)?)?, signature: None, relay_state: relay_state.to_owned() })
     }
 
-    /// A request, from the query of an address as it was sent.
+    /// Decodes a request from the raw query string of the HTTP-Redirect binding.
     ///
     /// # Errors
-    /// When it is malformed, or a parameter stands twice.
+    /// When the request is malformed or a parameter is repeated.
     pub fn redirected(query: &str) -> Result<Self, Fault> {
         let pairs = [pair(query, REQUEST)?, pair(query, RELAY_STATE)?, pair(query, "SigAlg")?];
         let [message, relay_state, algorithm] = pairs.map(value_of);
         let mut bytes = Vec::new();
         let inflated =
             DeflateDecoder::new(&from_base64(&message)?[..]).take(MAX_MESSAGE as u64 + 1).read_to_end(&mut bytes);
-        inflated.map_err(|_| Fault::Encoding("not deflated"))?;
+        inflated.map_err(|_| Fault::Encoding("not compressed with DEFLATE"))?;
         let covered = pairs.into_iter().flatten().collect::<Vec<_>>().join("&");
         let value = pair(query, "Signature")?.map(|pair| from_base64(&value_of(Some(pair)))).transpose()?;
         let signature = value.map(|value| QuerySignature { covered, algorithm, value });
         Ok(Self { root: parsed(&bytes)?, signature, relay_state })
     }
 
-    /// Who it says that it is from: whose keys to verify it with.
+    /// Returns the claimed issuer, which determines the keys to verify the message with.
     #[must_use]
     pub fn issuer(&self) -> String {
         let holders = [&self.root].into_iter().chain(self.root.all(ASSERTION, "Assertion"));
         holders.flat_map(|holder| holder.all(ASSERTION, "Issuer")).next().map(Element::text).unwrap_or_default()
     }
 
-    /// The id of the request that it says that it answers; empty: none.
+    /// Returns the ID of the request that the message claims to respond to, or an empty string.
     #[must_use]
     pub fn in_response_to(&self) -> &str {
         self.root.value("InResponseTo")
     }
 
-    /// Whether the whole message is signed, in the way of its binding. A signature that does not hold is a fault.
+    /// Returns whether the whole message is signed, in the way its binding defines. An invalid signature is an error.
     pub(crate) fn is_signed(&self, certificates: &[Vec<u8>]) -> Result<bool, Fault> {
         let Some(QuerySignature { covered, algorithm, value }) = &self.signature else {
             return signature::is_signed(&self.root, certificates);
@@ -115,7 +115,7 @@ impl Received {
     }
 }
 
-/// The address that carries a message to an endpoint, signed. `parameter` is [`REQUEST`] or [`RESPONSE`].
+/// Builds the signed URL that carries a message to an endpoint. `parameter` is [`REQUEST`] or [`RESPONSE`].
 pub(crate) fn redirect(
     endpoint: &str,
     (parameter, message): (&str, &Tag),
@@ -123,7 +123,7 @@ pub(crate) fn redirect(
     keys: &KeyPairs,
 ) -> String {
     let mut deflating = DeflateEncoder::new(Vec::new(), Compression::default());
-    // Writing to memory does not fail.
+    // Writing to memory cannot fail.
     let deflated =
         deflating.write_all(message.to_string().as_bytes()).and_then(|()| deflating.finish()).unwrap_or_default();
     let covered = Serializer::new(String::new())

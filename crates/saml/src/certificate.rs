@@ -1,17 +1,17 @@
-//! Certificates, in DER. To SAML they only carry a key: their names, issuers and dates mean nothing.
+//! DER-encoded certificates. In SAML they only carry a key: their names, issuers and dates are ignored.
 
 use aws_lc_rs::signature::{UnparsedPublicKey, VerificationAlgorithm};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use x509_parser::parse_x509_certificate;
 
-/// The certificates in a text in PEM.
+/// Returns the certificates in a PEM text.
 #[must_use]
 pub fn in_pem(pem: &str) -> Vec<Vec<u8>> {
     CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().map(|der| der.to_vec()).collect()
 }
 
-/// When the last of some certificates ends.
+/// Returns the latest expiry time among the certificates.
 #[must_use]
 pub fn last_end(certificates: &[Vec<u8>]) -> Option<u64> {
     let end = |der: &Vec<u8>| u64::try_from(parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp()).ok();
@@ -22,7 +22,7 @@ pub(crate) fn public_key(der: &[u8]) -> Option<Vec<u8>> {
     Some(parse_x509_certificate(der).ok()?.1.public_key().subject_public_key.data.to_vec())
 }
 
-/// Whether the key of any of them has made a signature.
+/// Returns whether the signature was made with the key of any of the certificates.
 pub(crate) fn any_signed(
     certificates: &[Vec<u8>],
     algorithm: &'static dyn VerificationAlgorithm,

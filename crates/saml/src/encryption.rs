@@ -1,4 +1,4 @@
-//! XML Encryption of one element (SAML Core §6): AES under a key that is wrapped by RSA-OAEP.
+//! XML Encryption of one element (SAML Core §6): AES with a key that is wrapped with RSA-OAEP.
 
 use aws_lc_rs::cipher::{DecryptingKey, DecryptionContext, UnboundCipherKey};
 use aws_lc_rs::{aead, cipher, rand, rsa};
@@ -18,20 +18,20 @@ const AES128_CBC: &str = "http://www.w3.org/2001/04/xmlenc#aes128-cbc";
 const AES256_CBC: &str = "http://www.w3.org/2001/04/xmlenc#aes256-cbc";
 const OAEP_MGF1P: &str = "http://www.w3.org/2001/04/xmlenc#rsa-oaep-mgf1p";
 const OAEP: &str = "http://www.w3.org/2009/xmlenc11#rsa-oaep";
-/// What our metadata name, the best first.
+/// The algorithms listed in Woad's metadata, in order of preference.
 pub(crate) const METHODS: [&str; 5] = [AES256_GCM, AES128_GCM, AES256_CBC, AES128_CBC, OAEP_MGF1P];
 
 const ENCRYPTION_11: &str = "http://www.w3.org/2009/xmlenc11#";
-/// Wrapped keys of one element: each costs a private key operation.
+/// Maximum number of wrapped keys per element. Each costs a private key operation.
 const MAX_WRAPPED: usize = 2;
 const BLOCK: usize = 16;
 
-/// The part of an algorithm's name behind `#`, if the element is there.
+/// Returns the part of the algorithm URI after `#`, or `default` if the element is absent.
 fn short<'a>(method: Option<&'a Element>, default: &'a str) -> &'a str {
     method.map_or(default, |method| method.value("Algorithm").rsplit('#').next().unwrap_or_default())
 }
 
-/// RSA with the padding of PKCS 1.5 is not among them: its errors give the key away.
+/// Returns the key transport algorithm. RSA with PKCS 1.5 padding is not supported, because its errors leak the key.
 fn wrapping(wrapped: &Element) -> Result<&'static rsa::OaepAlgorithm, Fault> {
     let method = wrapped.one(ENCRYPTION, "EncryptionMethod")?;
     let digest = short(method.optional(SIGNATURE, "DigestMethod")?, "sha1");
@@ -57,12 +57,13 @@ fn cbc<'a>(algorithm: &'static cipher::Algorithm, key: &[u8], data: &'a mut [u8]
     let (vector, rest) = data.split_first_chunk_mut::<BLOCK>()?;
     let key = DecryptingKey::cbc(UnboundCipherKey::new(algorithm, key).ok()?).ok()?;
     let padded = key.decrypt(rest, DecryptionContext::Iv128((*vector).into())).ok()?;
-    // Only the last byte of the padding means anything: its length.
+    // Only the last padding byte is significant: it holds the padding length.
     let padding = Some(usize::from(*padded.last()?)).filter(|length| (1..=BLOCK).contains(length))?;
     padded.get(..padded.len().checked_sub(padding)?)
 }
 
-/// What an `EncryptedAssertion` or `EncryptedID` holds. `is_signed` says whether a verified signature covers the ciphertext.
+/// Decrypts an `EncryptedAssertion` or `EncryptedID`. `is_signed` says whether a verified signature covers the
+/// ciphertext.
 pub(crate) fn decrypt(holder: &Element, keys: &KeyPairs, is_signed: bool) -> Result<Element, Fault> {
     let data = holder.one(ENCRYPTION, "EncryptedData")?;
     let method = data.one(ENCRYPTION, "EncryptionMethod")?.value("Algorithm");
@@ -72,7 +73,7 @@ pub(crate) fn decrypt(holder: &Element, keys: &KeyPairs, is_signed: bool) -> Res
         AES128_CBC | AES256_CBC => return Err(Fault::UnsignedCbc),
         other => return Err(Fault::unsupported(&format!("the cipher {other}"))),
     }
-    // The wrapped key stands in the data's `KeyInfo`, or beside the data.
+    // The wrapped key is either in the data's `KeyInfo` or next to the data.
     let places = data.optional(SIGNATURE, "KeyInfo")?.into_iter().chain([holder]);
     let wrapped: Vec<&Element> = places.flat_map(|place| place.all(ENCRYPTION, "EncryptedKey")).collect();
     if wrapped.len() > MAX_WRAPPED {
@@ -92,13 +93,13 @@ pub(crate) fn decrypt(holder: &Element, keys: &KeyPairs, is_signed: bool) -> Res
     Err(Fault::Decryption)
 }
 
-/// The key of a certificate, if something can be encrypted for it: RSA of 2048 to 8192 bits.
+/// Returns a certificate's key if it can be used for encryption: RSA with 2048 to 8192 bits.
 pub(crate) fn recipient(certificate: &[u8]) -> Option<rsa::OaepPublicEncryptingKey> {
     let key = rsa::PublicEncryptingKey::from_der(parse_x509_certificate(certificate).ok()?.1.public_key().raw).ok()?;
     rsa::OaepPublicEncryptingKey::new(key).ok()
 }
 
-/// An `EncryptedData` that holds an element, by AES-256-GCM for the key of a certificate.
+/// Encrypts an element with AES-256-GCM for a certificate's key, and returns the `EncryptedData`.
 pub(crate) fn encrypt(element: &Tag, certificate: &[u8]) -> Option<Tag> {
     let (mut key, recipient) = (Zeroizing::new([0; 32]), recipient(certificate)?);
     rand::fill(key.as_mut()).ok()?;

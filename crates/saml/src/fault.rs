@@ -1,71 +1,73 @@
-//! Why a message or a document counts for nothing.
+//! The reasons for rejecting a SAML message or document.
 
-/// Characters of a stranger's text that a fault repeats.
+/// Maximum number of characters of untrusted text that an error repeats.
 const QUOTED: usize = 200;
 
-/// For logs and administrators.
+/// The reason a SAML message or document was rejected. Intended for logs and administrators.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
-    /// It is no XML that we read.
-    #[error("no XML that can be read: {0}")]
+    /// The input is not XML that this crate can parse.
+    #[error("invalid XML: {0}")]
     Xml(String),
-    /// It has a document type declaration, and so could have entities.
+    /// The input has a document type declaration, which could define entities.
     #[error("a DOCTYPE is not allowed; is this an HTML page?")]
     Doctype,
-    /// It is past a limit.
+    /// The input exceeds a limit.
     #[error("too large: at most {0}")]
     TooLarge(&'static str),
-    /// It is not encoded as its binding says.
-    #[error("not encoded as SAML's binding says: {0}")]
+    /// The message is not encoded as its binding requires.
+    #[error("not encoded as the SAML binding requires: {0}")]
     Encoding(&'static str),
-    /// This element or attribute is missing, or is there more than once.
-    #[error("exactly one {0} is needed")]
+    /// This element or attribute is missing or occurs more than once.
+    #[error("exactly one {0} is required")]
     NotOne(&'static str),
-    /// It uses this algorithm or feature.
+    /// The input uses this unsupported algorithm or feature.
     #[error("{0} is not accepted")]
     Unsupported(String),
-    /// Nothing signs it.
+    /// A required signature is missing.
     #[error("it is not signed")]
     Unsigned,
-    /// Its signature is about something else.
-    #[error("the signature does not refer to the element that holds it")]
+    /// The signature refers to a different element.
+    #[error("the signature does not refer to the element that contains it")]
     Reference,
-    /// None of the keys has made its signature.
+    /// The signature was not made with any of the known keys.
     #[error("it is not signed by a known key (RSA of at least 2048 bits, P-256 or P-384)")]
     Signature,
-    /// It is not what was signed.
-    #[error("it was changed after it was signed")]
+    /// The content differs from what was signed.
+    #[error("it was modified after it was signed")]
     Digest,
-    /// None of our keys opens it.
+    /// None of Woad's keys can decrypt the data.
     #[error("it is not encrypted for one of our keys, or is damaged")]
     Decryption,
-    /// AES-CBC lets whoever changes a ciphertext learn what is in it.
-    #[error("AES-CBC is accepted only in a signed response: have the institute use AES-GCM, or sign its responses")]
+    /// AES-CBC was used without a signature. An attacker who can modify the ciphertext could then recover the
+    /// plaintext.
+    #[error("AES-CBC is accepted only in a signed response: configure the identity provider to use AES-GCM or to \
+        sign its responses")]
     UnsignedCbc,
-    /// The institute says that nobody signed in.
-    #[error("the institute answers {0}")]
+    /// The identity provider reports that the sign-in failed.
+    #[error("the identity provider returned the status {0}")]
     Status(String),
-    /// It answers no request.
-    #[error("it answers no request of ours")]
+    /// The response does not belong to any request.
+    #[error("it is not a response to any of our requests")]
     Unsolicited,
-    /// This value is not the expected one.
-    #[error("{0} is {1}, which is not the expected one")]
+    /// This value differs from the expected one.
+    #[error("{0} is {1}, which is not the expected value")]
     Mismatch(&'static str, String),
-    /// Its time is over.
+    /// The validity period has ended.
     #[error("it has expired")]
     Expired,
-    /// Its time has not come.
+    /// The validity period has not started.
     #[error("it is not valid yet: is the sender's clock ahead?")]
     Early,
 }
 
-/// A stranger's text, fit for a log.
+/// Makes untrusted text safe for a log by replacing control characters and truncating it.
 pub(crate) fn quoted(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(QUOTED).collect()
 }
 
 impl Fault {
-    /// Whether it could not even be read.
+    /// Returns whether the input could not even be parsed.
     #[must_use]
     pub const fn is_malformed(&self) -> bool {
         matches!(self, Self::Xml(_) | Self::Doctype | Self::TooLarge(_) | Self::Encoding(_))
@@ -75,7 +77,7 @@ impl Fault {
         Self::Unsupported(quoted(what))
     }
 
-    /// Fails unless the value with this name is the expected one.
+    /// Fails unless the value with this name equals the expected one.
     pub(crate) fn unless_equal(name: &'static str, found: &str, expected: &str) -> Result<(), Self> {
         if found == expected { Ok(()) } else { Err(Self::Mismatch(name, format!("\"{}\"", quoted(found)))) }
     }

@@ -1,4 +1,4 @@
-//! We, as applications know us: our metadata, and our responses (SAML Profiles §4.1).
+//! Woad as a SAML identity provider: its metadata and its responses (SAML Profiles §4.1).
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -14,52 +14,52 @@ use crate::signature::signed;
 use crate::xml::Tag;
 use crate::{attribute, encryption, instant, message};
 
-/// Seconds in which an assertion has to arrive.
+/// How long an assertion is valid, in seconds.
 const LIFE: u64 = 300;
-/// Seconds by which an application's clock may be behind.
+/// The number of seconds by which a service provider's clock may be behind.
 const EARLY: u64 = 30;
 
-/// See the module.
+/// Woad's own SAML identity provider, which issues responses to service providers.
 pub struct IdentityProvider {
-    /// Our entity id.
+    /// Woad's entity ID.
     pub entity_id: String,
-    /// Where requests to sign somebody in arrive.
+    /// The endpoint for authentication requests.
     pub sign_in_url: String,
-    /// Where messages about logout arrive.
+    /// The endpoint for logout messages.
     pub logout_url: String,
-    /// What we sign with.
+    /// The signing keys.
     pub keys: KeyPairs,
 }
 
-/// What an application is told of somebody.
+/// The information about a user that an assertion gives to a service provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
-    /// Its entity id.
+    /// The service provider's entity ID.
     pub audience: String,
-    /// The certificate for whose key this is encrypted; `None`: it is not.
+    /// The certificate to encrypt the assertion for, or `None` to leave it unencrypted.
     pub recipient: Option<Vec<u8>>,
-    /// What it calls them.
+    /// The user's name ID at this service provider.
     pub name_id: NameId,
-    /// What it calls their session.
+    /// The session index by which the service provider refers to the user's session.
     pub session_index: String,
-    /// When they signed in.
+    /// The time at which the user signed in.
     pub signed_in: u64,
-    /// How.
+    /// The authentication context class of the sign-in.
     pub context: String,
-    /// Their attributes, by name or URI.
+    /// The user's attributes, by name or URI.
     pub attributes: Vec<(String, Vec<String>)>,
 }
 
-/// Why it is told of nobody (SAML Core §3.2.2.2).
+/// The status of a response that carries no assertion (SAML Core §3.2.2.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// The person, or a rule, says no.
+    /// The user or a policy denied the request.
     RequestDenied,
-    /// A page would have to be shown.
+    /// The request is passive, but a page would have to be shown.
     NoPassive,
-    /// They did not sign in in a way that it asks for.
+    /// The user's sign-in does not match the requested authentication context.
     NoAuthnContext,
-    /// They have no name in the format that it needs.
+    /// The user has no name ID in the required format.
     InvalidNameIdPolicy,
 }
 
@@ -74,7 +74,7 @@ fn attribute_tag((name, values): &(String, Vec<String>)) -> Tag {
 }
 
 impl IdentityProvider {
-    /// Our metadata, with what we are called.
+    /// Renders the identity provider's metadata with the given display name.
     #[must_use]
     pub fn metadata(&self, name: &str) -> String {
         let shown = Tag::new("mdui:UIInfo").child(Tag::new("mdui:DisplayName").with("xml:lang", "en").text(name));
@@ -119,14 +119,14 @@ impl IdentityProvider {
         let assertion = signed(head, rest, &self.keys)?;
         let Some(recipient) = &told.recipient else { return Ok(assertion) };
         let data =
-            encryption::encrypt(&assertion, recipient).ok_or_else(|| Fault::unsupported("its key for encryption"))?;
+            encryption::encrypt(&assertion, recipient).ok_or_else(|| Fault::unsupported("the service provider's encryption key"))?;
         Ok(Tag::new("saml:EncryptedAssertion").child(data))
     }
 
-    /// The response to a request, as the field of a form holds it. It is signed, and so is its assertion.
+    /// Builds the response to a request, encoded for a form field. Both the response and its assertion are signed.
     ///
     /// # Errors
-    /// When it is too large to be signed.
+    /// When the response is too large to be signed.
     pub fn respond(
         &self,
         request: &Requested,
@@ -146,7 +146,7 @@ impl IdentityProvider {
         Ok(BASE64_STANDARD.encode(signed(head.with("InResponseTo", &request.id), rest, &self.keys)?.to_string()))
     }
 
-    /// Logout between us and an application.
+    /// Returns the single logout handler for a service provider.
     #[must_use]
     pub fn logouts<'a>(&'a self, application: &'a Application) -> Logouts<'a> {
         Logouts {

@@ -1,4 +1,4 @@
-//! An identity provider, as its metadata describe it.
+//! A SAML identity provider, as described by its metadata.
 
 use std::collections::BTreeMap;
 
@@ -10,49 +10,51 @@ use crate::names::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH,
 use crate::role::{self, MAX_CERTIFICATES, MAX_ID, address, certificates};
 use crate::xml::Element;
 
-/// The entity attributes whose values are categories: what it is, what it supports, what it is certified for.
+/// The entity attributes whose values are treated as categories: the entity's own categories, those that it supports,
+/// and its certifications.
 const CATEGORIES: [&str; 3] = [
     "http://macedir.org/entity-category",
     "http://macedir.org/entity-category-support",
     "urn:oasis:names:tc:SAML:attribute:assurance-certification",
 ];
-/// Bytes of all that is kept of one.
+/// Maximum size of the data that is stored for one identity provider.
 const MAX_KEPT: usize = 64 * 1024;
-/// Bytes of a compiled pattern of scopes.
+/// Maximum size of a compiled scope pattern.
 const MAX_PATTERN: usize = 256 * 1024;
 
-/// See the module. Addresses are those for redirects; those that it does not have are empty.
+/// An external SAML identity provider, as described by its metadata. The endpoints are those for the HTTP-Redirect
+/// binding; missing ones are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Institute {
-    /// Its entity id.
+    /// The entity ID.
     pub entity_id: String,
-    /// What it is called, by language.
+    /// The display names, by language.
     pub names: BTreeMap<String, String>,
-    /// Further words by which people look for it.
+    /// Additional keywords by which users can search for the identity provider.
     pub keywords: String,
-    /// Those of its signing keys, in DER.
+    /// The signing certificates, in DER.
     pub certificates: Vec<Vec<u8>>,
-    /// Where people sign in.
+    /// The single sign-on endpoint.
     pub sign_in_url: String,
-    /// Where it takes requests to log out.
+    /// The endpoint for logout requests.
     pub logout_url: String,
-    /// Where it takes the answers to its own, if that is elsewhere.
+    /// The endpoint for logout responses, if it is different.
     pub logout_response_url: String,
-    /// The domains for which it may speak. A pattern stands between slashes.
+    /// The domains that the identity provider may assert values for. A regular expression is enclosed in slashes.
     pub scopes: Vec<String>,
-    /// Its entity categories and certifications.
+    /// The entity categories and certifications.
     pub categories: Vec<String>,
-    /// When its description ends, apart from the document around it.
+    /// The expiry of this entity's metadata, not counting that of the enclosing document.
     pub valid_until: Option<u64>,
 }
 
-/// Why an identity provider can't be used.
+/// The reason an identity provider cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{entity_id}: {why}")]
 pub struct Unusable {
-    /// Which one.
+    /// The identity provider's entity ID.
     pub entity_id: String,
-    /// In words.
+    /// A description of the problem.
     pub why: String,
 }
 
@@ -73,7 +75,8 @@ fn scope(element: &Element) -> String {
 }
 
 impl Institute {
-    /// From an `EntityDescriptor` within groups that end at `limit`; `None`: it is no identity provider of SAML 2.
+    /// Parses an `EntityDescriptor` whose enclosing groups expire at `limit`. Returns `None` if it is not a SAML 2
+    /// identity provider.
     pub(crate) fn of(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, Unusable>> {
         let role = role::find(entity, "IDPSSODescriptor")?;
         let read = Self::read(entity, role, limit).map_err(|fault| fault.to_string());
@@ -114,18 +117,18 @@ impl Institute {
         let faults = [
             (
                 !(1..=MAX_ID).contains(&self.entity_id.len()) || self.entity_id.contains(char::is_control),
-                "its entity id is no URI of at most 1024 bytes",
+                "its entity ID is not a URI of at most 1024 bytes",
             ),
             (self.valid_until.is_some_and(|end| end <= now), "its validUntil has passed"),
             (self.certificates.is_empty(), "it has no signing certificate"),
             (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
-            (self.sign_in_url.is_empty(), "it has no https address for sign-in by HTTP-Redirect"),
-            (self.size() > MAX_KEPT, "its names, keys and scopes have more than 64 KiB"),
+            (self.sign_in_url.is_empty(), "it has no https sign-in endpoint for HTTP-Redirect"),
+            (self.size() > MAX_KEPT, "its names, keys and scopes exceed 64 KiB"),
         ];
         faults.into_iter().find_map(|(applies, why)| applies.then_some(why))
     }
 
-    /// About the bytes that it takes to keep it.
+    /// Returns the approximate number of bytes needed to store the identity provider.
     #[must_use]
     pub fn size(&self) -> usize {
         let single = [&self.entity_id, &self.keywords, &self.sign_in_url, &self.logout_url, &self.logout_response_url];
@@ -138,7 +141,7 @@ impl Institute {
         texts.map(String::len).chain(self.certificates.iter().map(Vec::len)).map(|bytes| bytes + 4).sum()
     }
 
-    /// Whether it may speak for the domain behind the `@` of a value.
+    /// Returns whether the domain after the `@` of a value is within the identity provider's scopes.
     #[must_use]
     pub fn speaks_for(&self, value: &str) -> bool {
         let Some((_, domain)) = value.split_once('@').filter(|(_, domain)| !domain.contains('@')) else { return false };

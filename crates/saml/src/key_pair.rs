@@ -1,4 +1,4 @@
-//! Our own keys, with the certificates under which others know them.
+//! Woad's own SAML keys, with the certificates under which they are published.
 
 use aws_lc_rs::encoding::{AsDer as _, Pkcs8V1Der};
 use aws_lc_rs::rand::SystemRandom;
@@ -11,25 +11,26 @@ use zeroize::Zeroizing;
 
 use crate::{certificate, instant};
 
-/// The one in use, and one that comes or goes. Each is tried on what strangers post.
+/// The current key, plus one that is being introduced or retired. The limit matters because each key is tried on
+/// unauthenticated input.
 const MAX_KEYS: usize = 2;
-/// How long a certificate of our own making lasts, in seconds.
+/// The lifetime of a generated certificate, in seconds.
 const LIFE: u64 = 20 * 365 * 86_400;
 
-/// Why a text gives no keys.
+/// An error while loading or generating SAML keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnusableKey {
-    /// There is none, or there are too many.
-    #[error("one or two private keys in PEM without a password, and their certificates")]
+    /// There is no key, or there are too many.
+    #[error("expected one or two unencrypted private keys in PEM, with their certificates")]
     Count,
-    /// It is of another kind.
-    #[error("an RSA key of 2048 to 8192 bits")]
+    /// The key's type or size is not supported.
+    #[error("expected an RSA key of 2048 to 8192 bits")]
     Kind,
-    /// No certificate has it.
-    #[error("the certificate of each key belongs into the same text")]
+    /// No certificate matches the key.
+    #[error("each key's certificate must be included in the same text")]
     NoCertificate,
-    /// None could be made.
-    #[error("no key could be made")]
+    /// Key generation failed.
+    #[error("key generation failed")]
     NotMade,
 }
 
@@ -39,7 +40,7 @@ struct Pair {
     certificate: Vec<u8>,
 }
 
-/// The first key signs. All are published, and all decrypt.
+/// Woad's SAML key pairs. The first key signs; all of them are published and can decrypt.
 pub struct KeyPairs(Vec<Pair>);
 
 impl Pair {
@@ -58,7 +59,7 @@ impl Pair {
 }
 
 impl KeyPairs {
-    /// Reads keys and certificates in PEM, in any order and with any text between them, as `openssl pkcs12` writes them.
+    /// Parses PEM keys and certificates in any order and with any text between them, as `openssl pkcs12` writes them.
     ///
     /// # Errors
     /// See [`UnusableKey`].
@@ -69,10 +70,11 @@ impl KeyPairs {
         keys.iter().map(|key| Pair::of(key, &certificates)).collect::<Result<_, _>>().map(Self)
     }
 
-    /// A new key with a certificate for this name, as [`parse`](Self::parse) reads them. It computes for about a second.
+    /// Generates a key and a certificate for `name`, in the format that [`parse`](Self::parse) reads. This takes about
+    /// a second of CPU time.
     ///
     /// # Errors
-    /// When there is no randomness.
+    /// When no randomness is available.
     pub fn generate(name: &str, now: u64) -> Result<Zeroizing<String>, UnusableKey> {
         let key =
             rcgen::KeyPair::generate_rsa_for(&PKCS_RSA_SHA256, RsaKeySize::_3072).map_err(|_| UnusableKey::NotMade)?;
@@ -88,7 +90,7 @@ impl KeyPairs {
         self.0.iter().map(|pair| pair.certificate.as_slice())
     }
 
-    /// By RSA with SHA-256. Empty if the library fails, which the receiver then refuses.
+    /// Signs with RSA and SHA-256. If the library fails, the signature is empty and the receiver rejects it.
     pub(crate) fn sign(&self, message: &[u8]) -> Vec<u8> {
         let sign = |pair: &Pair| {
             let mut signature = vec![0; pair.signing.public_modulus_len()];
@@ -97,7 +99,7 @@ impl KeyPairs {
         self.0.first().and_then(sign).unwrap_or_default()
     }
 
-    /// A key that was encrypted for one of ours.
+    /// Decrypts a key that was wrapped for one of these key pairs.
     pub(crate) fn unwrap_key(&self, algorithm: &'static OaepAlgorithm, wrapped: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         self.0.iter().find_map(|pair| {
             let key = OaepPrivateDecryptingKey::new(pair.decrypting.clone()).ok()?;

@@ -1,9 +1,11 @@
-//! SAML 2.0 on the wire: messages, metadata, and the parts of XML Signature and XML Encryption that SAML needs.
+//! The SAML 2.0 wire format: messages, metadata, and the parts of XML Signature and XML Encryption that SAML needs.
 //!
-//! A document is parsed once, and the element whose signature is verified is the element that is read. No reference is ever
-//! resolved: a signature counts only for its parent. `docs/adr/0053-saml-verifier.md` says why this is no library's work.
+//! A document is parsed once, and the element whose signature is verified is the element that is read. References are
+//! never resolved: a signature is valid only for its parent element. `docs/adr/0053-saml-verifier.md` explains why this
+//! is not left to a library.
 //!
-//! The crate knows nothing of accounts, reads no clock, and opens no file or connection. Times are seconds since 1970.
+//! This crate knows nothing about accounts, does not read the clock, and opens no files or connections. Times are
+//! seconds since the Unix epoch.
 
 mod application;
 mod assertion;

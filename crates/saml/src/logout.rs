@@ -10,25 +10,25 @@ use crate::names::{ASSERTION, PROTOCOL};
 use crate::signature::signed;
 use crate::xml::{Element, Tag};
 
-/// Seconds for which a request counts.
+/// How long a logout request is valid, in seconds.
 const MAX_AGE: u64 = 600;
 
-/// A verified request to end somebody's sessions.
+/// A verified request to terminate a user's sessions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogoutRequest {
-    /// Its id.
+    /// The request ID.
     pub id: String,
-    /// From when on it would be refused.
+    /// The time from which the request would be rejected.
     pub ends: u64,
-    /// Whose sessions.
+    /// The user whose sessions are to be terminated.
     pub name_id: NameId,
-    /// Which of them; none: all.
+    /// The sessions to terminate. Empty means all of them.
     pub session_indexes: Vec<String>,
 }
 
-/// Logout between us and a peer, whichever of the two is the identity provider.
+/// Single logout between Woad and a peer, whichever of the two is the identity provider.
 pub struct Logouts<'a> {
-    /// Our entity id, and our address for these messages.
+    /// Woad's entity ID and its logout endpoint.
     pub(crate) us: (&'a str, &'a str),
     pub(crate) keys: &'a KeyPairs,
     pub(crate) peer: &'a str,
@@ -38,7 +38,7 @@ pub struct Logouts<'a> {
 }
 
 impl Logouts<'_> {
-    /// Verifies a request, which has to be signed.
+    /// Verifies a logout request, which must be signed.
     ///
     /// # Errors
     /// See [`Fault`].
@@ -63,7 +63,8 @@ impl Logouts<'_> {
         })
     }
 
-    /// The address that tells the peer that its request with this id was carried out; `None`: it has none.
+    /// Builds the URL that tells the peer that its request was carried out. Returns `None` if the peer has no logout
+    /// endpoint.
     #[must_use]
     pub fn done(&self, (request, relay_state): (&str, &str), id: &str, now: u64) -> Option<String> {
         let endpoint = [self.response_url, self.request_url].into_iter().find(|url| !url.is_empty())?;
@@ -73,7 +74,7 @@ impl Logouts<'_> {
         Some(binding::redirect(endpoint, (RESPONSE, &response), relay_state, self.keys))
     }
 
-    /// The address that asks the peer to end a session; `None`: it has none.
+    /// Builds the URL that asks the peer to terminate a session. Returns `None` if the peer has no logout endpoint.
     #[must_use]
     pub fn ask(&self, session: (&NameId, &str), id: &str, now: u64) -> Option<String> {
         let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
@@ -81,10 +82,10 @@ impl Logouts<'_> {
         Some(binding::redirect(endpoint, (REQUEST, &request), "", self.keys))
     }
 
-    /// The same request, to be posted to this endpoint without a browser (SAML Bindings §3.2).
+    /// Builds a logout request to be posted to `endpoint` without a browser (SAML Bindings §3.2).
     ///
     /// # Errors
-    /// When it is too large to be signed.
+    /// When the request is too large to be signed.
     pub fn ask_by_soap(&self, endpoint: &str, session: (&NameId, &str), id: &str, now: u64) -> Result<String, Fault> {
         let head = message::begin("samlp:LogoutRequest", id, (self.us.0, endpoint), now);
         let body = Tag::new("soap:Body").child(signed(head, naming(session), self.keys)?);

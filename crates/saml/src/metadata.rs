@@ -1,6 +1,6 @@
-//! Metadata of one institute or of a whole federation, read as a stream: memory holds one entity at a time.
+//! Streams the metadata of one identity provider or of a whole federation, holding one entity in memory at a time.
 //!
-//! A document is gone through twice. [`verify`] hashes its canonical form, and only then does [`read`] hand out what is in it.
+//! A document is read twice. [`verify`] hashes its canonical form, and only then does [`read`] return its contents.
 
 use std::io::BufRead;
 
@@ -13,15 +13,16 @@ use crate::xml::{Canonical, Element, Reader, Scope, Token};
 
 const ENTITY: &str = "EntityDescriptor";
 const GROUP: &str = "EntitiesDescriptor";
-/// Blanks and instructions before the signature, which are held until it says how to hash them.
+/// Maximum number of whitespace and processing instruction tokens before the signature. They are buffered until the
+/// signature specifies how to hash them.
 const MAX_LEADING: usize = 16;
 
-/// A document up to the end of its signature.
+/// The start of a document, up to the end of its signature.
 struct Head<R> {
     reader: Reader<R>,
     root: Element,
     leading: Vec<Token>,
-    /// `None`: no signature was asked for.
+    /// The signed digest, or `None` if no signature is required.
     promise: Option<Promise>,
     valid_until: Option<u64>,
 }
@@ -52,8 +53,8 @@ impl<R: BufRead> Head<R> {
     }
 }
 
-/// Checks the beginning of a document: that it is metadata, has not expired, and has a signature by one of these certificates. That
-/// the rest is what was signed, it does not tell.
+/// Checks the start of a document: that it is metadata, has not expired, and has a signature by one of these
+/// certificates. It does not check that the rest of the document matches the signature.
 ///
 /// # Errors
 /// See [`Fault`].
@@ -61,8 +62,8 @@ pub fn verify_beginning(input: impl BufRead, certificates: &[Vec<u8>], now: u64)
     Head::of(input, certificates, now).map(drop)
 }
 
-/// Checks that one of these certificates has signed all of a document; with none, no signature is asked for. Returns when the
-/// document ends.
+/// Verifies that one of these certificates signed the whole document, and returns the document's expiry. If there are
+/// no certificates, no signature is required.
 ///
 /// # Errors
 /// See [`Fault`].
@@ -82,10 +83,11 @@ pub fn verify(input: impl BufRead, certificates: &[Vec<u8>], now: u64) -> Result
     promise.check(hasher).map(|()| valid_until)
 }
 
-/// Hands the identity providers of a document to `take`, until that returns `false`. Nothing within a signature is looked at.
+/// Passes each identity provider in a document to `take`, until that returns `false`. Anything inside a signature is
+/// ignored.
 ///
 /// # Errors
-/// When it is no XML, or past a limit.
+/// When the document is not valid XML or exceeds a limit.
 pub fn read(
     input: impl BufRead,
     now: u64,
@@ -95,11 +97,12 @@ pub fn read(
     if root.is(METADATA, ENTITY) {
         let entity = reader.whole(root)?;
         reader.finish()?;
-        // The document's own end is not the institute's: it moves each time that the document is published.
+        // The document's expiry is not stored with the identity provider, because it changes every time the document is
+        // published.
         Institute::of(&entity, None, now).map(|found| take(found.map(|one| Institute { valid_until: None, ..one })));
         return Ok(());
     }
-    // When each group that is open ends, but for the outermost.
+    // The expiry of each open group, except the outermost.
     let mut limits = vec![None];
     while let Some(&limit) = limits.last() {
         match reader.next()? {
@@ -119,10 +122,10 @@ pub fn read(
     reader.finish()
 }
 
-/// The one identity provider of a small document, whose signature is not asked for.
+/// Parses a small document that describes exactly one identity provider. No signature is required.
 ///
 /// # Errors
-/// What is wrong with it, in words.
+/// When the document is unusable. The error describes the problem.
 pub fn single(document: &[u8], now: u64) -> Result<Institute, String> {
     let mut all = Vec::new();
     let take = |found| {
@@ -132,7 +135,7 @@ pub fn single(document: &[u8], now: u64) -> Result<Institute, String> {
     read(document, now, take).map_err(|fault| fault.to_string())?;
     match (all.pop(), all.pop()) {
         (Some(one), None) => one.map_err(|unusable| unusable.to_string()),
-        (None, _) => Err("it describes no identity provider of SAML 2".to_owned()),
-        (Some(_), Some(_)) => Err("it describes several identity providers, as a federation's metadata do".to_owned()),
+        (None, _) => Err("it does not describe a SAML 2 identity provider".to_owned()),
+        (Some(_), Some(_)) => Err("it describes several identity providers, like the metadata of a federation".to_owned()),
     }
 }

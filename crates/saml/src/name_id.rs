@@ -1,4 +1,4 @@
-//! What an institute calls somebody towards us (SAML Core §2.2.3).
+//! The name by which an identity provider identifies a user (SAML Core §2.2.3).
 
 use serde::{Deserialize, Serialize};
 
@@ -8,37 +8,37 @@ use crate::key_pair::KeyPairs;
 use crate::names::ASSERTION;
 use crate::xml::{Element, Tag};
 
-/// Bytes of each part, and of a session's index: they are kept with sessions.
+/// Maximum size of each part of a name ID, and of a session index, because they are stored with sessions.
 pub(crate) const MAX_PART: usize = 1024;
 
-/// A `NameID`. Parts that it does not have are empty.
+/// A `NameID`. Missing parts are empty.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, prost::Message)]
 pub struct NameId {
     /// The name.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// What kind of name it is.
+    /// The name's format.
     #[prost(string, tag = "2")]
     pub format: String,
-    /// Who gave it.
+    /// The entity that issued the name.
     #[prost(string, tag = "3")]
     pub name_qualifier: String,
-    /// For whom.
+    /// The service provider that the name was issued for.
     #[prost(string, tag = "4")]
     pub sp_name_qualifier: String,
 }
 
 impl NameId {
-    /// The format of a name that stays the same, and is never given to somebody else.
+    /// The format of a name that never changes and is never reassigned to another user.
     pub const PERSISTENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:persistent";
-    /// The format of one that is new at each sign-in.
+    /// The format of a name that changes with every sign-in.
     pub const TRANSIENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:transient";
-    /// The format of an e-mail address.
+    /// The format of an email address.
     pub const EMAIL: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:emailAddress";
     /// The format of any other name.
     pub const UNSPECIFIED: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 
-    /// The one in an element whose signature is verified, plain or encrypted.
+    /// Reads the plain or encrypted name ID from an element whose signature has been verified.
     pub(crate) fn within(holder: &Element, keys: &KeyPairs) -> Result<Option<Self>, Fault> {
         let decrypted =
             holder.optional(ASSERTION, "EncryptedID")?.map(|sealed| decrypt(sealed, keys, true)).transpose()?;
@@ -51,7 +51,7 @@ impl NameId {
             ["Format", "NameQualifier", "SPNameQualifier"].map(|name| element.value(name).to_owned());
         let value = element.text();
         if [&value, &format, &name_qualifier, &sp_name_qualifier].iter().any(|part| part.len() > MAX_PART) {
-            return Err(Fault::TooLarge("1024 bytes of a NameID"));
+            return Err(Fault::TooLarge("1024 bytes in a NameID"));
         }
         Ok((!value.is_empty()).then_some(Self { value, format, name_qualifier, sp_name_qualifier }))
     }

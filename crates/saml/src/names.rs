@@ -1,4 +1,4 @@
-//! Namespaces and other fixed names.
+//! XML namespaces and other fixed URIs.
 
 pub(crate) const ASSERTION: &str = "urn:oasis:names:tc:SAML:2.0:assertion";
 pub(crate) const PROTOCOL: &str = "urn:oasis:names:tc:SAML:2.0:protocol";

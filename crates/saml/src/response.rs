@@ -1,4 +1,4 @@
-//! An institute's answer to a request to sign somebody in.
+//! Verifies an identity provider's response to an authentication request.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,8 @@ fn check_status(response: &Element) -> Result<(), Fault> {
     Err(Fault::Status(quoted(&codes.collect::<Vec<_>>().join(", "))))
 }
 
-/// Refuses the shapes of signature wrapping. None of them would be believed, but no institute sends them either.
+/// Rejects the document structures used in signature wrapping attacks. None of them would be trusted anyway, but no
+/// legitimate identity provider sends them.
 fn check_shape(root: &Element) -> Result<(), Fault> {
     let is_assertion = |one: &&Element| one.is(ASSERTION, "Assertion") || one.is(ASSERTION, "EncryptedAssertion");
     if root.descendants().filter(is_assertion).count() != 1 {
@@ -33,7 +34,8 @@ fn check_shape(root: &Element) -> Result<(), Fault> {
 }
 
 impl ServiceProvider<'_> {
-    /// The one assertion of a response. The institute has to have signed the response, the assertion, or both.
+    /// Verifies a response and returns its single assertion. The identity provider must have signed the response, the
+    /// assertion, or both.
     ///
     /// # Errors
     /// See [`Fault`].

@@ -1,4 +1,4 @@
-//! What the metadata of identity providers and of service providers have in common.
+//! The parts that the metadata of identity providers and service providers have in common.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -8,26 +8,26 @@ use crate::names::{METADATA, PROTOCOL, SIGNATURE, UI};
 use crate::xml::{Element, Tag};
 use crate::{certificate, encryption};
 
-/// Bytes of an entity id (SAML Metadata §2.2.1).
+/// Maximum size of an entity ID (SAML Metadata §2.2.1).
 pub(crate) const MAX_ID: usize = 1024;
-/// Each is tried on what strangers post.
+/// Maximum number of signing certificates. The limit matters because each is tried on unauthenticated input.
 pub(crate) const MAX_CERTIFICATES: usize = 8;
 
-/// An entity's first role of this name that speaks SAML 2.
+/// Returns the entity's first role descriptor with this name that supports SAML 2.
 pub(crate) fn find<'a>(entity: &'a Element, name: &'static str) -> Option<&'a Element> {
     let speaks =
         |role: &&Element| role.value("protocolSupportEnumeration").split_whitespace().any(|one| one == PROTOCOL);
     entity.all(METADATA, name).find(speaks)
 }
 
-/// Messages are sent there, so it is https, or empty.
+/// Returns an endpoint's URL, or an empty string unless it is a valid HTTPS URL, since messages are sent to it.
 pub(crate) fn address(service: Option<&Element>, attribute: &str) -> String {
     let url = service.map_or("", |service| service.value(attribute).trim());
     let is_fit = url.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'#') && url.starts_with("https://");
     if is_fit && Url::parse(url).is_ok() { url.to_owned() } else { String::new() }
 }
 
-/// Those for `signing` or for `encryption`.
+/// Returns a role's certificates for `signing` or for `encryption`.
 pub(crate) fn certificates(role: &Element, purpose: &str) -> Vec<Vec<u8>> {
     let keys = role.all(METADATA, "KeyDescriptor").filter(|key| ["", purpose].contains(&key.value("use")));
     let data = keys.flat_map(|key| key.all(SIGNATURE, "KeyInfo")).flat_map(|info| info.all(SIGNATURE, "X509Data"));
@@ -55,7 +55,7 @@ pub(crate) fn service(name: &'static str, binding: &str, url: &str) -> Tag {
     Tag::new(name).with("Binding", binding).with("Location", url)
 }
 
-/// The metadata of an entity with one role.
+/// Renders the metadata of an entity with one role.
 pub(crate) fn document(entity_id: &str, role: Tag) -> String {
     let entity = Tag::new("md:EntityDescriptor")
         .with("xmlns:md", METADATA)

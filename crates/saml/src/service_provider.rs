@@ -1,4 +1,4 @@
-//! We, as institutes know us: our metadata, and our request to sign somebody in.
+//! Woad as a SAML service provider: its metadata and its authentication requests.
 
 use crate::attribute::Known;
 use crate::binding::{self, REQUEST};
@@ -10,35 +10,35 @@ use crate::names::{POST, PROTOCOL, REDIRECT};
 use crate::role::{self, key_descriptor, service};
 use crate::xml::Tag;
 
-/// See the module.
+/// Woad's own SAML service provider, through which users sign in at external identity providers.
 pub struct ServiceProvider<'a> {
-    /// Our entity id.
+    /// Woad's entity ID.
     pub entity_id: String,
-    /// Where responses are posted.
+    /// The assertion consumer service URL, to which responses are posted.
     pub consumer_url: String,
-    /// Where messages about logout arrive.
+    /// The endpoint for logout messages.
     pub logout_url: String,
-    /// What we sign and decrypt with.
+    /// The keys for signing and decryption.
     pub keys: &'a KeyPairs,
 }
 
-/// What an institute is asked for.
+/// An authentication request to an identity provider.
 #[derive(Clone, Debug, Default)]
 pub struct AuthnRequest<'a> {
-    /// The request's id, which comes back in the answer: an `xs:ID`.
+    /// The request ID, an `xs:ID`, which the response refers to.
     pub id: &'a str,
-    /// Whether a session there is not enough.
+    /// Whether the user must authenticate again despite an existing session at the identity provider.
     pub force: bool,
-    /// The format of the `NameID`; empty: any.
+    /// The requested `NameID` format. Empty means any.
     pub name_format: &'a str,
-    /// Ways to sign in, of which one has to be used; none: any.
+    /// The authentication context classes, one of which must be used. Empty means any.
     pub contexts: Vec<&'a str>,
-    /// What comes back beside the answer.
+    /// The value that is returned alongside the response.
     pub relay_state: &'a str,
 }
 
 impl ServiceProvider<'_> {
-    /// Where a browser is sent to sign in.
+    /// Builds the URL to which the browser is redirected to sign in.
     #[must_use]
     pub fn sign_in(&self, institute: &Institute, request: &AuthnRequest<'_>, now: u64) -> String {
         let classes = request.contexts.iter().map(|class| Tag::new("saml:AuthnContextClassRef").text(class));
@@ -52,7 +52,8 @@ impl ServiceProvider<'_> {
         binding::redirect(&institute.sign_in_url, (REQUEST, &message), request.relay_state, self.keys)
     }
 
-    /// Our metadata: what we are called, where our privacy notice is (may be empty), and which attributes we would like.
+    /// Renders the service provider's metadata, with its display name, its privacy notice URL (which may be empty) and
+    /// the attributes that it requests.
     #[must_use]
     pub fn metadata(&self, name: &str, privacy_url: &str, wanted: &[&Known]) -> String {
         let english = |tag, text| Tag::new(tag).with("xml:lang", "en").text(text);
@@ -87,7 +88,7 @@ impl ServiceProvider<'_> {
         role::document(&self.entity_id, role)
     }
 
-    /// Logout between us and an institute.
+    /// Returns the single logout handler for an identity provider.
     #[must_use]
     pub fn logouts<'a>(&'a self, institute: &'a Institute) -> Logouts<'a> {
         Logouts {

@@ -1,4 +1,5 @@
-//! XML Signature, as far as SAML allows it (SAML Core §5.4): enveloped, with one reference, to the element that holds it.
+//! The subset of XML Signature that SAML allows (SAML Core §5.4): an enveloped signature with a single reference to its
+//! parent element.
 //!
 //! `KeyInfo` is never read. Keys come from metadata or settings.
 
@@ -20,13 +21,13 @@ pub(crate) const RSA_SHA256: &str = "http://www.w3.org/2001/04/xmldsig-more#rsa-
 const SHA256: &str = "http://www.w3.org/2001/04/xmlenc#sha256";
 const ENVELOPED: &str = "http://www.w3.org/2000/09/xmldsig#enveloped-signature";
 const EXCLUSIVE: &str = "http://www.w3.org/2001/10/xml-exc-c14n#";
-/// A reference within a document leaves comments out, so this gives the same bytes.
+/// A same-document reference excludes comments, so this algorithm produces the same bytes.
 const EXCLUSIVE_WITH_COMMENTS: &str = "http://www.w3.org/2001/10/xml-exc-c14n#WithComments";
-/// Several federations sign their `SignedInfo` so.
+/// Several federations canonicalize their `SignedInfo` with this algorithm.
 const INCLUSIVE: &str = "http://www.w3.org/TR/2001/REC-xml-c14n-20010315";
 const MAX_PREFIXES: usize = 32;
 
-/// Neither SHA-1 nor HMAC is among them.
+/// Returns the signature algorithm with this URI. SHA-1 and HMAC are not supported.
 pub(crate) fn algorithm(name: &str) -> Result<&'static dyn VerificationAlgorithm, Fault> {
     Ok(match name.strip_prefix("http://www.w3.org/2001/04/xmldsig-more#") {
         Some("rsa-sha256") => &signature::RSA_PKCS1_2048_8192_SHA256,
@@ -47,7 +48,7 @@ fn digest_algorithm(name: &str) -> Result<&'static digest::Algorithm, Fault> {
     }
 }
 
-/// Of an element that names exclusive canonicalization.
+/// Reads the inclusive prefixes from an element that must specify exclusive canonicalization.
 fn prefixes(method: &Element) -> Result<Prefixes, Fault> {
     let name = method.value("Algorithm");
     if ![EXCLUSIVE, EXCLUSIVE_WITH_COMMENTS].contains(&name) {
@@ -61,7 +62,7 @@ fn prefixes(method: &Element) -> Result<Prefixes, Fault> {
     Ok(Prefixes::Listed(list.split_ascii_whitespace().map(prefix).collect()))
 }
 
-/// What a known key has said of an element: the digest of its canonical form.
+/// The digest of an element's canonical form, as signed by a known key.
 pub(crate) struct Promise {
     pub(crate) prefixes: Prefixes,
     algorithm: &'static digest::Algorithm,
@@ -69,8 +70,8 @@ pub(crate) struct Promise {
 }
 
 impl Promise {
-    /// Verifies a `Signature` in `holder`, of which only the start tag need be known. With `is_document`, the reference may also
-    /// be the empty one.
+    /// Verifies a `Signature` inside `holder`, of which only the start tag needs to be known. If `is_document` is set,
+    /// the reference may also be empty.
     pub(crate) fn of(
         signature: &Element,
         (holder, is_document): (&Element, bool),
@@ -92,7 +93,7 @@ impl Promise {
                 algorithm: digest_algorithm(reference.one(SIGNATURE, "DigestMethod")?.value("Algorithm"))?,
                 digest: reference.one(SIGNATURE, "DigestValue")?.bytes()?,
             },
-            _ => return Err(Fault::unsupported("any transform but enveloped-signature and then xml-exc-c14n")),
+            _ => return Err(Fault::unsupported("any transform other than enveloped-signature followed by xml-exc-c14n")),
         };
         let method = info.one(SIGNATURE, "CanonicalizationMethod")?;
         let of_info = if method.value("Algorithm") == INCLUSIVE { Prefixes::All } else { prefixes(method)? };
@@ -103,18 +104,19 @@ impl Promise {
         if any_signed(certificates, algorithm, signed.as_bytes(), &value) { Ok(promise) } else { Err(Fault::Signature) }
     }
 
-    /// For the holder's canonical form without the signature.
+    /// Returns a hasher for the parent's canonical form, excluding the signature.
     pub(crate) fn hasher(&self) -> Context {
         Context::new(self.algorithm)
     }
 
-    /// Checks that what was hashed is what was signed.
+    /// Checks that the hashed content matches the signed digest.
     pub(crate) fn check(&self, hashed: Context) -> Result<(), Fault> {
         if hashed.finish().as_ref() == self.digest { Ok(()) } else { Err(Fault::Digest) }
     }
 }
 
-/// Whether an element is signed. A signature that does not hold is a fault, whatever else signs the element.
+/// Returns whether an element has a valid signature. An invalid signature is an error, even if another signature covers
+/// the element.
 pub(crate) fn is_signed(element: &Element, certificates: &[Vec<u8>]) -> Result<bool, Fault> {
     let Some(signature) = element.optional(SIGNATURE, "Signature")? else { return Ok(false) };
     let promise = Promise::of(signature, (element, false), certificates)?;
@@ -123,14 +125,15 @@ pub(crate) fn is_signed(element: &Element, certificates: &[Vec<u8>]) -> Result<b
     promise.check(hasher).map(|()| true)
 }
 
-/// An element of ours as it is read, and its canonical form.
+/// Parses an outgoing element, and returns it with its canonical form.
 fn canonical(tag: &Tag) -> Result<(Element, String), Fault> {
     let (element, mut form) = (xml::parse(tag.to_string().as_bytes(), Scope::default())?, String::new());
     Canonical::new(&Prefixes::Listed(BTreeSet::new()), |piece| form.push_str(piece)).tree(&element, None);
     Ok((element, form))
 }
 
-/// An element with our signature between what `head` holds and the rest. `head` has the `ID`, and declares every prefix.
+/// Signs an element, placing the signature between the children of `head` and `rest`. `head` must have the `ID` and
+/// declare every prefix.
 pub(crate) fn signed(head: Tag, rest: Vec<Tag>, keys: &KeyPairs) -> Result<Tag, Fault> {
     let (element, form) = canonical(&head.clone().children(rest.clone()))?;
     let method = |name, algorithm| Tag::new(name).with("Algorithm", algorithm);

@@ -1,7 +1,8 @@
-//! Fields that the node stores, the API takes and `woadctl` has options for, each declared once.
+//! Fields that the node stores, the API accepts and `woadctl` has options for, each declared once.
 //!
-//! [`realm_settings!`] is the list of a realm's settings, [`client_fields!`] that of a client's plain fields. Such a list takes the
-//! name of another macro and calls that one with all its entries. Each crate has a macro that makes of them what it needs:
+//! [`realm_settings!`] lists a realm's settings, and [`client_fields!`] lists a client's plain fields. Each takes the
+//! name of a callback macro and invokes it with all entries. Every crate defines a callback that generates the code it
+//! needs:
 //!
 //! ```
 //! macro_rules! names {
@@ -10,8 +11,8 @@
 //! assert!(woad_settings::realm_settings!(names).contains(&"email_unique"));
 //! ```
 //!
-//! `api/domain/identity` makes the stored record, the domain's types and those of the API; this crate makes [`REALM_SETTINGS`] and
-//! [`CLIENT_FIELDS`], from which `woadctl` has its options and labels.
+//! `api/domain/identity` generates the stored record, the domain types and the API types. This crate generates
+//! [`REALM_SETTINGS`] and [`CLIENT_FIELDS`], from which `woadctl` builds its options and labels.
 
 mod client;
 pub mod idm;
@@ -20,41 +21,41 @@ mod realm;
 pub use client::CLIENT_FIELDS;
 pub use realm::REALM_SETTINGS;
 
-/// What people are told of a field.
+/// The user-facing description of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Field {
-    /// Its name in the API.
+    /// The field's name in the API.
     pub name: &'static str,
-    /// What stands before its value in a list.
+    /// The label shown before the field's value in listings.
     pub label: &'static str,
-    /// What it does, in a sentence or two.
+    /// The help text, one or two sentences long.
     pub help: &'static str,
-    /// Its option of `woadctl`, without the dashes.
+    /// The `woadctl` option, without the leading dashes.
     pub option: &'static str,
-    /// Names that the option had before. They go on working.
+    /// Former names of the option, which are still accepted.
     pub aliases: &'static [&'static str],
-    /// What its value is.
+    /// The type of the field's value.
     pub value: Value,
 }
 
-/// What the value of a field is.
+/// The type of a field's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value {
     /// True or false.
     Switch,
-    /// A whole number.
+    /// An integer.
     Number,
-    /// A span of time, in seconds.
+    /// A duration in seconds.
     Seconds,
-    /// A span of time, in milliseconds.
+    /// A duration in milliseconds.
     Milliseconds,
-    /// A text; the word stands for it in the help of `woadctl`.
+    /// A string. Holds the placeholder that `woadctl` shows in its help.
     Text(&'static str),
-    /// Any number of texts; the word stands for one of them.
+    /// A list of strings. Holds the placeholder for one of them.
     Texts(&'static str),
 }
 
-/// Makes a list of [`Field`]s.
+/// Generates a list of [`Field`]s.
 macro_rules! describe {
     ($(
         $(#[doc = $help:tt])+

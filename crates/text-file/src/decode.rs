@@ -1,30 +1,31 @@
-//! From the bytes of a file to UTF-8.
+//! Converts the bytes of a file to UTF-8.
 
 use std::char::decode_utf16;
 use std::io::{self, Read};
 
 use zeroize::Zeroizing;
 
-/// Bytes that tell an encoding: the longest byte order mark.
+/// The number of bytes needed to detect the encoding: the longest byte order mark.
 const HEAD: u64 = 4;
-/// Bytes of UTF-16 that are decoded at once.
+/// The number of UTF-16 bytes that are decoded at a time.
 const CHUNK: u64 = 8 * 1024;
 
-/// Reads a text as UTF-8 without a byte order mark, whatever it is long.
+/// A reader that yields text of any length as UTF-8 without a byte order mark.
 ///
-/// UTF-16 is known by its mark or, since no text begins with a zero character, by a zero in one of the first two bytes.
-/// All else passes as it is: whether that is UTF-8 is for the reader of the text to say, who knows the place.
+/// UTF-16 is detected by its byte order mark, or by a zero in one of the first two bytes, since no text starts with a
+/// NUL character. Anything else passes through unchanged. Validating it as UTF-8 is left to the caller, which can
+/// report the position of an error.
 ///
 /// # Errors
-/// `InvalidData` when it is UTF-32, or UTF-16 that is damaged.
+/// `InvalidData` for UTF-32 or damaged UTF-16.
 pub struct Utf8<R> {
     from: R,
     encoding: Option<Encoding>,
-    /// UTF-8 that was made. It may be secret.
+    /// The decoded UTF-8. It may be secret.
     made: Zeroizing<Vec<u8>>,
-    /// How much of that was read.
+    /// The number of decoded bytes already returned.
     read: usize,
-    /// Bytes of UTF-16 that are no character yet.
+    /// UTF-16 bytes that have not been decoded yet.
     rest: Zeroizing<Vec<u8>>,
 }
 
@@ -35,7 +36,7 @@ enum Encoding {
 }
 
 impl<R: Read> Utf8<R> {
-    /// Nothing is read yet.
+    /// Creates the reader without reading anything yet.
     pub fn new(from: R) -> Self {
         Self { from, encoding: None, made: Zeroizing::default(), read: 0, rest: Zeroizing::default() }
     }
@@ -59,12 +60,12 @@ impl<R: Read> Utf8<R> {
         Ok(encoding)
     }
 
-    /// Makes more UTF-8 of UTF-16; `false` at the end.
+    /// Decodes more UTF-16 into UTF-8. Returns `false` at the end of the input.
     fn decode(&mut self, unit: fn([u8; 2]) -> u16) -> io::Result<bool> {
         let ended = self.from.by_ref().take(CHUNK).read_to_end(&mut self.rest)? == 0;
         let units = self.rest.as_chunks().0.iter().map(|pair| unit(*pair));
         let mut units = Zeroizing::new(units.collect::<Vec<u16>>());
-        // The second half of a pair comes with the next bytes.
+        // The second half of the surrogate pair is in the next chunk.
         if !ended && units.last().is_some_and(|unit| (0xd800..0xdc00).contains(unit)) {
             units.pop();
         }
@@ -116,7 +117,7 @@ impl<R: Read> Read for Utf8<R> {
 mod tests {
     use super::*;
 
-    /// Gives a byte at a time, as a slow pipe does.
+    /// Returns one byte at a time, like a slow pipe.
     struct Slowly<'a>(&'a [u8]);
 
     impl Read for Slowly<'_> {
@@ -140,7 +141,7 @@ mod tests {
 
     #[test]
     fn a_text_is_the_same_however_it_was_saved() {
-        // Longer than what is decoded at once, with pairs that lie across the border.
+        // Longer than one chunk, with surrogate pairs that span a chunk boundary.
         let long = format!("x{}", "\u{1fae0}".repeat(5000));
         for text in ["", "a", "ab", "abc\r\n", "{\"name\": \"Zo\u{eb} \u{1fae0}\"}\n", long.as_str()] {
             let marked = format!("\u{feff}{text}");

@@ -1,5 +1,5 @@
-//! Text files as people save them. Editors and shells on Windows begin a file with a byte order mark or write UTF-16;
-//! whoever reads it here gets UTF-8 without the mark, so that neither becomes part of a password, a name or a key.
+//! Reads text files in the encodings that users save them in. Editors and shells on Windows may add a byte order mark
+//! or write UTF-16. This crate returns UTF-8 without the mark, so that neither ends up in a password, a name or a key.
 
 mod decode;
 
@@ -10,13 +10,13 @@ use zeroize::Zeroizing;
 
 pub use decode::Utf8;
 
-/// The byte order mark, which some editors write before UTF-8. It is no part of the text.
+/// The byte order mark that some editors write at the start of UTF-8. It is not part of the text.
 pub const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// All of a text, which may be secret, as [`Utf8`] reads it. Nothing is cut off.
+/// Reads a whole text through [`Utf8`]. The text may be secret, and is never truncated.
 ///
 /// # Errors
-/// When it can't be read, is larger than `limit` bytes, or see [`Utf8`].
+/// When reading fails or the text is larger than `limit` bytes, and in the cases listed for [`Utf8`].
 pub fn read(from: impl Read, limit: u64) -> io::Result<Zeroizing<Vec<u8>>> {
     let mut bytes = Zeroizing::new(Vec::new());
     Utf8::new(from).take(limit.saturating_add(1)).read_to_end(&mut bytes)?;
@@ -26,10 +26,10 @@ pub fn read(from: impl Read, limit: u64) -> io::Result<Zeroizing<Vec<u8>>> {
     Ok(bytes)
 }
 
-/// The text that these bytes are.
+/// Interprets the bytes as UTF-8.
 ///
 /// # Errors
-/// [`NotUtf8`], which names the line.
+/// [`NotUtf8`], with the number of the offending line.
 pub fn text(bytes: &[u8]) -> Result<&str, NotUtf8> {
     std::str::from_utf8(bytes).map_err(|error| {
         let before = bytes.get(..error.valid_up_to()).unwrap_or_default();
@@ -37,10 +37,10 @@ pub fn text(bytes: &[u8]) -> Result<&str, NotUtf8> {
     })
 }
 
-/// A text in another encoding than UTF-8: most often that of an older Windows, which nothing in the file names.
+/// The text is not UTF-8. Most often it is in a legacy Windows encoding, which the file does not identify.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NotUtf8 {
-    /// The first line with such bytes, from 1.
+    /// The first line with invalid bytes, starting at 1.
     pub line: usize,
 }
 
@@ -52,7 +52,7 @@ impl fmt::Display for NotUtf8 {
 
 impl std::error::Error for NotUtf8 {}
 
-/// Bytes as people say them.
+/// Displays a byte count in a readable unit.
 struct Size(u64);
 
 impl fmt::Display for Size {
@@ -72,7 +72,7 @@ mod tests {
     #[test]
     fn a_text_is_read_whole_or_not_at_all() {
         assert_eq!(read(&b"12345"[..], 5).unwrap().as_slice(), b"12345");
-        // The mark is no part of the text, and does not count.
+        // The byte order mark is not part of the text and does not count towards the limit.
         assert_eq!(read(&b"\xef\xbb\xbf12345"[..], 5).unwrap().as_slice(), b"12345");
         for (limit, told) in
             [(5, "is larger than 5 bytes"), (1024, "is larger than 1 KiB"), (1 << 20, "is larger than 1 MiB")]

@@ -1,4 +1,4 @@
-//! A storage service in axum that opens the paths which a token allows.
+//! An axum storage service that grants access to the paths that a token allows.
 
 use std::env::var;
 

@@ -1,4 +1,4 @@
-//! Says whether the token in `AUTHORIZATION` may read `/data/run3`.
+//! Prints whether the token in `AUTHORIZATION` may read `/data/run3`.
 
 use std::env::var;
 use std::io::Write as _;

@@ -1,4 +1,4 @@
-//! Signatures and digests.
+//! JWS signature verification and digests.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
@@ -8,15 +8,15 @@ use jsonwebtoken::{Algorithm, DecodingKey, Validation};
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
-/// A public key, and the one algorithm that it is used with.
+/// A public key together with the only algorithm that it may be used with.
 pub(crate) struct Key(DecodingKey, Algorithm);
 
-/// SHA-256 in base64url, cut to so many bytes.
+/// Returns the SHA-256 of `bytes`, truncated to `length` bytes, in base64url.
 pub(crate) fn hashed(bytes: &[u8], length: usize) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes).as_ref().get(..length).unwrap_or_default())
 }
 
-/// The header, unless it has parameters that must be understood.
+/// Parses a JWS header. Returns `None` if it has critical parameters.
 pub(crate) fn header(text: &str) -> Option<Map<String, Value>> {
     let header: Map<String, Value> =
         serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(text.split('.').next()?).ok()?).ok()?;
@@ -24,14 +24,14 @@ pub(crate) fn header(text: &str) -> Option<Map<String, Value>> {
 }
 
 impl Key {
-    /// `None`: it is no public key for this algorithm.
+    /// Creates a key, or returns `None` if the JWK is not a public key for this algorithm.
     pub(crate) fn new(jwk: &Jwk, algorithm: &Value) -> Option<Self> {
         let name = algorithm.as_str().filter(|name| !name.starts_with("HS"))?;
         let (key, algorithm) = (DecodingKey::from_jwk(jwk).ok()?, name.parse::<Algorithm>().ok()?);
         (key.family() == algorithm.family()).then_some(Self(key, algorithm))
     }
 
-    /// The claims, if this key has signed them. None of them is checked.
+    /// Returns the claims if this key signed them. The claims themselves are not validated.
     pub(crate) fn signed<T: DeserializeOwned>(&self, text: &str) -> Option<T> {
         let mut validation = Validation::new(self.1);
         (validation.validate_exp, validation.validate_nbf, validation.validate_aud) = (false, false, false);

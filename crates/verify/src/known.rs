@@ -1,4 +1,4 @@
-//! A realm's keys and revocations, and reading them.
+//! Fetches and holds a realm's keys and revocations.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -12,25 +12,26 @@ use crate::jws::{self, Key};
 use crate::settings::{LEEWAY, Settings};
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// Seconds after which the whole list is read again, so that what no longer matters is dropped.
+/// The interval in seconds after which the whole list is fetched again, so that obsolete entries are dropped.
 const WHOLE_EVERY: u64 = 86_400;
 
-/// Why keys or revocations were not read. What was read before stays.
+/// An error while fetching keys or revocations. The previously fetched data stays in use.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum NotRead {
-    /// No node answered, or it refused.
+    /// No node responded, or the request was rejected.
     #[error(transparent)]
     Request(#[from] reqwest::Error),
-    /// The list is not signed by the realm, is not the one that was asked for, or is older than the one before.
+    /// The revocation list is not signed by the realm, is not the one that was requested, or is older than the previous
+    /// one.
     #[error("the list of revocations can't be trusted")]
     List,
 }
 
-/// Public keys by id.
+/// Public keys by key ID.
 pub(crate) struct Keys(BTreeMap<String, Key>);
 
-/// See the module's documentation. Times are seconds since 1970.
+/// A snapshot of the realm's keys and revocation list. Times are seconds since the Unix epoch.
 pub(crate) struct Known {
     pub(crate) keys: Keys,
     pub(crate) list: List,
@@ -77,7 +78,7 @@ impl Keys {
         Ok(Self(set.get("keys").and_then(Value::as_array).into_iter().flatten().filter_map(key).collect()))
     }
 
-    /// The claims of something that the realm has signed under one of these types.
+    /// Returns the claims of a JWT that the realm signed and whose type is one of `types`.
     pub(crate) fn signed<T: DeserializeOwned>(&self, text: &str, types: &[Option<&str>]) -> Option<T> {
         let header = jws::header(text)?;
         let kind = header.get("typ").map(|kind| kind.as_str().unwrap_or_default());
@@ -86,7 +87,7 @@ impl Keys {
 }
 
 impl List {
-    /// Whether a token of this revision is revoked by an entry about one of these.
+    /// Returns whether a token issued at `revision` is revoked by an entry for any of the keys in `about`.
     pub(crate) fn ends(&self, revision: u64, about: &[String]) -> bool {
         about
             .iter()
@@ -96,7 +97,8 @@ impl List {
 }
 
 impl Known {
-    /// Reads the keys, and the revocations since `old` was read. `now` is the time before anything is asked.
+    /// Fetches the keys, and the revocations since `old` was fetched. `now` is the time before the first request is
+    /// sent.
     pub(crate) async fn read(
         http: &Client,
         settings: &Settings,
@@ -132,7 +134,7 @@ impl Known {
             for (about, first) in page.not_before {
                 list.not_before.entry(about).and_modify(|known| *known = first.max(*known)).or_insert(first);
             }
-            // What changes while later pages are read comes after the first one's position.
+            // Keep the first page's position, because changes made while later pages are fetched come after it.
             (list.position, list.sector, list.lost) = (list.position.min(page.position), page.sector, page.lost);
             (read_at, next) = (read_at.min(page.iat.saturating_add(LEEWAY)), page.next);
         }

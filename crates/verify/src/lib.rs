@@ -1,6 +1,6 @@
-//! Checks Woad's access tokens without asking Woad each time: signature, issuer, audience, times, revocations, and the proof of a
-//! bound token. A [`Verifier`] reads the realm's keys and its list of revocations. When these are older than the application allows,
-//! nothing passes.
+//! Validates Woad's access tokens without calling Woad for each one: the signature, issuer, audience, validity period
+//! and revocation status, and the proof of a sender-constrained token. A [`Verifier`] fetches the realm's keys and its
+//! revocation list. If these are older than the application allows, every token is rejected.
 //!
 //! ```no_run
 #![doc = include_str!("../examples/check.rs")]

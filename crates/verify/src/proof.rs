@@ -1,4 +1,4 @@
-//! A request, and whether it proves what its token is bound to (RFC 9449, RFC 8705).
+//! Checks that a request proves possession of the key or certificate that its token is bound to (RFC 9449, RFC 8705).
 
 use std::collections::BTreeSet;
 
@@ -10,21 +10,22 @@ use serde_json::Value;
 use crate::jws::{self, Key};
 use crate::settings::LEEWAY;
 
-/// Proofs that are remembered. Beyond so many in two minutes they are refused.
+/// Maximum number of remembered proofs. If more arrive within two minutes, they are rejected.
 const MOST_PROOFS: usize = 1_000_000;
 
-/// What a request has presented. For tokens that are not bound, `authorization` is enough.
+/// The parts of an HTTP request that the verifier needs. For tokens that are not sender-constrained, `authorization` is
+/// enough.
 #[derive(Clone, Copy, Default)]
 pub struct Request<'a> {
-    /// Its header `Authorization`.
+    /// The `Authorization` header.
     pub authorization: &'a str,
-    /// Its header `DPoP`.
+    /// The `DPoP` header.
     pub dpop: Option<&'a str>,
-    /// Its method.
+    /// The HTTP method.
     pub method: &'a str,
-    /// Its address. Take scheme and host from your configuration, never from the request.
+    /// The request URL. Take the scheme and host from your configuration, never from the request.
     pub url: &'a str,
-    /// The client certificate of its TLS connection, in DER.
+    /// The client certificate of the TLS connection, in DER.
     pub certificate: Option<&'a [u8]>,
 }
 
@@ -43,12 +44,12 @@ struct Claims {
     ath: String,
 }
 
-/// Proofs that this process has taken, by when each was made.
+/// The proofs that this process has accepted, ordered by issue time.
 #[derive(Default)]
 pub(crate) struct Used(Mutex<BTreeSet<(u64, String)>>);
 
 impl Used {
-    /// Whether the request has a new proof by the key with this thumbprint.
+    /// Accepts and records the request's proof if it is valid, unused, and signed by the key with this thumbprint.
     fn takes(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
         let text = request.dpop.filter(|text| text.len() <= 8192)?;
         let header = jws::header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
@@ -65,7 +66,8 @@ impl Used {
         (fits && used.len() < MOST_PROOFS && used.insert((made, id))).then_some(())
     }
 
-    /// Whether a request proves the claim `cnf` of its token. One that this version does not know is never proved.
+    /// Returns whether a request proves the `cnf` claim of its token. A confirmation method that this version does not
+    /// know always fails.
     pub(crate) fn proves(
         &self,
         request: &Request<'_>,

@@ -1,25 +1,25 @@
-//! Why a token does not pass.
+//! The reasons for rejecting a token.
 
-/// See the module's documentation. It may be logged, and told to the caller.
+/// The reason a token was rejected. It is safe to log and to return to the caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Refused {
-    /// Keys or revocations were never read, or too long ago. It is not the caller's fault: answer with 503.
+    /// The keys or revocations were never fetched, or are too old. This is not the caller's fault: respond with 503.
     #[error("stale")]
     Stale,
-    /// It is no access token that this realm has signed.
+    /// The token is not an access token signed by this realm.
     #[error("invalid")]
     Invalid,
-    /// It has ended, or not begun.
+    /// The token has expired or is not valid yet.
     #[error("expired")]
     Expired,
-    /// It is for another service.
+    /// The token is intended for another service.
     #[error("audience")]
     Audience,
-    /// It was revoked, or its person or client lost their tokens.
+    /// The token was revoked, either individually or together with the other tokens of its user or client.
     #[error("revoked")]
     Revoked,
-    /// It is bound to a key or certificate, and the request does not prove that.
+    /// The token is bound to a key or certificate, and the request does not prove possession of it.
     #[error("unproved")]
     Unproved,
 }

@@ -1,30 +1,31 @@
-//! What an application chooses.
+//! The configuration of a verifier.
 
 use std::time::Duration;
 
-/// How far clocks may differ, in seconds.
+/// The tolerated clock skew, in seconds.
 pub(crate) const LEEWAY: u64 = 60;
 
-/// See the module's documentation.
+/// The configuration of a verifier: the realm, the accepted audiences, the client credentials and the freshness limits.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Settings {
-    /// The realm's issuer, exactly as tokens have it.
+    /// The realm's issuer, exactly as it appears in tokens.
     pub issuer: String,
-    /// Where keys and revocations are read. By default the issuer.
+    /// The base URL from which keys and revocations are fetched. Defaults to the issuer.
     pub address: String,
-    /// A token has to name one of these.
+    /// The accepted audiences. A token must have one of them.
     pub audiences: Vec<String>,
-    /// The id and the secret of a client that may introspect.
+    /// The ID and secret of a client that may introspect tokens.
     pub client: (String, String),
-    /// How old the list of revocations may be, and so how long a revoked token may pass. By default five minutes.
+    /// The maximum age of the revocation list, and therefore how long a revoked token may still be accepted. Defaults
+    /// to five minutes.
     pub max_list_age: Duration,
-    /// How old the keys may be. By default a day; a new key is published two days before it signs.
+    /// The maximum age of the keys. Defaults to one day; a new key is published two days before it is used for signing.
     pub max_keys_age: Duration,
 }
 
 impl Settings {
-    /// With the default ages.
+    /// Creates settings with the default maximum ages.
     #[must_use]
     pub fn new(issuer: &str, audience: &str, client_id: &str, client_secret: &str) -> Self {
         Self {

@@ -1,12 +1,13 @@
-//! A token that has passed, and what it allows.
+//! A validated access token and the access that it grants.
 
 use serde_json::{Map, Value};
 
-/// See the module's documentation.
+/// A validated access token, with methods to check its scopes, paths and groups.
 #[derive(Clone, Debug)]
 pub struct Token(pub(crate) Map<String, Value>);
 
-/// The names in a path; `None`: it could lead elsewhere than it seems to.
+/// Splits a path into its segments. Returns `None` if the path could resolve to a different location than it appears
+/// to.
 fn names(path: &str) -> Option<Vec<&str>> {
     let all: Vec<&str> = path.strip_prefix('/')?.split_terminator('/').collect();
     let is_plain = |name: &&str| {
@@ -17,7 +18,7 @@ fn names(path: &str) -> Option<Vec<&str>> {
 }
 
 impl Token {
-    /// All its claims.
+    /// Returns all claims.
     #[must_use]
     pub const fn claims(&self) -> &Map<String, Value> {
         &self.0
@@ -27,7 +28,7 @@ impl Token {
         self.0.get(claim).and_then(Value::as_str).unwrap_or_default()
     }
 
-    /// A claim that is a text, or a list of them.
+    /// Returns the values of a claim that is a string or a list of strings.
     pub(crate) fn texts(&self, claim: &str) -> impl Iterator<Item = &str> {
         let all = self
             .0
@@ -36,20 +37,20 @@ impl Token {
         all.iter().filter_map(Value::as_str)
     }
 
-    /// The id of its person, or of its client.
+    /// Returns the ID of the token's user or client.
     #[must_use]
     pub fn subject(&self) -> &str {
         self.text("sub")
     }
 
-    /// Whether it has exactly this scope.
+    /// Returns whether the token has exactly this scope.
     #[must_use]
     pub fn has_scope(&self, scope: &str) -> bool {
         self.text("scope").split_whitespace().any(|own| own == scope)
     }
 
-    /// Whether it has a scope such as `storage.read` for this path, or for a folder above it. The path is written as in a URL. One
-    /// with `..`, an empty name or an encoded `/` or `.` is never allowed.
+    /// Returns whether the token has a scope such as `storage.read` for this path or for one of its parent directories.
+    /// The path is written as in a URL. A path with `..`, an empty segment, or an encoded `/` or `.` is never allowed.
     #[must_use]
     pub fn allows(&self, scope: &str, path: &str) -> bool {
         let mut folders =
@@ -57,7 +58,7 @@ impl Token {
         names(path).is_some_and(|asked| folders.any(|folder| asked.starts_with(&folder)))
     }
 
-    /// Whether it names this group in `groups` or `wlcg.groups`, with or without the first slash.
+    /// Returns whether the token lists this group in `groups` or `wlcg.groups`, with or without the leading slash.
     #[must_use]
     pub fn is_in(&self, group: &str) -> bool {
         self.texts("groups")

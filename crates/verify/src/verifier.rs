@@ -1,4 +1,4 @@
-//! Checking a request by what was read last.
+//! Validates requests against the most recently fetched keys and revocations.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -14,7 +14,7 @@ use crate::token::Token;
 
 const MAX_TOKEN: usize = 8192;
 
-/// Checks tokens of one realm for one service. Clones share what was read.
+/// Validates the tokens of one realm for one service. Clones share the fetched keys and revocations.
 #[derive(Clone)]
 pub struct Verifier(Arc<Shared>);
 
@@ -22,7 +22,7 @@ struct Shared {
     settings: Settings,
     http: reqwest::Client,
     known: RwLock<Option<Arc<Known>>>,
-    /// One reads at a time, so that an older list never replaces a newer one.
+    /// Serializes refreshes, so that an older list never replaces a newer one.
     reading: tokio::sync::Mutex<()>,
     used: Used,
 }
@@ -37,7 +37,8 @@ fn seconds(time: SystemTime) -> u64 {
     time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
 
-/// The revision that a token was issued from, and all that an entry of the list may be about if it concerns the token.
+/// Returns the revision at which a token was issued, and all keys under which a revocation list entry could apply to
+/// it.
 fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
     let [id, client, subject] = ["jti", "client_id", "sub"].map(|claim| token.text(claim));
     let ["w1", revision, grant, _] = id.split('.').collect::<Vec<_>>()[..] else { return None };
@@ -46,7 +47,7 @@ fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
         format!("token {id}"),
         format!("grant {grant}"),
         format!("client {client}"),
-        // An exchanged token may be about another client.
+        // The subject of an exchanged token may be another client.
         format!("client {subject}"),
         format!("subject {subject}"),
         format!("consent {subject} {client}"),
@@ -55,7 +56,8 @@ fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
 }
 
 impl Verifier {
-    /// One that has read nothing yet, and so lets nothing pass. `http` says whose certificates are trusted.
+    /// Creates a verifier that rejects every token until its first refresh. `http` determines which server certificates
+    /// are trusted.
     #[must_use]
     pub fn new(settings: Settings, http: reqwest::Client) -> Self {
         Self(Arc::new(Shared {
@@ -67,7 +69,7 @@ impl Verifier {
         }))
     }
 
-    /// Reads the keys, and what was revoked since the last time.
+    /// Fetches the keys, and the revocations since the last refresh.
     ///
     /// # Errors
     /// See [`NotRead`].
@@ -79,7 +81,7 @@ impl Verifier {
         Ok(())
     }
 
-    /// Refreshes for ever: every 30 seconds, or more often if the settings need that. Failures are logged.
+    /// Refreshes forever: every 30 seconds, or more often if the settings require it. Failures are logged.
     pub async fn keep_fresh(self) {
         let shortest = self.0.settings.max_list_age.min(self.0.settings.max_keys_age);
         loop {
@@ -90,7 +92,7 @@ impl Verifier {
         }
     }
 
-    /// The request's token, if it counts. Asks nobody.
+    /// Validates a request and returns its token. This makes no network calls.
     ///
     /// # Errors
     /// See [`Refused`].
@@ -98,7 +100,7 @@ impl Verifier {
         self.check_at(request, SystemTime::now())
     }
 
-    /// The same by another clock.
+    /// Like [`Self::check`], but at the given time.
     ///
     /// # Errors
     /// See [`Refused`].
@@ -128,7 +130,8 @@ impl Verifier {
         if now >= ends || begins > now + LEEWAY {
             return Err(Refused::Expired);
         }
-        // The list names people as its client's sector knows them, so it says nothing of those in another's tokens.
+        // The list identifies users by their IDs in the sector of the verifier's client, so it does not cover the users
+        // in tokens of another sector.
         let is_of_other_sector =
             token.text("sector") != known.list.sector && token.subject() != token.text("client_id");
         if is_of_other_sector || !token.texts("aud").any(|named| settings.audiences.iter().any(|own| own == named)) {

@@ -1,33 +1,33 @@
-//! When full backups are made and checked, and how soon something is tried again that has failed.
+//! Decides when full backups are created and verified, and how soon a failed step is retried.
 
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// Time to the next attempt after a failure. Each further one doubles it.
+/// The delay before the first retry. It doubles with each further failure.
 const AGAIN: Duration = Duration::from_secs(30);
 const LONGEST: Duration = Duration::from_secs(15 * 60);
 
-/// What is to be done next.
+/// The next action of the backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Step<B> {
-    /// A new backup.
+    /// Create a new backup.
     Make,
-    /// Read this one again, and remove older ones.
+    /// Read this backup back to verify it, then prune older ones.
     Check(B),
 }
 
-/// The schedule of full backups. `B` is a backup.
+/// The timing of full backups. `B` is the type that represents a backup.
 #[derive(Debug)]
 pub(super) struct Agenda<B> {
     every: Duration,
     /// When the next backup is due.
     due: Instant,
-    /// Before that, nothing is tried again.
+    /// The earliest time of the next attempt.
     not_before: Instant,
-    /// The newest backup, until it has been checked.
+    /// The latest backup, until it has been verified.
     unchecked: Option<B>,
-    /// Failures since a check succeeded.
+    /// The number of failures since the last successful verification.
     failures: u32,
 }
 
@@ -36,11 +36,12 @@ impl<B: Clone> Agenda<B> {
         Self { every, due, not_before: now, unchecked, failures: 0 }
     }
 
-    /// The next step and its time. `at_once`: a new backup is needed before it is due.
+    /// Returns the next step and its time. `at_once` requests a new backup before it is due.
     pub(super) fn next(&self, at_once: bool) -> (Instant, Step<B>) {
         let make = if at_once { self.not_before } else { self.due.max(self.not_before) };
         match &self.unchecked {
-            // The first attempt comes before a backup that is due: only beside one that is whole, room is made for the next.
+            // The first verification attempt precedes a backup that is due, because old backups are pruned to make room
+            // only while a verified one exists.
             Some(backup) if self.not_before < make || (self.failures == 0 && !at_once) => {
                 (self.not_before, Step::Check(backup.clone()))
             }
@@ -48,23 +49,23 @@ impl<B: Clone> Agenda<B> {
         }
     }
 
-    /// A backup is complete that was begun then.
+    /// Records the completion of a backup that started at `begun`.
     pub(super) fn made(&mut self, begun: Instant, backup: B) {
         (self.due, self.not_before) = (begun + self.every, begun);
         self.unchecked = Some(backup);
     }
 
-    /// The newest backup is whole, and older ones are gone.
+    /// Records that the latest backup is verified and older ones are pruned.
     pub(super) fn checked(&mut self) {
         (self.unchecked, self.failures) = (None, 0);
     }
 
-    /// The check failed, but the backup may be whole: it is tried again until the next backup is due.
+    /// Records that verification failed although the backup may be intact. It is retried until the next backup is due.
     pub(super) fn not_checked(&mut self, now: Instant) {
         self.not_before = now + self.pause();
     }
 
-    /// No backup was made, or the one that was is damaged.
+    /// Records that no backup was created, or that the new backup is corrupt.
     pub(super) fn failed(&mut self, now: Instant) {
         self.not_before = now + self.pause();
         (self.due, self.unchecked) = (self.not_before, None);
@@ -83,8 +84,8 @@ mod tests {
 
     const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
-    /// Follows an agenda for a day. `outcome` says how each step ends; a step takes a second. Returns when backups were made, in
-    /// seconds, and how many checks there were.
+    /// Follows a timetable for one day, with each step taking one second. `outcome` decides how each step ends. Returns
+    /// the times of the backups, in seconds, and the number of verifications.
     fn day(outcome: impl Fn(&Step<u32>, &mut Agenda<u32>, Instant)) -> (Vec<u64>, usize) {
         let begun = Instant::now();
         let mut agenda = Agenda::new(DAY, begun, None, begun);
@@ -119,7 +120,7 @@ mod tests {
         let (made, _) = day(|_, agenda, now| agenda.failed(now));
         assert_eq!(made[..7], [0, 30, 90, 210, 450, 930, 1830]);
         assert!(made.len() < 110, "{}", made.len());
-        // A place that damages whatever it is given is not filled either.
+        // A target that corrupts everything written to it is not filled up either.
         let (damaged, _) = day(|step, agenda, now| match step {
             Step::Make => agenda.made(now, 1),
             Step::Check(_) => agenda.failed(now),

@@ -1,4 +1,4 @@
-//! Packing a copy of the state, on a thread that yields to everything else.
+//! Packs a copy of the state on a low-priority thread.
 
 use std::io;
 use std::sync::mpsc as queue;
@@ -14,20 +14,22 @@ use woad_backup::stream::Frame;
 use woad_backup::{About, KeyRing, PackError, Packer, Recipient};
 use woad_http::services::{NoRandomness, Random as _, SystemRandom};
 
-/// Objects that wait for whoever takes them. With the one being packed, that is the memory of a backup.
+/// The number of packed objects queued for the consumer. These and the object being packed make up a backup's memory
+/// use.
 const WAITING: usize = 1;
-/// Pieces of the state, about 1 MiB each, that were read and wait to be packed.
+/// The number of state pieces, about 1 MiB each, that are read ahead of packing.
 const READ_AHEAD: usize = 4;
-/// A tenth of what others get of a processor that is busy: a backup takes what they leave, but does not stand still.
+/// The nice value. On a busy CPU it yields a tenth of the share of other threads, so a backup uses spare capacity but
+/// never stalls.
 const NICE: i32 = 10;
 
-/// Lets the calling thread work only when others don't.
+/// Lowers the scheduling priority of the calling thread.
 pub(super) fn yield_to_others() {
-    // Without it the thread is only less polite.
+    // On failure, the thread merely keeps its normal priority.
     let _ = rustix::process::nice(NICE);
 }
 
-/// Does something on a thread that yields to others. It ends when nobody waits for it any more.
+/// Runs `work` on a low-priority thread. The work is cancelled when the returned future is dropped.
 pub(super) async fn aside<T, E, F>(work: impl FnOnce() -> F + Send + 'static) -> Result<T, E>
 where
     T: Send + 'static,
@@ -39,7 +41,7 @@ where
         yield_to_others();
         let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
             Ok(runtime) => runtime,
-            // Refused when nobody waits for it any more, here and below.
+            // Sending fails if the caller is no longer waiting, here and below.
             Err(error) => return drop(done.send(Err(error.into()))),
         };
         runtime.block_on(async {
@@ -48,14 +50,14 @@ where
                 () = done.closed() => {}
             }
         });
-        // A disk that hangs must not hold the thread.
+        // A hung disk must not block the thread.
         runtime.shutdown_background();
     };
     thread::Builder::new().name("backup".to_owned()).spawn(run)?;
-    result.await.unwrap_or_else(|_| Err(io::Error::other("the thread of the backup ended early").into()))
+    result.await.unwrap_or_else(|_| Err(io::Error::other("the backup thread exited unexpectedly").into()))
 }
 
-/// Letters that keep two objects of the same second apart.
+/// Returns random bytes that distinguish two objects created in the same second.
 pub(super) fn random() -> Result<[u8; 8], NoRandomness> {
     let mut random = [0; 8];
     SystemRandom.fill(&mut random).map(|()| random)
@@ -74,35 +76,35 @@ fn about(position: &CopyPosition) -> About {
     }
 }
 
-/// Why a backup ended early.
+/// An error that aborts a backup.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum CopyError {
-    /// The disk.
-    #[error("the copy of the state can't be read: {0}")]
+    /// Reading the state from disk failed.
+    #[error("cannot read the copy of the state: {0}")]
     Read(#[from] io::Error),
-    /// See [`PackError`].
+    /// Packing the state failed.
     #[error(transparent)]
     Pack(#[from] PackError),
-    /// See [`NoRandomness`].
-    #[error("the system has no randomness")]
+    /// The system's random number generator failed.
+    #[error("the system's random number generator is unavailable")]
     Random,
-    /// The receiver is gone.
-    #[error("nobody takes it any more")]
+    /// The consumer dropped the channel.
+    #[error("the consumer stopped reading the backup")]
     Gone,
 }
 
-/// A piece of the state, or `None` at its end, and how many records had been read by then.
+/// A piece of the state, or `None` at its end, with the number of records read so far.
 type ReadAhead = io::Result<(Option<Piece>, u64)>;
 
-/// Reads a copy on a thread of its own, while the pieces before are packed. It yields to others as its caller does: a thread
-/// inherits that.
+/// Reads a copy of the state on its own thread while earlier pieces are packed. The thread inherits the caller's low
+/// priority.
 fn read(mut state: StateCopy) -> io::Result<queue::Receiver<ReadAhead>> {
     let (sender, receiver) = queue::sync_channel(READ_AHEAD);
     let work = move || {
         loop {
             let piece = state.next_piece().map(|piece| (piece, state.progress().0));
             let more = matches!(piece, Ok((Some(_), _)));
-            // Refused when nobody takes it any more.
+            // Sending fails when the consumer is gone.
             if sender.send(piece).is_err() || !more {
                 return;
             }
@@ -125,8 +127,8 @@ fn pack(
     give(Frame::Begin(state.progress().1))?;
     let pieces = read(state)?;
     loop {
-        // A thread that died says nothing: without the end of the state there is no backup.
-        let ended_early = |_| io::Error::other("reading ended early");
+        // A reader thread that panics sends nothing. Without the end of the state, the backup is incomplete.
+        let ended_early = |_| io::Error::other("the reader thread exited unexpectedly");
         let (piece, read) = pieces.recv().map_err(ended_early)??;
         let Some(piece) = piece else {
             return packer.finish()?.into_iter().try_for_each(|object| give(Frame::Object(object, read)));
@@ -137,28 +139,28 @@ fn pack(
     }
 }
 
-/// The output of a packing thread; the last frame is the manifest. An error ends it.
+/// The output of a packing thread. The last frame is the manifest; an error ends the output early.
 pub(super) type Packed = mpsc::Receiver<Result<Frame, CopyError>>;
 
-/// Packs a copy as fast as its objects are taken.
+/// Starts packing a copy of the state, as fast as the consumer takes the objects.
 pub(super) fn start(state: StateCopy, keys: KeyRing, recipients: Vec<Recipient>) -> Packed {
     let (sender, receiver) = mpsc::channel(WAITING);
     let work = move || {
         yield_to_others();
         let give = |frame| sender.blocking_send(Ok(frame)).map_err(|_| CopyError::Gone);
         if let Err(error) = pack(state, &keys, &recipients, give) {
-            tracing::warn!(%error, "a backup was not finished");
-            // Refused when nobody takes it any more.
+            tracing::warn!(%error, "the backup did not complete");
+            // Sending fails when the consumer is gone.
             let _ = sender.blocking_send(Err(error));
         }
     };
     if let Err(error) = thread::Builder::new().name("backup".to_owned()).spawn(work) {
-        tracing::error!(%error, "no thread to make a backup on");
+        tracing::error!(%error, "cannot spawn the backup thread");
     }
     receiver
 }
 
-/// The same as a node sends it to `woadctl`.
+/// Converts packed frames into the byte stream that a node sends to `woadctl`.
 pub(super) fn stream(packed: Packed) -> BackupStream {
     let frames = futures::stream::unfold(Some(packed), |packed| async {
         let mut packed = packed?;

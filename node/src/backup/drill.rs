@@ -1,4 +1,4 @@
-//! Restore drills: another process restores the newest backup beside the node, and gives way to it.
+//! Restore drills: a low-priority child process restores the latest backup alongside the node.
 
 use std::io;
 use std::os::unix::process::CommandExt as _;
@@ -17,31 +17,31 @@ use super::runner::Failure;
 use crate::resources::{memory_limit, memory_used};
 use crate::restore::drill::{LONGEST, Order, Outcome};
 
-/// The folder within the data folder.
+/// The drill's directory within the data directory.
 const FOLDER: &str = "restore-drill";
-/// The program of this process, also when an upgrade has replaced its file.
+/// This process's executable, even if an upgrade has replaced the file.
 const OWN_PROGRAM: &str = "/proc/self/exe";
-/// Memory that has to be free for it.
+/// The free memory that a drill needs.
 const MEMORY: u64 = 512 * 1024 * 1024;
-/// It ends by itself when its time is over; this much later nobody waits for it.
+/// The child process enforces its own time limit. The node waits this much longer before it gives up.
 const SPARE: Duration = Duration::from_secs(60);
-/// Bytes of an answer at most.
+/// The maximum size of the child process's response.
 const MAX_ANSWER: u64 = 64 * 1024;
 
 impl Backups {
-    /// Whether there is a backup that was read again and found whole: before that, a drill could only fail.
+    /// Returns whether a verified backup exists. Until then, a drill could only fail.
     #[must_use]
     pub fn has_whole_backup(&self) -> bool {
         self.board.get().is_some_and(|status| status.verified_ms.is_some())
     }
 
-    /// The newest backup, as far as this node knows.
+    /// Returns the name of the latest backup known to this node.
     fn newest(&self) -> Option<String> {
         self.board.get()?.newest
     }
 
-    /// Restores the newest backup in another process, which ends when nobody waits for this any more. `None`: a new backup
-    /// came meanwhile, and what the drill was reading may have been removed.
+    /// Restores the latest backup in a child process, which exits when the returned future is dropped. Returns `None`
+    /// if the drill failed while a new backup was created, because the backup it was reading may have been pruned.
     pub(crate) async fn drill(&self, schedule: &BackupSchedule) -> Option<Outcome> {
         let before = self.newest();
         let outcome = self.try_newest(schedule).await;
@@ -51,10 +51,10 @@ impl Backups {
 
     async fn try_newest(&self, schedule: &BackupSchedule) -> Result<Outcome, Failure> {
         let keys =
-            self.source.cluster_keys().ok_or("this node is sealed: without the cluster key it opens no backup")?;
+            self.source.cluster_keys().ok_or("this node is sealed and cannot decrypt backups without the cluster key")?;
         let free = memory_limit().saturating_sub(memory_used().unwrap_or_default());
         if free < MEMORY {
-            return Err(format!("it needs {} MiB of memory, and {} are free", MEMORY >> 20, free >> 20).into());
+            return Err(format!("the drill needs {} MiB of memory, but only {} MiB are free", MEMORY >> 20, free >> 20).into());
         }
         let order = Order {
             to: schedule.to.clone(),
@@ -65,19 +65,20 @@ impl Backups {
             spared: self.spared()?,
             keys: keys.iter().map(|key| *key.expose()).collect(),
         };
-        // A process takes over how much its parent's thread yields to others.
+        // A child process inherits the priority of the thread that spawns it.
         aside(async move || timeout(LONGEST + SPARE, ask(order)).await?).await
     }
 
-    /// Bytes that a drill has to leave free: with less, the node would count its disk as nearly full, and refuse new records.
+    /// Returns the number of bytes that a drill must leave free. With less, the node would consider its disk nearly
+    /// full and reject new records.
     fn spared(&self) -> io::Result<u64> {
         let disk = rustix::fs::statvfs(&self.data)?;
         let part = disk.f_blocks.saturating_mul(disk.f_frsize) / 100 * u64::from(self.watermarks.soft_percent);
-        // A fourth more, since the node itself goes on writing.
+        // Add a quarter, because the node itself continues to write.
         Ok(part.min(self.watermarks.soft_bytes) / 4 * 5)
     }
 
-    /// Removes what a drill has left that was ended together with the node.
+    /// Removes the leftovers of a drill that was killed together with the node.
     pub(super) fn clear_drill(&self) {
         crate::restore::remove_folder(&self.data.join(FOLDER));
     }
@@ -88,7 +89,7 @@ async fn ask(order: Order) -> Result<Outcome, Failure> {
     command.arg0("woad").arg("restore-drill").stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
     let mut child = Command::from(command).spawn()?;
     let (Some(mut orders), Some(answers)) = (child.stdin.take(), child.stdout.take()) else {
-        return Err("it can't be spoken to".into());
+        return Err("cannot open pipes to the drill process".into());
     };
     let mut line = Zeroizing::new(serde_json::to_vec(&order)?);
     line.push(b'\n');
@@ -96,7 +97,7 @@ async fn ask(order: Order) -> Result<Outcome, Failure> {
     let mut answer = Vec::new();
     answers.take(MAX_ANSWER).read_to_end(&mut answer).await?;
     let status = child.wait().await?;
-    // Open until here: its end tells the process to give up.
+    // Kept open until here, because closing stdin tells the process to abort.
     drop(orders);
-    serde_json::from_slice(&answer).map_err(|_| format!("its process ended early ({status})").into())
+    serde_json::from_slice(&answer).map_err(|_| format!("the drill process exited unexpectedly ({status})").into())
 }

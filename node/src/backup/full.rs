@@ -1,4 +1,4 @@
-//! Full backups: made, read again, and the old ones removed.
+//! Full backups: creation, verification and pruning.
 
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ impl Work {
                     }
                 },
             };
-            tracing::warn!(error = fault, place = self.schedule.to, "a scheduled backup failed; it is tried again");
+            tracing::warn!(error = fault, place = self.schedule.to, "a scheduled backup failed and will be retried");
             self.board.change(|status| status.backup_fault = fault);
         }
     }
@@ -73,38 +73,39 @@ impl Work {
                 return Err(error);
             }
         };
-        // The manifest makes it a backup, and writing the parts may have taken minutes.
+        // Writing the manifest commits the backup, and writing the parts may have taken minutes.
         self.fence().await;
         let backup = upload.complete(manifest).await?;
         self.made(&backup, begun_ms);
         Ok(backup)
     }
 
-    /// Reads a backup again, and removes older ones. Returns how it is damaged, if it is.
+    /// Reads a backup back to verify it, then prunes older ones. Returns a description of the damage if the backup is
+    /// corrupt.
     async fn check(&self, backup: &Backup) -> Result<Option<String>, Failure> {
         let target = place::ready(&self.schedule).await?;
         let keys = place::keys(&self.source)?;
         let name = &backup.manifest.name;
         match verify(&target, backup, &keys, |_, _| ()).await {
             Ok(_) => {}
-            Err(error) if error.is_damage() => return Ok(Some(format!("the newest one can't be restored: {error}"))),
-            Err(error) => return Err(format!("the newest one can't be read again: {error}").into()),
+            Err(error) if error.is_damage() => return Ok(Some(format!("the latest backup cannot be restored: {error}"))),
+            Err(error) => return Err(format!("the latest backup cannot be read back: {error}").into()),
         }
         let ms = backup.manifest.about.time_ms;
         self.board.change(|status| status.verified_ms = Some(ms));
-        tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was made and verified");
+        tracing::info!(backup = name, bytes = backup.sealed_bytes, "a scheduled backup was created and verified");
         let removed = self.remove_old(&target, &keys, Some(name)).await;
-        removed.map_err(|error| format!("old ones can't be removed: {error}"))?;
+        removed.map_err(|error| format!("old backups cannot be removed: {error}"))?;
         Ok(None)
     }
 
-    /// Removes old backups before there is a new one: where they take all the room, there never will be. Only while the newest,
-    /// which stays, is known to be whole.
+    /// Prunes old backups before a new one is created, because a full target could otherwise never take a new one. Does
+    /// so only if the latest backup, which is kept, has been verified.
     pub(super) async fn make_room(&self, target: &Target, keys: &KeyRing) {
         if self.is_newest_verified()
             && let Err(error) = self.remove_old(target, keys, None).await
         {
-            tracing::warn!(%error, place = self.schedule.to, "old backups were not removed");
+            tracing::warn!(%error, place = self.schedule.to, "failed to remove old backups");
         }
     }
 
@@ -117,7 +118,7 @@ impl Work {
             tracing::info!(name = removed.name, why = removed.why, "an old backup was removed");
         }
         for refused in &pruned.refused {
-            tracing::info!(name = refused.name, why = refused.why, "an old backup stays: its place does not delete it");
+            tracing::info!(name = refused.name, why = refused.why, "an old backup was kept because the backup target did not delete it");
         }
         Ok(())
     }
@@ -127,7 +128,7 @@ impl Work {
         self.board.change(|status| {
             status.newest = Some(backup.manifest.name.clone());
             status.newest_ms = Some(about.time_ms);
-            // The log before it is shipped all the same: it leads to the moments between the backups.
+            // The log before this backup is still shipped, to allow restoring to points between the backups.
             if status.saved_ms.is_none() {
                 (status.saved_index, status.saved_ms) = (about.index, Some(about.time_ms));
                 status.complete_ms = Some(begun_ms);
@@ -137,7 +138,7 @@ impl Work {
     }
 }
 
-/// Writes every part; returns the manifest, which comes last.
+/// Writes every part and returns the manifest, which is the last object.
 async fn write_parts(upload: &mut Upload, packed: &mut Packed) -> Result<woad_backup::Object, Failure> {
     let mut manifest = None;
     while let Some(frame) = packed.recv().await {

@@ -1,4 +1,5 @@
-//! Follows the schedule in the cluster's settings: the node that leads runs it, the others keep the log until it is saved.
+//! Follows the backup schedule in the cluster settings. The leader runs the schedule; the other nodes retain the log
+//! until it is saved.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -17,12 +18,12 @@ use super::status::{Board, keep};
 use crate::leadership::Leadership;
 use crate::store::Member;
 
-/// Time between two looks at the settings and at who leads.
+/// The interval between checks of the settings and of leadership.
 const LOOK: Duration = Duration::from_millis(500);
-/// Time between two questions to the node that runs the schedule.
+/// The interval between status queries to the node that runs the schedule.
 const ASK: Duration = Duration::from_secs(5);
 
-/// Follows the schedule until it is dropped.
+/// Follows the backup schedule until it is dropped.
 pub struct Keeper {
     stop: CancellationToken,
     runtime: Option<Runtime>,
@@ -38,7 +39,7 @@ struct Follow {
 }
 
 impl Keeper {
-    /// Starts on a runtime of its own: a disk that hangs must not hold the threads of requests.
+    /// Starts the scheduler on its own runtime, so that a hung disk cannot block request threads.
     pub(super) fn start(
         member: Arc<dyn Member>,
         source: BackupSource,
@@ -62,7 +63,7 @@ impl Drop for Keeper {
     fn drop(&mut self) {
         self.stop.cancel();
         if let Some(runtime) = self.runtime.take() {
-            // What is under way counts for nothing unless it is complete.
+            // Work in progress can be abandoned, because it has no effect until it is complete.
             runtime.shutdown_background();
         }
     }
@@ -95,7 +96,7 @@ impl Follow {
                     self.ask().await;
                 }
             } else if runner.as_ref().is_none_or(|runner| runner.schedule != schedule) {
-                // The old one stops first.
+                // Stop the old runner first.
                 drop(runner.take());
                 let (source, control) = (self.source.clone(), self.member.control());
                 let (store, board) = (self.store.clone(), Arc::clone(&self.board));
@@ -112,7 +113,7 @@ impl Follow {
         self.member.health().leader.is_some_and(|leader| leader != self.member.control().status().node.0)
     }
 
-    /// The schedule, and what is known of restore drills; `None`: they can't be read now.
+    /// Reads the schedule and the results of restore drills. Returns `None` if they cannot be read now.
     async fn settings(&self) -> Option<(Option<BackupSchedule>, Drills)> {
         let request = Request::new("job:backup");
         let read = self
@@ -121,7 +122,7 @@ impl Follow {
         read.await.ok().map(|done| done.answer)
     }
 
-    /// Asks who runs the schedule how it is getting on.
+    /// Fetches the backup status from the node that runs the schedule.
     async fn ask(&self) {
         let answers = Question::BackupStatus.ask(&*self.member.control()).await;
         let told = answers.iter().filter_map(|(_, text)| serde_json::from_str::<BackupStatus>(text).ok());

@@ -1,10 +1,10 @@
-//! Metrics of backups.
+//! Backup metrics.
 
 use prometheus::core::Collector;
 use prometheus::{IntGauge, IntGaugeVec, Opts};
 use woad_admin::BackupStatus;
 
-/// The schedule in numbers, the same at every node.
+/// Metrics of the backup schedule, with the same values on every node.
 #[derive(Clone, Debug)]
 pub struct BackupMetrics {
     verified: IntGauge,
@@ -15,36 +15,36 @@ pub struct BackupMetrics {
 }
 
 impl BackupMetrics {
-    /// Nothing is known yet.
+    /// Creates the metrics with zero values.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
         let verified = IntGauge::new(
             "woad_backup_verified_timestamp_seconds",
-            "How old the state is in the newest backup that was read again and found whole, since the Unix epoch; 0: none.",
+            "Unix time of the state in the latest backup that was read back and verified; 0 if there is none.",
         )?;
         let saved = IntGauge::new(
             "woad_backup_saved_timestamp_seconds",
-            "When everything written was saved, since the Unix epoch: what came later is lost with all nodes; 0: never.",
+            "Unix time at which all writes were last saved; later writes are lost if all nodes are lost; 0 if never.",
         )?;
         let failing =
-            Opts::new("woad_backup_failing", "1 while full backups, or the log between them, can't be saved.");
+            Opts::new("woad_backup_failing", "1 while full backups, or the log between them, cannot be saved.");
         let failing = IntGaugeVec::new(failing, &["what"])?;
         let drilled = IntGauge::new(
             "woad_backup_drilled_timestamp_seconds",
-            "When the last restore drill of the cluster ended that succeeded, since the Unix epoch; 0: never.",
+            "Unix time at which the cluster's last successful restore drill finished; 0 if never.",
         )?;
         let not_proven = IntGauge::new(
             "woad_backup_not_proven",
-            "1 while the last restore drill failed, or none has come to its end for twice the time that is set.",
+            "1 if the last restore drill failed, or if none has finished for twice the configured interval.",
         )?;
         let metrics = Self { verified, saved, failing, drilled, not_proven };
         metrics.show(None);
         Ok(metrics)
     }
 
-    /// The collectors to register.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![

@@ -1,4 +1,4 @@
-//! Backups of this cluster, made by this node.
+//! Scheduled and on-demand backups of the cluster, created by this node.
 
 mod agenda;
 mod copy;
@@ -40,47 +40,46 @@ pub use keeper::Keeper;
 pub use metrics::BackupMetrics;
 pub(crate) use place::{PlaceError, ready as open_place};
 
-/// Makes backups from the node's own store.
+/// Creates backups from the node's own store.
 pub struct Backups {
     source: BackupSource,
     board: Arc<Board>,
     sights: Sights,
-    /// The node's data folder.
     data: PathBuf,
     watermarks: Watermarks,
 }
 
 impl Backups {
-    /// Nothing is done yet.
+    /// Creates the service without starting any work.
     #[must_use]
     pub fn new(source: BackupSource, options: &Options) -> Self {
         let (data, watermarks) = (options.data_dir.clone(), options.watermarks);
         Self { source, board: Arc::default(), sights: Sights::default(), data, watermarks }
     }
 
-    /// Follows the schedule in the cluster's settings until the keeper is dropped.
+    /// Starts the scheduler, which follows the backup schedule in the cluster settings until it is dropped.
     ///
     /// # Errors
-    /// When the system gives no threads.
+    /// When the scheduler's threads cannot be spawned.
     pub fn keep_schedule(&self, member: Arc<dyn Member>, metrics: BackupMetrics) -> std::io::Result<Keeper> {
         self.clear_drill();
         Keeper::start(member, self.source.clone(), Arc::clone(&self.board), metrics)
     }
 
-    /// What needs an operator.
+    /// Returns the backup problems that need an operator's attention.
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
         self.board.get().map(|status| status::findings(&status)).unwrap_or_default()
     }
 
-    /// How the schedule fares, for other nodes, if this one runs it.
+    /// Returns the backup status as JSON for other nodes, if this node runs the schedule.
     #[must_use]
     pub fn told_status(&self) -> Option<String> {
         let is_own = self.board.is_own.load(Ordering::Relaxed);
         serde_json::to_string(&self.board.get().filter(|_| is_own)?).ok()
     }
 
-    /// What this node sees at a place, for another node; the first time it only begins to look.
+    /// Returns what this node sees at a backup target, for another node. The first call only starts the probe.
     #[must_use]
     pub fn look_at(&self, place: &str) -> Option<String> {
         self.sights.answer(place)

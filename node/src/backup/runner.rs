@@ -1,4 +1,4 @@
-//! The schedule, run by the node that leads: full backups, and the log between them.
+//! Runs the backup schedule on the leader: full backups, and the log between them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,11 +20,11 @@ use super::place;
 use super::status::{Board, taken_over};
 use crate::leadership::Leadership;
 
-/// Longest time between two attempts to look at the place: until one succeeds, no log is saved either.
+/// The maximum delay between attempts to inspect the target. No log is saved until an attempt succeeds.
 const AGAIN: Duration = Duration::from_secs(30);
-/// Time between two attempts to have a quorum confirm this leader.
+/// The delay between attempts to have a quorum confirm this leader.
 const FENCE_RETRY: Duration = Duration::from_millis(250);
-/// Time between two attempts to ship the log after the quorum was lost.
+/// The delay between attempts to ship the log after the quorum was lost.
 const LAST_SHIPMENT_RETRY: Duration = Duration::from_secs(5);
 
 pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
@@ -45,7 +45,7 @@ pub(super) struct Work {
     pub(super) cluster: String,
     pub(super) node: u64,
     pub(super) board: Arc<Board>,
-    /// The end of the log behind the newest backup, as it was when that was found or made.
+    /// The end of the log after the latest backup, as of the time when that backup was found or created.
     pub(super) log: watch::Sender<LogEnd>,
 }
 
@@ -74,8 +74,8 @@ impl Runner {
         Self { schedule: kept, work, stop: stop.drop_guard() }
     }
 
-    /// Stops the schedule, and ships the rest of the log in the background, until that succeeds or the guard is dropped. For a
-    /// leader that has lost its quorum: no other node may be left to save its last entries.
+    /// Stops the schedule and ships the rest of the log in the background, until that succeeds or the guard is dropped.
+    /// Used by a leader that has lost its quorum, because no other node may be left to save its last entries.
     pub(super) fn stop_and_ship_log(self) -> DropGuard {
         let Self { work, stop, .. } = self;
         drop(stop);
@@ -98,8 +98,8 @@ impl Work {
         Duration::from_secs(self.schedule.ship_log_seconds.into())
     }
 
-    /// Waits until a quorum confirms that this node leads and that the schedule is unchanged. If that stays untrue, the keeper stops
-    /// this runner. Precedes every full backup and deletion at the backup target.
+    /// Waits until a quorum confirms that this node is the leader and that the schedule is unchanged. If that never
+    /// happens, the scheduler stops this runner. Precedes every full backup and every deletion at the backup target.
     pub(super) async fn fence(&self) {
         loop {
             let request = Request::new("job:backup");
@@ -117,7 +117,7 @@ impl Work {
             match aside(async move || work.look().await).await {
                 Ok(agenda) => break agenda,
                 Err(error) => {
-                    tracing::warn!(%error, place = self.schedule.to, "the place of the backups can't be used");
+                    tracing::warn!(%error, place = self.schedule.to, "the backup target cannot be used");
                     let fault = error.to_string();
                     self.board.change(|status| (status.backup_fault, status.log_fault) = (fault.clone(), fault));
                     tokio::time::sleep(AGAIN.min(self.ship_every())).await;
@@ -127,18 +127,18 @@ impl Work {
         tokio::join!(Arc::clone(&self).make_backups(agenda), self.ship_log());
     }
 
-    /// Finds out what is at the place, and what is to be done next.
+    /// Reads the contents of the target and plans the next step.
     async fn look(&self) -> Result<Agenda<Backup>, Failure> {
         let target = place::ready(&self.schedule).await?;
         if self.schedule.mark.is_empty() {
             self.note_mark(&target).await?;
-            // The schedule has changed by that, so the keeper ends this runner and starts another.
+            // This changed the schedule, so the scheduler will stop this runner and start a new one.
             std::future::pending::<()>().await;
         }
         let life = target.life(&self.cluster).await?.unwrap_or_default();
         let now = Instant::now();
         let Some(newest) = life.backups.last() else {
-            // What was known is of no use without a backup. A failure lasts until there is one.
+            // The previous status is meaningless without a backup. A failure stays reported until there is one.
             self.board.change(|status| {
                 (status.newest, status.newest_ms, status.verified_ms) = (None, None, None);
                 (status.saved_index, status.saved_ms, status.complete_ms) = (0, None, None);
@@ -153,25 +153,25 @@ impl Work {
             status.newest_ms = Some(about.time_ms);
             (status.saved_index, status.saved_ms) = (saved.index, Some(saved.ms));
         });
-        // However wrong a clock was when it was made, the next one comes within one interval.
+        // The next backup is due within one interval, however wrong the clock was when the latest one was created.
         let age = self.control.status().clock.0.saturating_sub(about.time_ms);
         let due = self.every().saturating_sub(Duration::from_millis(age));
         let unchecked = (!self.is_newest_verified()).then(|| newest.clone());
         if unchecked.is_none() && !due.is_zero() {
-            // Else the next step tells by itself whether it still fails.
+            // Otherwise the next step shows whether the failure persists.
             self.board.change(|status| status.backup_fault.clear());
         }
-        // The schedule may be new, and keep fewer because the place is full.
+        // The schedule may have been changed to keep fewer backups because the target is full.
         self.make_room(&target, &place::keys(&self.source)?).await;
         Ok(Agenda::new(self.every(), now + due, unchecked, now))
     }
 
-    /// Whether the newest backup was read again and found whole, by this node or the one that led before.
+    /// Returns whether the latest backup has been verified, by this node or by the previous leader.
     pub(super) fn is_newest_verified(&self) -> bool {
         self.board.get().is_some_and(|status| status.verified_ms.is_some() && status.verified_ms == status.newest_ms)
     }
 
-    /// Notes by what the place is known again.
+    /// Records the target's marker in the settings, so that the target can be recognised later.
     async fn note_mark(&self, target: &Target) -> Result<(), Failure> {
         let mark = target.mark().await?.unwrap_or_default();
         let place = &self.schedule.to;

@@ -1,4 +1,4 @@
-//! The log between two full backups, saved in pieces.
+//! Ships the log between two full backups to the target, in segments.
 //!
 //! Segments need no confirmation by a quorum: they hold only committed entries, which every later leader has too, and segments may
 //! overlap. Without a quorum, this node's disk may be the only copy of the last acknowledged writes.
@@ -13,7 +13,7 @@ use super::place;
 use super::runner::{Failure, Work};
 use super::status::wall_ms;
 
-/// Plain bytes of a piece of log at most.
+/// The maximum plaintext size of a log segment.
 const SEGMENT: usize = 16 * 1024 * 1024;
 
 impl Work {
@@ -24,7 +24,7 @@ impl Work {
         }
     }
 
-    /// Ships the entries that are not saved yet, if there is a backup that they follow. Returns `false` if that failed.
+    /// Ships the entries that are not saved yet, if there is a backup for them to follow. Returns `false` on failure.
     pub(super) async fn ship_unsaved(&self) -> bool {
         let saved = self.board.get().unwrap_or_default();
         if saved.newest.is_none() {
@@ -38,7 +38,7 @@ impl Work {
                 status.complete_ms = Some(begun_ms);
             }),
             Err(error) => {
-                tracing::warn!(%error, place = self.schedule.to, "the log is not saved; it is tried again");
+                tracing::warn!(%error, place = self.schedule.to, "saving the log failed and will be retried");
                 self.board.change(|status| status.log_fault = error.to_string());
                 return false;
             }
@@ -52,9 +52,9 @@ impl Work {
         Ok(current.answer.as_ref() == Some(&self.schedule))
     }
 
-    /// Ships everything after an entry. Returns `false` if it stopped early because the schedule has changed.
+    /// Ships all entries after index `after`. Returns `false` if it stopped early because the schedule changed.
     async fn ship(&self, mut after: u64, mut time_ms: u64) -> Result<bool, Failure> {
-        // Also when there is nothing to ship: a disk that is gone is told before it is needed.
+        // Checked even if there is nothing to ship, so that a missing disk is reported before it is needed.
         let target = place::ready(&self.schedule).await?;
         loop {
             let piece = match self.source.log(after, SEGMENT).await {
@@ -94,7 +94,7 @@ impl Work {
     }
 
     fn about(&self, piece: &LogCopy, before_ms: u64) -> SegmentAbout {
-        // Entries without a transaction have no time of their own.
+        // Entries without a transaction have no timestamp of their own.
         let (first_ms, last_ms) = piece.times_ms.unwrap_or((before_ms, before_ms));
         SegmentAbout {
             cluster: self.cluster.clone(),

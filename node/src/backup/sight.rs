@@ -1,4 +1,4 @@
-//! Whether all nodes see the same place: any of them may have to run the schedule.
+//! Checks that all nodes see the same backup target, because any of them may have to run the schedule.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,38 +12,38 @@ use woad_identity::settings::BackupSchedule;
 
 use super::{copy, place};
 
-/// How long nodes are waited for.
+/// How long to wait for the other nodes.
 const LONGEST: Duration = Duration::from_secs(20);
-/// Between two questions to the same nodes.
+/// The interval at which the other nodes are polled.
 const AGAIN: Duration = Duration::from_millis(100);
 
-/// A question to another node.
+/// A request to another node to probe a backup target.
 #[derive(Serialize, Deserialize)]
 struct Question {
     to: String,
     credentials_file: String,
-    /// Makes each attempt another question: the operator may have mended what the last one found.
+    /// Makes each attempt a distinct request, because the operator may have fixed the problem that the last one found.
     attempt: String,
 }
 
-/// What a node finds at a backup place: its mark, or why it can't be read.
+/// The outcome of a node's probe of a backup target: the marker, or the reason why it cannot be read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Sight {
-    /// It is still looking.
+    /// The probe is still running.
     Looking,
-    /// Its mark, if there is one.
+    /// The target's marker, if there is one.
     Mark(Option<String>),
-    /// Why it can't be used.
+    /// The reason why the target cannot be used.
     Fault(String),
 }
 
-/// Recent answers of this node.
+/// This node's recent probe outcomes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sights(Arc<Mutex<HashMap<String, (Instant, Sight)>>>);
 
 impl Sights {
-    /// Answers a question about a place; the first time it only begins to look.
+    /// Responds to a probe request. The first call only starts the probe.
     pub(super) fn answer(&self, question: &str) -> Option<String> {
         let asked: Question = serde_json::from_str(question).ok()?;
         let runtime = tokio::runtime::Handle::try_current().ok()?;
@@ -67,10 +67,10 @@ impl Sights {
     }
 }
 
-/// Marks the place if it is new, and makes sure that all nodes that answer see the same one.
+/// Writes a marker to the target if it is new, and checks that all responding nodes see the same marker.
 pub(super) async fn agree(control: &dyn ClusterControl, schedule: &BackupSchedule) -> Result<(), String> {
     let mark = place::make_mark(schedule).await.map_err(|error| error.to_string())?;
-    let attempt = copy::random().map_err(|_| "the system has no randomness")?;
+    let attempt = copy::random().map_err(|_| "the system's random number generator is unavailable")?;
     let question = Question {
         to: schedule.to.clone(),
         credentials_file: schedule.credentials_file.clone(),
@@ -94,11 +94,11 @@ fn same(mark: &str, place: &str, node: u64, sight: &Sight) -> Result<(), String>
     match sight {
         Sight::Mark(Some(found)) if found == mark => Ok(()),
         Sight::Mark(_) => Err(format!(
-            "{place} is another folder on node {node}. All nodes need the same one, over the network, because any of them may \
-             have to make the backups"
+            "{place} is a different directory on node {node}. All nodes must share the same directory over the \
+             network, because any of them may have to create the backups"
         )),
-        Sight::Fault(why) => Err(format!("node {node} can't use it: {why}")),
-        Sight::Looking => Err(format!("node {node} gets no answer from {place}")),
+        Sight::Fault(why) => Err(format!("node {node} cannot use the backup target: {why}")),
+        Sight::Looking => Err(format!("node {node} gets no response from {place}")),
     }
 }
 

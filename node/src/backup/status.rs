@@ -1,4 +1,4 @@
-//! How the schedule of backups is getting on.
+//! The status of scheduled backups.
 
 use std::sync::atomic::AtomicBool;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -9,25 +9,27 @@ use raft_store_core::health::Finding;
 use woad_admin::BackupStatus;
 use woad_identity::settings::Drills;
 
-/// This machine's clock, ms.
+/// Returns this machine's wall-clock time, in ms.
 pub(super) fn wall_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or_default()
 }
 
-/// What to keep of the log until it is saved: everything up to the limit while nobody knows what is.
+/// Returns which part of the log to retain until it is saved. While the saved index is unknown, that is everything, up
+/// to the limit.
 pub(super) fn keep(status: Option<&BackupStatus>, at_most: u64) -> KeepLog {
     KeepLog { after: status.map_or(0, |status| status.saved_index), at_most }
 }
 
-/// How a node begins that takes over the schedule, or follows a new one. What was known of the place still holds, also while the
-/// place does not answer; a failure lasts until this node has saved something itself, so that an alert does not begin anew.
+/// Returns the initial status of a node that takes over the schedule or starts a new one. Existing knowledge about the
+/// same target is kept, even while the target is unreachable. A failure stays reported until this node has saved
+/// something itself, so that an alert does not restart.
 pub(super) fn taken_over(told: Option<BackupStatus>, node: u64, place: &str) -> BackupStatus {
     let told = told.filter(|told| told.place == place).unwrap_or_default();
     BackupStatus { node, place: place.to_owned(), ..told }
 }
 
-/// What needs an operator.
+/// Returns the problems that need an operator's attention.
 pub(super) fn findings(status: &BackupStatus) -> Vec<Finding> {
     let seconds = status.failing_since_ms.map(|since| wall_ms().saturating_sub(since) / 1000);
     let finding = |code, what, remedy: &str| Finding { code, node: None, what, remedy: remedy.to_owned(), seconds };
@@ -35,34 +37,34 @@ pub(super) fn findings(status: &BackupStatus) -> Vec<Finding> {
     let backup = (!status.backup_fault.is_empty()).then(|| {
         finding(
             "backup-failing",
-            format!("full backups fail: {}", status.backup_fault),
-            "it is tried again by itself; see \"A backup fails\" in docs/runbook.md",
+            format!("full backups are failing: {}", status.backup_fault),
+            "the backup is retried automatically; see \"A backup fails\" in docs/runbook.md",
         )
     });
     let log = (!status.log_fault.is_empty()).then(|| {
         finding(
             "log-not-saved",
-            format!("the log can't be saved at {place}: {}", status.log_fault),
-            "what is written now would be lost with all nodes; see \"A backup fails\" in docs/runbook.md",
+            format!("the log cannot be saved to {place}: {}", status.log_fault),
+            "new writes would be lost if all nodes were lost; see \"A backup fails\" in docs/runbook.md",
         )
     });
     let drill = (!status.drill_fault.is_empty()).then(|| Finding {
-        // Since when is not known: drills are far between.
+        // The start of the failure is unknown, because drills are infrequent.
         seconds: None,
         ..finding(
             "backup-not-proven",
             format!("the newest backup may not be restorable: {}", status.drill_fault),
-            "a restore drill is tried again by itself; see \"A restore drill fails\" in docs/runbook.md",
+            "the restore drill is retried automatically; see \"A restore drill fails\" in docs/runbook.md",
         )
     });
     backup.into_iter().chain(log).chain(drill).collect()
 }
 
-/// The status, shared by those who work on it.
+/// The backup status, shared between the backup tasks.
 #[derive(Debug, Default)]
 pub(super) struct Board {
     status: Mutex<Option<BackupStatus>>,
-    /// Whether this node runs the schedule; else the status is what another node told.
+    /// Whether this node runs the schedule. Otherwise the status was reported by another node.
     pub(super) is_own: AtomicBool,
 }
 
@@ -75,7 +77,7 @@ impl Board {
         *self.status.lock() = status;
     }
 
-    /// Adds what all nodes know of restore drills.
+    /// Records the cluster-wide results of restore drills.
     pub(super) fn note_drills(&self, drills: &Drills) {
         if let Some(status) = &mut *self.status.lock() {
             status.drilled_ms = drills.succeeded_ms;
@@ -83,7 +85,7 @@ impl Board {
         }
     }
 
-    /// Changes what is there.
+    /// Applies `change` to the status, and tracks when a failure began.
     pub(super) fn change(&self, change: impl FnOnce(&mut BackupStatus)) {
         let mut held = self.status.lock();
         let status = held.get_or_insert_default();
@@ -108,7 +110,7 @@ mod tests {
         let next = taken_over(Some(told.clone()), 2, "/backups");
         assert_eq!((next.node, next.newest.as_deref()), (2, Some("b")));
         assert_eq!(keep(Some(&next), 9), KeepLog { after: 70, at_most: 9 });
-        // Nobody knows yet what another place has.
+        // Nothing is known yet about the contents of a different target.
         let moved = taken_over(Some(told), 2, "/elsewhere");
         assert_eq!(keep(Some(&moved), 9), KeepLog { after: 0, at_most: 9 });
         assert_eq!(keep(None, 9), KeepLog { after: 0, at_most: 9 });

@@ -1,16 +1,16 @@
-//! A place with backups and log, for unit tests.
+//! A backup target with backups and log segments, for unit tests.
 
 use woad_backup::{About, BackupKey, KeyRing, Life, Packer, SegmentAbout, Target, Upload, pack_segment};
 
 const CLUSTER: &str = "c";
 
-/// What signs them.
+/// Returns the key ring that seals the test backups.
 pub(crate) fn keys() -> KeyRing {
     KeyRing { sealing: BackupKey::from_secret(&[1; 32]).unwrap(), earlier: Vec::new() }
 }
 
-/// What a cluster has saved: backups by their last log entry and its time in ms, and pieces of the log by their first and last
-/// entry and the time of that.
+/// Creates a target and returns the incarnation saved in it. Each of `backups` is a last log index with its time in ms.
+/// Each of `log` is a segment's first index, last index and the time of its last entry.
 pub(crate) async fn saved(backups: &[(u64, u64)], log: &[(u64, u64, u64)]) -> Life {
     let folder = tempfile::tempdir().unwrap();
     let target = Target::open(&folder.path().to_str().unwrap().parse().unwrap(), None).unwrap();

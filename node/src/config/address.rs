@@ -1,11 +1,11 @@
-//! Addresses to listen on, as an operator writes them.
+//! Parsing of listen addresses in the configuration.
 
 use std::borrow::Cow;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 
 use serde::{Deserialize, Deserializer, de};
 
-/// One address with its port.
+/// An IP address with its port.
 struct Address(SocketAddr);
 
 impl<'de> Deserialize<'de> for Address {
@@ -14,30 +14,30 @@ impl<'de> Deserialize<'de> for Address {
     }
 }
 
-/// For a key that is an address.
+/// Deserializes a key that holds one address.
 pub(super) fn one<'de, D: Deserializer<'de>>(from: D) -> Result<SocketAddr, D::Error> {
     Address::deserialize(from).map(|Address(address)| address)
 }
 
-/// For a key that may be one.
+/// Deserializes a key that holds an optional address.
 pub(super) fn optional<'de, D: Deserializer<'de>>(from: D) -> Result<Option<SocketAddr>, D::Error> {
     one(from).map(Some)
 }
 
-/// For a key that is a list of them.
+/// Deserializes a key that holds a list of addresses.
 pub(super) fn several<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<SocketAddr>, D::Error> {
     Ok(Vec::<Address>::deserialize(from)?.into_iter().map(|Address(address)| address).collect())
 }
 
 fn parse(text: &str) -> Result<SocketAddr, String> {
     let text = text.trim();
-    text.parse().map_err(|_| format!("`{text}` is no address:port{}", advice(text)))
+    text.parse().map_err(|_| format!("`{text}` is not an address:port{}", advice(text)))
 }
 
-/// What was meant, as far as that can be told.
+/// Returns a hint at the intended address, to be appended to the error message.
 fn advice(text: &str) -> String {
     if let Ok(address) = text.trim_matches(['[', ']']).parse::<IpAddr>() {
-        return format!("; it lacks the port, as in {}", SocketAddr::new(address, 8443));
+        return format!("; add the port, as in {}", SocketAddr::new(address, 8443));
     }
     let Some((host, port)) = text.rsplit_once(':') else { return ", such as 127.0.0.1:8443".to_owned() };
     let Ok(port) = port.parse::<u16>() else { return ", such as 127.0.0.1:8443".to_owned() };
@@ -45,8 +45,8 @@ fn advice(text: &str) -> String {
         "" | "*" | "::" => format!("; for all addresses write [::]:{port}"),
         "localhost" => format!("; write 127.0.0.1:{port}"),
         host => match host.parse::<Ipv6Addr>() {
-            Ok(address) => format!("; an IPv6 address stands in brackets: [{address}]:{port}"),
-            Err(_) => "; names are not looked up: write an address of this machine".to_owned(),
+            Ok(address) => format!("; enclose an IPv6 address in brackets: [{address}]:{port}"),
+            Err(_) => "; host names are not resolved: use an IP address of this machine".to_owned(),
         },
     }
 }
@@ -63,7 +63,7 @@ mod tests {
             (":8443", "; for all addresses write [::]:8443"),
             ("*:7443", "; for all addresses write [::]:7443"),
             ("localhost:8443", "; write 127.0.0.1:8443"),
-            ("iam.example.org:8443", "; names are not looked up: write an address of this machine"),
+            ("iam.example.org:8443", "; host names are not resolved: use an IP address of this machine"),
             ("127.9.1.1", "; it lacks the port, as in 127.9.1.1:8443"),
             ("[2001:db8::1]", "; it lacks the port, as in [2001:db8::1]:8443"),
             ("2001:db8::1:8443", "; it lacks the port, as in [2001:db8::1:8443]:8443"),

@@ -8,24 +8,26 @@ use serde::{Deserialize, Serialize};
 
 use super::{Https, Report, address};
 
-/// Certificates by which people, their proxies and hosts of the grid prove who they are.
+/// Client certificates with which users, their proxies and grid hosts authenticate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Certificates {
-    /// Folder with the authorities whose certificates count, as the IGTF's packages install it: certificates, revocation
-    /// lists and signing policies. Looked at again every few seconds.
+    /// Directory of trusted CAs, as the IGTF packages install it: certificates, revocation lists and signing policies.
+    /// It is checked for changes every few seconds.
     pub authorities: PathBuf,
-    /// Addresses of https listeners that ask browsers for a certificate, each `address:port`. People sign in there by
-    /// certificate, and link theirs. Each realm that wants this needs `host:port` among its hosts.
+    /// Addresses of HTTPS listeners that request a client certificate from browsers, each `address:port`. Users sign in
+    /// with a certificate there, and link certificates to their account. Each realm that uses this needs `host:port`
+    /// among its hosts.
     #[schemars(with = "Vec<String>")]
     #[serde(deserialize_with = "address::several")]
     pub listen: Vec<SocketAddr>,
-    /// The port by which browsers reach these listeners, where something in front of this node forwards another one.
+    /// The port at which browsers reach these listeners, if something in front of this node forwards from a different
+    /// port.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_port: Option<u16>,
-    /// Believe the proxies in `https.trusted_proxies` about client certificates too. They have to set `X-SSL-Client-Cert` in
-    /// every request, or remove it: nginx does with `proxy_set_header X-SSL-Client-Cert $ssl_client_escaped_cert`. Each
-    /// certificate is judged by this node.
+    /// Also trust the proxies in `https.trusted_proxies` to forward client certificates. They must set or remove
+    /// `X-SSL-Client-Cert` in every request; in nginx, use `proxy_set_header X-SSL-Client-Cert
+    /// $ssl_client_escaped_cert`. This node still validates each certificate.
     pub forwarded: bool,
 }
 
@@ -37,13 +39,13 @@ impl Default for Certificates {
 }
 
 impl Certificates {
-    /// Whether anybody can present a certificate to this node's pages.
+    /// Returns whether users can present a certificate to this node's pages.
     #[must_use]
     pub fn sign_people_in(&self) -> bool {
         !self.listen.is_empty() || self.forwarded
     }
 
-    /// The port at which browsers are asked for a certificate; `None`: the one at which they see the other pages.
+    /// Returns the port at which browsers are asked for a certificate, or `None` if it is the port of the other pages.
     #[must_use]
     pub fn port(&self) -> Option<u16> {
         self.public_port.or_else(|| self.listen.first().map(SocketAddr::port))
@@ -53,20 +55,20 @@ impl Certificates {
         self.check_authorities(report);
         for address in &self.listen {
             if address.port() == 0 {
-                report.error("certificates.listen", format!("{address} names no port"));
+                report.error("certificates.listen", format!("{address} has no port"));
             } else {
                 report.info("certificates.listen", format!("https://{address}"));
             }
         }
         if !self.listen.is_empty() && https.plain {
             report
-                .error("certificates.listen", "needs https.certificate and https.key; with https.plain use forwarded");
+                .error("certificates.listen", "requires https.certificate and https.key; with https.plain, use certificates.forwarded");
         }
         if self.public_port == Some(0) {
-            report.error("certificates.public_port", "0 is no port");
+            report.error("certificates.public_port", "0 is not a valid port");
         }
         if self.forwarded && https.trusted_proxies.is_empty() {
-            report.error("certificates.forwarded", "believes nobody: name the proxies in https.trusted_proxies");
+            report.error("certificates.forwarded", "has no trusted proxies: list them in https.trusted_proxies");
         }
     }
 
@@ -75,7 +77,7 @@ impl Certificates {
         let folder = self.authorities.display();
         match std::fs::read_dir(&self.authorities) {
             Ok(_) => report.info(KEY, folder.to_string()),
-            // Who has no VO and signs nobody in by certificate needs none.
+            // A node without VOs and without certificate sign-in needs no CA directory.
             Err(error)
                 if self.authorities == Self::default().authorities
                     && !self.sign_people_in()

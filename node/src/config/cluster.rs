@@ -8,19 +8,19 @@ use serde::{Deserialize, Serialize};
 use super::{Report, SecretText};
 use crate::config::read_bounded;
 
-/// What the node needs to become, or to be, a member of a cluster.
+/// The credentials that the node needs to join a cluster and to be a member of it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Cluster {
-    /// File that holds the cluster key, apart from the data it opens. Default: a file in `node.data_dir`, written when
-    /// the cluster is made or joined.
+    /// File that holds the cluster key, to keep it separate from the data it decrypts. Default: a file in
+    /// `node.data_dir`, written when the cluster is created or joined.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key_file: Option<PathBuf>,
-    /// File with a join token (`woadctl token create join`). Used only while `node.data_dir` is empty; its mode must
-    /// not be wider than 0640.
+    /// File that contains a join token (`woadctl token create join`). Used only while `node.data_dir` is empty. Its
+    /// mode must be 0640 or stricter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub join_token_file: Option<PathBuf>,
-    /// The join token itself, for starts by environment.
+    /// The join token itself, for nodes that are configured through the environment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub join_token: Option<SecretText>,
 }
@@ -34,7 +34,7 @@ impl Cluster {
             report.error("cluster.join_token", "is empty");
         }
         if member {
-            // A token is used once: its file may be gone by the next start.
+            // A join token is used only once, so its file may be gone by the next start.
         } else if let Some(path) = &self.join_token_file
             && let Some(bytes) = report.secret_file("cluster.join_token_file", path)
             && bytes.trim_ascii().is_empty()
@@ -46,10 +46,10 @@ impl Cluster {
         }
     }
 
-    /// The configured join token, from wherever it is configured.
+    /// Returns the configured join token, from its file or from the inline setting.
     ///
     /// # Errors
-    /// When its file can't be read.
+    /// When the token file cannot be read.
     pub fn token(&self) -> std::io::Result<Option<SecretText>> {
         let Some(path) = &self.join_token_file else {
             return Ok(self.join_token.clone().map(|token| SecretText::new(token.reveal().trim().to_owned())));
@@ -68,8 +68,8 @@ fn check_key(path: &Path, report: &mut Report) {
             report.info(KEY, path.display().to_string());
         }
     } else if path.parent().is_some_and(|parent| parent.as_os_str().is_empty() || parent.is_dir()) {
-        report.info(KEY, format!("{} will be written when the cluster is made or joined", path.display()));
+        report.info(KEY, format!("{} will be written when the cluster is created or joined", path.display()));
     } else {
-        report.error(KEY, format!("{}: the folder above it does not exist", path.display()));
+        report.error(KEY, format!("{}: the parent directory does not exist", path.display()));
     }
 }

@@ -1,4 +1,4 @@
-//! Settings by environment: `WOAD_<SECTION>_<KEY>`.
+//! Settings from environment variables: `WOAD_<SECTION>_<KEY>`.
 
 use std::ffi::OsString;
 use std::sync::LazyLock;
@@ -10,50 +10,51 @@ use woad_admin::ShellVariable;
 
 use super::Config;
 
-/// What names of variables of ours begin with.
+/// The prefix of Woad's environment variables.
 pub const PREFIX: &str = "WOAD_";
 
-/// Names with our prefix that are no settings, beside those that [`ShellVariable`] lists: the path of the file itself, and
-/// what the test suites read.
+/// Variables with the prefix that are not settings, in addition to those in [`ShellVariable`]: the path of the
+/// configuration file, and variables that the test suites read.
 const NOT_SETTINGS: [&str; 6] =
     ["WOAD_CONFIG", "WOAD_REQUIRE_ALL", "WOAD_BIN_DIR", "WOAD_PYTHON", "WOAD_SOCKET", "WOAD_CACHE"];
 
-/// The schema of [`Config`] with every reference resolved, read once.
+/// The schema of [`Config`] with all references inlined, generated once.
 pub(crate) static SCHEMA: LazyLock<Json> = LazyLock::new(|| {
     let settings = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
     settings.into_generator().into_root_schema_for::<Config>().to_value()
 });
 
-/// One setting found in the environment.
+/// A setting found in the environment.
 #[derive(Clone, Debug)]
 pub(super) struct Setting {
-    /// The variable.
+    /// The name of the variable.
     pub(super) name: String,
-    /// Its section.
+    /// The configuration section.
     pub(super) section: String,
-    /// Its key.
+    /// The key within the section.
     pub(super) key: String,
-    /// Its value, of the type that the key wants if the text allows it.
+    /// The value, converted to the key's type if possible.
     pub(super) value: Value,
 }
 
-/// A variable that can't be used.
+/// An invalid environment variable.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Environment {
-    /// It names no setting.
-    #[error("{0} names no setting (see `woad config-reference`)")]
+    /// The variable matches no setting.
+    #[error("{0} is not a known setting (see `woad config-reference`)")]
     Unknown(String),
-    /// Its value isn't text.
+    /// The variable's value is not UTF-8.
     #[error("{0} is not UTF-8")]
     NotText(String),
 }
 
-/// Whether a variable with our prefix is read by other programs: a node may be started in a shell that tries the demo.
+/// Returns whether a variable with the prefix is meant for other programs. A node may be started from a shell that has
+/// the demo's variables.
 fn is_for_others(name: &str) -> bool {
     NOT_SETTINGS.contains(&name) || ShellVariable::ALL.iter().any(|variable| variable.name() == name)
 }
 
-/// All settings of an environment, by name; other programs' variables are left alone.
+/// Returns all settings in an environment, sorted by variable name. Variables of other programs are ignored.
 pub(super) fn settings(env: impl IntoIterator<Item = (OsString, OsString)>) -> Result<Vec<Setting>, Environment> {
     let mut found = Vec::new();
     for (name, text) in env {
@@ -69,7 +70,7 @@ pub(super) fn settings(env: impl IntoIterator<Item = (OsString, OsString)>) -> R
     Ok(found)
 }
 
-/// The variable that sets a key.
+/// Returns the name of the variable that sets a key.
 pub(crate) fn variable(section: &str, key: &str) -> String {
     format!("{PREFIX}{}_{}", section.to_uppercase(), key.to_uppercase())
 }
@@ -83,7 +84,7 @@ fn target(name: &str) -> Option<(String, String, &'static Json)> {
     })
 }
 
-/// Whether a key's schema admits a JSON type.
+/// Returns whether a key's schema allows a JSON type.
 pub(crate) fn admits(schema: &Json, kind: &str) -> bool {
     let of = |value: &Json| match value {
         Json::String(one) => one == kind,
@@ -96,13 +97,13 @@ pub(crate) fn admits(schema: &Json, kind: &str) -> bool {
         || nested.into_iter().any(|inner| admits(inner, kind))
 }
 
-/// A text as TOML, or as a string where it is none. A key that wants a string gets the text as it stands (a token of
-/// digits stays text), one that wants a list may be given its elements with commas or spaces between them. A line's end
-/// after it comes from the file that the variable was read from.
+/// Parses a variable's value as TOML, or takes it as a string if it is not valid TOML. A string key gets the text
+/// unchanged, so a token of digits stays a string. A list key also accepts elements separated by commas or spaces. A
+/// trailing newline is removed, because it comes from the file that the variable was read from.
 fn value(schema: &Json, text: &str) -> Value {
     let text = text.trim_end_matches(['\r', '\n']);
     let table = format!("value = {text}").parse::<toml::Table>().ok();
-    // Lines that follow would be other keys.
+    // Further lines would define other keys.
     let parsed = table.filter(|table| table.len() == 1).and_then(|mut table| table.remove("value"));
     let parsed = match parsed {
         Some(value) if value.is_str() || !admits(schema, "string") => value,

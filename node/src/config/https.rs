@@ -14,10 +14,10 @@ use woad_http::ForwardedHeader;
 use super::{Report, address};
 use crate::tls::pem;
 
-/// More addresses than a machine has interfaces to the outside.
+/// More listeners than a machine has external interfaces.
 const MAX_LISTENERS: usize = 16;
 
-/// Where people and programs reach the node.
+/// The listeners for users and clients.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Https {
@@ -25,33 +25,35 @@ pub struct Https {
     #[schemars(with = "Vec<String>")]
     #[serde(deserialize_with = "address::several")]
     pub listen: Vec<SocketAddr>,
-    /// PEM file with the server's certificate and those between it and its root. Read again within a second of a
-    /// change, and upon SIGHUP.
+    /// PEM file with the server certificate and its intermediate certificates. Reloaded within a second of a change,
+    /// and on SIGHUP.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub certificate: Option<PathBuf>,
-    /// PEM file with the certificate's private key. Its mode must not be wider than 0640.
+    /// PEM file with the certificate's private key. Its mode must be 0640 or stricter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<PathBuf>,
-    /// Serve plain HTTP instead. Only for listeners on loopback, or for those that only `trusted_proxies` may use.
+    /// Serve plain HTTP instead of HTTPS. Only for listeners on loopback, or for listeners that only `trusted_proxies`
+    /// may use.
     pub plain: bool,
-    /// Addresses (`10.0.0.7`) and networks (`10.0.0.0/24`) of proxies in front of this node. With `plain`, requests from
-    /// elsewhere to a listener that is not on loopback are answered 403. What they say of the client's address is believed.
+    /// IP addresses (`10.0.0.7`) and networks (`10.0.0.0/24`) of the proxies in front of this node. The client IP
+    /// address that they report is trusted. With `plain`, requests from other addresses to a listener that is not on
+    /// loopback are rejected with 403.
     #[schemars(with = "Vec<String>")]
     pub trusted_proxies: Vec<TrustedProxy>,
-    /// The header in which they say it: `x-forwarded-for` or `forwarded`. The other one is ignored: it would come from the
-    /// client.
+    /// The header in which trusted proxies report the client's IP address: `x-forwarded-for` or `forwarded`. The other
+    /// header is ignored, because it would come from the client.
     pub forwarded_header: Forwarded,
-    /// Connections from `trusted_proxies` begin with a header of the PROXY protocol, version 1 or 2: for proxies that pass on
-    /// bytes, so that TLS and client certificates stay with this node. It holds at all https listeners; connections from
-    /// elsewhere have no such header.
+    /// Expect a PROXY protocol header (version 1 or 2) on connections from `trusted_proxies`. Use this with
+    /// pass-through proxies, so that this node handles TLS and client certificates. It applies to all HTTPS listeners;
+    /// connections from other addresses have no such header.
     pub proxy_protocol: bool,
 }
 
-/// The header in which trusted proxies name the client.
+/// The header in which trusted proxies report the client's IP address.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Forwarded {
-    /// `X-Forwarded-For`, which every proxy knows.
+    /// `X-Forwarded-For`, which every proxy supports.
     #[default]
     XForwardedFor,
     /// `Forwarded` (RFC 7239).
@@ -85,7 +87,7 @@ impl Https {
     pub(super) fn check(&self, report: &mut Report) {
         self.check_addresses(report);
         if self.proxy_protocol && self.trusted_proxies.is_empty() {
-            report.error("https.proxy_protocol", "believes nobody: name the proxies in https.trusted_proxies");
+            report.error("https.proxy_protocol", "has no trusted proxies: list them in https.trusted_proxies");
         }
         if self.plain {
             self.check_plain(report);
@@ -97,14 +99,14 @@ impl Https {
     fn check_addresses(&self, report: &mut Report) {
         const KEY: &str = "https.listen";
         if self.listen.is_empty() {
-            report.error(KEY, "names no address");
+            report.error(KEY, "must list at least one address");
         }
         if self.listen.len() > MAX_LISTENERS {
-            report.error(KEY, format!("names more than {MAX_LISTENERS} addresses"));
+            report.error(KEY, format!("lists more than {MAX_LISTENERS} addresses"));
         }
         for address in &self.listen {
             if address.port() == 0 {
-                report.error(KEY, format!("{address} names no port"));
+                report.error(KEY, format!("{address} has no port"));
             } else {
                 report.info(KEY, format!("{}://{address}", if self.plain { "http" } else { "https" }));
             }
@@ -118,7 +120,7 @@ impl Https {
         }
         let open = self.listen.iter().find(|address| !address.ip().is_loopback());
         if let (Some(open), true) = (open, self.trusted_proxies.is_empty()) {
-            report.error(KEY, format!("{open} is not on loopback; name the proxies in https.trusted_proxies"));
+            report.error(KEY, format!("{open} is not on loopback; list the proxies in https.trusted_proxies"));
         }
     }
 
@@ -144,12 +146,12 @@ impl Https {
     }
 }
 
-/// An address or a network.
+/// An IP address or network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TrustedProxy(pub Network);
 
 impl TrustedProxy {
-    /// Whether the address is in the network. An IPv4 address seen through an IPv6 socket counts as IPv4.
+    /// Returns whether the address is in the network. An IPv4-mapped IPv6 address is treated as IPv4.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.contains(address)

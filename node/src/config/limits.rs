@@ -11,72 +11,74 @@ use super::Report;
 const MIN_CONNECTIONS: u32 = 16;
 /// More than a process has file descriptors for.
 const MAX_CONNECTIONS: u32 = 1_000_000;
-/// Some 40 KiB each with TLS: 160 MiB when all are open.
+/// About 40 KiB each with TLS, or 160 MiB when all are open.
 const DEFAULT_CONNECTIONS: u32 = 4096;
-/// A quarter: no one address can take what all others need.
+/// A quarter of the default, so that no single address can starve all others.
 const DEFAULT_CONNECTIONS_PER_SOURCE: u32 = 1024;
 
-/// Their memory is some 64 KiB each, and 1 MiB for the largest body.
+/// Each request takes about 64 KiB of memory, plus 1 MiB for the largest body.
 const DEFAULT_REQUESTS: u32 = 1024;
 /// Fewer would let one browser's requests starve the rest.
 const MIN_REQUESTS: u32 = 32;
-/// More would only wait.
+/// Further requests would only queue.
 const MAX_REQUESTS: u32 = 100_000;
-/// Less does not hold an empty node.
+/// Even an empty node does not fit in less.
 const MIN_MEMORY: u32 = 128;
 
-/// More is no limit.
+/// A higher value would be no limit in practice.
 const MAX_FAILURES: u32 = 1_000_000;
 
-/// With a single thread one sign-in would wait for another.
+/// Passwords cannot be hashed without at least one thread.
 const MIN_PASSWORD_THREADS: u32 = 1;
 /// More than any machine has cores for.
 const MAX_PASSWORD_THREADS: u32 = 256;
-/// Two cores' worth: sign-ins never take a larger machine, nor more than 38 MiB.
+/// Two cores, so that sign-ins never saturate a larger machine or use more than 38 MiB.
 const DEFAULT_PASSWORD_THREADS: u32 = 2;
-/// More would wait longer than a browser does.
+/// With a longer queue, requests would wait longer than a browser does.
 const MAX_PASSWORD_QUEUE: u32 = 10_000;
-/// A second or two of work for the default threads.
+/// One or two seconds of work for the default number of threads.
 const DEFAULT_PASSWORD_QUEUE: u32 = 64;
 
-/// Limits that a machine's size may ask to change. All others are constants (see the table of limits).
+/// Limits that may need adjusting to the size of the machine. All other limits are constants (see the table of limits).
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Limits {
-    /// Connections that the https listeners hold at once, some 40 KiB each. For a further one, that goes which has
-    /// asked for nothing yet or is idle longest; when all are being answered, the new one is closed.
+    /// Maximum number of open connections on the HTTPS listeners, about 40 KiB each. At the limit, a new connection
+    /// evicts one that has not sent a request yet or has been idle longest. If all connections are busy, the new one is
+    /// closed.
     pub connections: u32,
-    /// The same for connections from one IPv4 address or IPv6 /64. Addresses in `https.trusted_proxies` are
-    /// exempt; with `https.proxy_protocol` their connections count for the clients.
+    /// Maximum number of connections from one IPv4 address or IPv6 /64. Addresses in `https.trusted_proxies` are
+    /// exempt; with `https.proxy_protocol`, their connections are counted against the client's address.
     pub connections_per_source: u32,
-    /// Requests at https that are under way at once, from their heads to the last bytes of their answers; further ones
-    /// are answered 503 with `Retry-After`. Fewer while memory is short.
+    /// Maximum number of HTTPS requests in progress, counted from the request headers to the last byte of the response.
+    /// Further requests get 503 with `Retry-After`. The limit is lowered while memory is short.
     pub requests: u32,
     /// Memory that this process may use, in MiB. 0: the limit of its control group, or else the machine's memory.
-    /// Connections and requests are held to what fits.
+    /// Connections and requests are limited to what fits.
     pub memory_mib: u32,
-    /// Failed authentications (401) of one client, and of all names that nobody has, from one IPv4 address or IPv6 /64 at
-    /// once; further ones are answered 429, but not credentials that were right there lately. 0: no limit. Login forms
-    /// have limits of their own.
+    /// Burst of failed authentications (401) allowed from one IPv4 address or IPv6 /64, counted per client and together
+    /// for all unknown names. Further attempts get 429, except with credentials that were recently valid from that
+    /// address. 0: no limit. Login forms have their own limits.
     pub failures: u32,
-    /// How many more in each minute.
+    /// Failed authentications allowed per minute in addition to the burst in `failures`.
     pub failures_per_minute: u32,
-    /// Passwords that are hashed at once, 19 MiB and a core each.
+    /// Number of passwords that are hashed concurrently. Each takes 19 MiB and one core.
     pub password_threads: u32,
-    /// Requests that wait for a password to be hashed; further ones are answered 503.
+    /// Maximum number of requests that wait for password hashing. Further requests get 503.
     pub password_queue: u32,
-    /// Soft watermark of the disk that holds `node.data_dir`, in percent of it: with less free, on the leader or on most
-    /// of the nodes, what makes records is answered 507. What changes, ends or removes records goes on. Of percent and
-    /// bytes the smaller counts.
+    /// Soft watermark of the disk that holds `node.data_dir`, as a percentage of its size. With less free space on the
+    /// leader or on a majority of nodes, requests that create records get 507. Updates, revocations and deletions
+    /// continue to work. The smaller of the percentage and the byte value applies.
     pub disk_soft_percent: u8,
-    /// The same in bytes, for large disks.
+    /// Soft watermark in bytes, for large disks.
     pub disk_soft_bytes: u64,
-    /// Hard watermark, in percent of the disk: with less free the node is unready, does not lead, and releases its
-    /// reserve.
+    /// Hard watermark, as a percentage of the disk's size. With less free space, the node is not ready, does not act as
+    /// leader, and releases its reserve.
     pub disk_hard_percent: u8,
-    /// The same in bytes, for large disks.
+    /// Hard watermark in bytes, for large disks.
     pub disk_hard_bytes: u64,
-    /// Bytes of the reserve, a file `ballast` in `node.data_dir`; a fiftieth of the disk at most. 0: none.
+    /// Size of the disk reserve in bytes: the file `ballast` in `node.data_dir`, limited to 2% of the disk. 0: no
+    /// reserve.
     pub disk_reserve_bytes: u64,
 }
 
@@ -102,7 +104,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Where the disk counts as nearly full, and as full.
+    /// Returns the thresholds at which the disk is considered nearly full and full.
     #[must_use]
     pub const fn watermarks(&self) -> Watermarks {
         Watermarks {

@@ -1,4 +1,4 @@
-//! Reading the file and laying the environment over it.
+//! Loads the configuration file and applies environment overrides.
 
 use std::ffi::OsString;
 use std::io;
@@ -10,47 +10,47 @@ use toml::{Table, Value};
 use super::report::read_bounded;
 use super::{Config, env};
 
-/// The file that is read when none is named and it exists.
+/// The file that is read, if it exists, when none is specified.
 pub const DEFAULT_FILE: &str = "/etc/woad/woad.toml";
 
-/// Why there is no configuration. No message holds a value that may be secret.
+/// An error in loading the configuration. No message contains a value that may be secret.
 #[derive(Debug, thiserror::Error)]
 pub enum LoadError {
-    /// The file can't be read.
+    /// The file cannot be read.
     #[error("{}: {source}", path.display())]
     Read {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// The file isn't TOML, or has a key or value that a section does not know.
+    /// The file is not valid TOML, or has an unknown key or an invalid value.
     #[error("{}:{line}: {message}", path.display())]
     File {
-        /// The file.
+        /// The path of the file.
         path: PathBuf,
-        /// Line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// What is wrong there.
+        /// The description of the problem.
         message: String,
     },
-    /// A variable has a value that its key does not allow.
+    /// An environment variable has a value that is invalid for its key.
     #[error("{name}: {message}")]
     Variable {
-        /// The variable.
+        /// The name of the variable.
         name: String,
-        /// What is wrong with it.
+        /// The description of the problem.
         message: String,
     },
-    /// See [`env::Environment`].
+    /// An environment variable matches no setting or is not UTF-8.
     #[error(transparent)]
     Environment(#[from] env::Environment),
 }
 
-/// Loads the file, if one is named, and lays the environment over it.
+/// Loads the file, if one is given, and applies environment overrides.
 ///
 /// # Errors
-/// See [`LoadError`].
+/// When the file cannot be read, or the file or a variable is invalid.
 pub fn load(
     file: Option<&Path>,
     environment: impl IntoIterator<Item = (OsString, OsString)>,
@@ -79,7 +79,7 @@ fn read(path: &Path) -> Result<Table, LoadError> {
     let failed = |source| LoadError::Read { path: path.to_owned(), source };
     let bytes = read_bounded(path).map_err(failed)?;
     let text = woad_text_file::text(&bytes).map_err(|error| failed(io::Error::other(error)))?;
-    // Errors of the parser quote the line, which may hold a secret: only its number and the message are shown.
+    // Parser errors quote the line, which may contain a secret, so only the line number and the message are shown.
     let wrong = |error: toml::de::Error| {
         let upto = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
         let line = upto.bytes().filter(|byte| *byte == b'\n').count() + 1;
@@ -89,7 +89,7 @@ fn read(path: &Path) -> Result<Table, LoadError> {
     serde_path_to_error::deserialize::<_, Config>(parsed).map_err(|error| {
         let key = error.path().to_string();
         let mut fault = wrong(error.into_inner());
-        // A key that is not known is named by the message.
+        // For an unknown key, the message already contains its name.
         if let LoadError::File { message, .. } = &mut fault
             && !message.starts_with("unknown field")
             && key != "."

@@ -5,25 +5,25 @@ use serde::{Deserialize, Serialize};
 
 use super::Report;
 
-/// What the node writes to standard error. One event a line; no secret is ever written at any level.
+/// Logging to standard error, one event per line. Secrets are never logged, at any level.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Log {
-    /// `error`, `warn`, `info`, `debug` or `trace`; or by part: `warn,raft_store=debug`. Parts that are not named are at
-    /// `info`, or what is said for all.
+    /// `error`, `warn`, `info`, `debug` or `trace`, or levels by log target, such as `warn,raft_store=debug`. Targets
+    /// that are not listed use the general level, or `info` if there is none.
     pub level: String,
-    /// Shape of a line.
+    /// The format of log lines.
     pub format: Format,
 }
 
-/// Shape of a log line.
+/// The format of log lines.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Format {
-    /// One JSON object a line.
+    /// One JSON object per line.
     #[default]
     Json,
-    /// For reading at a terminal.
+    /// Human-readable text for a terminal.
     Text,
 }
 

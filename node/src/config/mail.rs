@@ -9,40 +9,41 @@ use zeroize::Zeroizing;
 
 use super::{Report, read_bounded};
 
-/// The mail server that Woad gives its mails to.
+/// The SMTP server through which Woad sends email.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Mail {
-    /// Its name, such as `smtp.example.org`.
+    /// The server's host name, such as `smtp.example.org`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
-    /// Its port. Default: 465 for `tls`, 587 for `starttls`, 25 for `none`.
+    /// The server's port. Default: 465 for `tls`, 587 for `starttls`, 25 for `none`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// How the connection is secured: `tls` from the start, `starttls` (nothing is sent without it), or `none`, for a server
-    /// on this machine. Its certificate is checked by this machine's authorities and by those of `outgoing.authorities`.
+    /// How the connection is secured: `tls` (implicit TLS), `starttls` (required; nothing is sent without it), or
+    /// `none`, for a server on this machine. The server's certificate is verified against this machine's CAs and those
+    /// in `outgoing.authorities`.
     pub security: MailSecurity,
-    /// Whom mails come from: `iam@example.org` or `Example <iam@example.org>`.
+    /// The sender of emails: `iam@example.org` or `Example <iam@example.org>`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// The user, if the server asks for one.
+    /// The user name, if the server requires authentication.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// File with this user's password; its mode must not be wider than 0640.
+    /// File that contains this user's password. Its mode must be 0640 or stricter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub password_file: Option<PathBuf>,
 }
 
-/// How the connection to a mail server is secured.
+/// How the connection to the SMTP server is secured.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum MailSecurity {
-    /// By TLS from the start.
+    /// Implicit TLS.
     #[default]
     Tls,
-    /// By TLS after `STARTTLS`.
+    /// TLS after `STARTTLS`.
     Starttls,
-    /// Not at all.
+    /// No encryption.
     None,
 }
 
@@ -50,18 +51,18 @@ impl Mail {
     pub(super) fn check(&self, report: &mut Report) {
         let Some(host) = &self.host else {
             if *self != Self::default() {
-                report.error("mail.host", "is missing: the name of the mail server");
+                report.error("mail.host", "is missing: the host name of the SMTP server");
             }
             return;
         };
         if self.from.is_none() {
-            report.error("mail.from", "is missing: whom mails come from, such as iam@example.org");
+            report.error("mail.from", "is missing: the sender of emails, such as iam@example.org");
         }
         if self.user.is_some() != self.password_file.is_some() {
-            report.error("mail.user", "and mail.password_file are set together, or neither is");
+            report.error("mail.user", "and mail.password_file must be set together");
         }
         if self.security == MailSecurity::None && self.user.is_some() {
-            report.error("mail.security", "is none: the password would travel as it is; choose tls or starttls");
+            report.error("mail.security", "is none: the password would be sent unencrypted; choose tls or starttls");
         }
         if let Some(path) = &self.password_file
             && let Some(bytes) = report.secret_file("mail.password_file", path)
@@ -85,10 +86,10 @@ impl Mail {
         })
     }
 
-    /// The mail server; `None`: there is none. Connects to nothing.
+    /// Builds the SMTP client without connecting. Returns `None` if no server is configured.
     ///
     /// # Errors
-    /// The key that is wrong, and why.
+    /// When a setting is invalid. The error holds its key and the reason.
     pub fn server(&self, authorities: Option<PathBuf>) -> Result<Option<MailServer>, (&'static str, String)> {
         let (Some(host), Some(from)) = (&self.host, &self.from) else { return Ok(None) };
         let login = match (&self.user, &self.password_file) {

@@ -1,7 +1,7 @@
-//! What an operator may set: one TOML file, then the environment over it.
+//! The node's configuration: one TOML file, overridden by environment variables.
 //!
-//! One struct a section. A key that no section knows stops the start, and so does a `WOAD_` variable that names none:
-//! a setting with a typing error must not be a setting that silently isn't there.
+//! Each section has its own struct. An unknown key prevents startup, and so does a `WOAD_` variable that matches no
+//! key, so that a misspelt setting is never silently ignored.
 
 mod address;
 mod certificates;
@@ -42,39 +42,42 @@ pub use secret::SecretText;
 pub use span::Span;
 pub use voms::Voms;
 
-/// Everything that can be set.
+/// The complete configuration of a node.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The node itself.
+    /// The node's data directory and debugging options.
     pub node: Node,
-    /// Where people and programs reach it.
+    /// The listeners for users and clients.
     pub https: Https,
-    /// Whose client certificates count.
+    /// Authentication with client certificates.
     pub certificates: Certificates,
-    /// Requests to servers that clients name: for the keys at their `jwks_uri`. They go to port 443 of public addresses alone,
-    /// so that nobody has this node talk to a server inside your own network.
+    /// Outgoing requests to servers that clients or administrators specify, such as a client's `jwks_uri`, webhooks and
+    /// identity providers. They are restricted to port 443 of public IP addresses, so that they cannot be used to make
+    /// this node contact a server in your internal network.
     pub outgoing: Outgoing,
-    /// The mail server that Woad gives its mails to: the same on every node, since the node that leads sends them. Without one
-    /// they wait, and `woadctl mail show` reads them.
+    /// The SMTP server through which Woad sends email. Configure the same server on every node, because the leader
+    /// sends the emails. Without a server, emails stay queued and can be read with `woadctl mail show`.
     pub mail: Mail,
-    /// Where clients of the grid get attribute certificates.
+    /// The listeners at which grid clients obtain attribute certificates.
     pub voms: Voms,
-    /// Where the other nodes reach it.
+    /// The listener for the other nodes.
     pub peer: Peer,
-    /// Where its operators and their monitoring reach it.
+    /// The listeners for operators and monitoring.
     pub operations: Operations,
-    /// What it needs to become, or to be, a member of a cluster.
+    /// The credentials that the node needs to join a cluster and to be a member of it.
     pub cluster: Cluster,
-    /// What it writes to standard error. Warnings and errors are written at once, other lines within 5 ms; a process that is
-    /// killed may lose these.
+    /// Logging to standard error. Warnings and errors are written immediately, other lines within 5 ms; those may be
+    /// lost if the process is killed.
     pub log: Log,
-    /// Limits that a machine's size may ask to change. All others are constants (see the table of limits).
+    /// Limits that may need adjusting to the size of the machine. All other limits are constants (see the table of
+    /// limits).
     pub limits: Limits,
 }
 
 impl Config {
-    /// Checks everything that can be known without starting: addresses, files and their modes, certificate and key.
+    /// Validates everything that can be checked without starting: addresses, files and their modes, certificate and
+    /// key.
     #[must_use]
     pub fn check(&self) -> Report {
         let mut report = Report::default();
@@ -93,13 +96,13 @@ impl Config {
         report
     }
 
-    /// The Unix socket of the operations listener.
+    /// Returns the path of the operations listener's Unix socket.
     #[must_use]
     pub fn socket(&self) -> std::path::PathBuf {
         self.operations.socket.clone().unwrap_or_else(|| self.node.data_dir.join("woad.sock"))
     }
 
-    /// Two listeners on one address could not both be opened.
+    /// Reports listeners that share an address, because only one of them could bind it.
     fn check_ports(&self, report: &mut Report) {
         let mut seen: Vec<(&str, std::net::SocketAddr)> = Vec::new();
         let https = self.https.listen.iter().map(|address| ("https.listen", *address));
@@ -107,7 +110,7 @@ impl Config {
         let certificates = self.certificates.listen.iter().map(|address| ("certificates.listen", *address));
         for (key, address) in https.chain(certificates).chain([("peer.listen", self.peer.listen)]).chain(operations) {
             if let Some((other, _)) = seen.iter().find(|(_, taken)| *taken == address) {
-                report.error(key, format!("{address} is taken by {other}"));
+                report.error(key, format!("{address} is already used by {other}"));
             }
             seen.push((key, address));
         }

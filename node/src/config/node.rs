@@ -7,25 +7,25 @@ use serde::{Deserialize, Serialize};
 
 use super::{Report, Span};
 
-/// A delay longer than this is a unit mixed up, not a slow disk.
+/// A longer delay indicates a mistaken unit rather than a slow disk.
 const MAX_FSYNC_DELAY: Span = Span(std::time::Duration::from_secs(1));
 
-/// The node itself.
+/// The node's data directory and debugging options.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Node {
-    /// Folder that holds everything this node keeps. Belongs to one process, one node and one cluster; created when
-    /// missing.
+    /// Directory that holds all of this node's data. It belongs to one process, one node and one cluster, and is
+    /// created if missing.
     pub data_dir: PathBuf,
-    /// Adds this to every flush to disk, to see on a fast disk what a slow one would do. For benchmarks and tests only.
+    /// Delay added to every flush to disk, to simulate a slow disk. For benchmarks and tests only.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub debug_fsync_delay: Option<Span>,
-    /// Lets the peer certificates that this node issues end after this time, to see them expire. For tests only; without
-    /// it, 90 days.
+    /// Lifetime of the peer certificates that this node issues, to observe their expiry. For tests only. Default: 90
+    /// days.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub debug_certificate_life: Option<Span>,
-    /// Builds a snapshot after this many bytes of log and keeps a quarter of it. For tests only; without it, 256 MiB
-    /// and 1 GiB.
+    /// Build a snapshot after this many bytes of log, and keep a quarter of that. For tests only. Default: 256 MiB and
+    /// 1 GiB.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub debug_snapshot_bytes: Option<u64>,
 }
@@ -42,7 +42,7 @@ impl Default for Node {
 }
 
 impl Node {
-    /// Whether the folder already belongs to a member.
+    /// Returns whether the data directory already belongs to a cluster member.
     pub(super) fn holds_member(&self) -> bool {
         matches!(raft_store::presence(&self.data_dir), Ok(raft_store::Presence::Member))
     }
@@ -52,18 +52,18 @@ impl Node {
         let path = self.data_dir.display();
         match std::fs::metadata(&self.data_dir) {
             Ok(meta) if meta.is_dir() => report.info(KEY, format!("{path}")),
-            Ok(_) => report.error(KEY, format!("{path} is not a folder")),
+            Ok(_) => report.error(KEY, format!("{path} is not a directory")),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 if self.data_dir.parent().is_some_and(|parent| parent.as_os_str().is_empty() || parent.is_dir()) {
                     report.info(KEY, format!("{path} will be created"));
                 } else {
-                    report.error(KEY, format!("{path}: the folder above it does not exist"));
+                    report.error(KEY, format!("{path}: the parent directory does not exist"));
                 }
             }
             Err(error) => report.error(KEY, format!("{path}: {error}")),
         }
         if let Some(life) = self.debug_certificate_life {
-            report.warning("node.debug_certificate_life", format!("peer certificates end after {life}"));
+            report.warning("node.debug_certificate_life", format!("peer certificates expire after {life}"));
         }
         if let Some(delay) = self.debug_fsync_delay {
             if delay > MAX_FSYNC_DELAY {

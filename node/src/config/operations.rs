@@ -9,25 +9,26 @@ use serde::{Deserialize, Serialize};
 use super::{Report, address};
 use crate::operations::socket;
 
-/// A shorter operator token can be guessed: 32 characters of base64 are 192 bits.
+/// The minimum length of an operator token. A shorter one could be guessed; 32 base64 characters are 192 bits.
 pub const MIN_OPERATOR_TOKEN: usize = 32;
-/// A longer one is a wrong file.
+/// The maximum length of an operator token. Anything longer indicates the wrong file.
 pub const MAX_OPERATOR_TOKEN: usize = 512;
 
-/// Where `woadctl` and monitoring reach the node: `/metrics`, `/livez`, `/readyz` and the administration API.
+/// The listeners for `woadctl` and monitoring: `/metrics`, `/livez`, `/readyz` and the admin API.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Operations {
-    /// Unix socket, made with mode 0600: who may open it may do everything. Default: `woad.sock` in `node.data_dir`.
+    /// Path of the Unix socket, created with mode 0600. Any process that can open it has full access. Default:
+    /// `woad.sock` in `node.data_dir`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub socket: Option<PathBuf>,
-    /// Also listen on this loopback address. It serves metrics and health to everyone on the machine, and
-    /// administration to holders of the operator token.
+    /// Also listen on this loopback address. It serves metrics and health to all local users, and the admin API to
+    /// holders of the operator token.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "address::optional")]
     #[schemars(with = "Option<String>")]
     pub listen: Option<SocketAddr>,
-    /// File with the operator token, 32 to 512 printable ASCII characters without space; its mode must not be wider
-    /// than 0640. Without it, `listen` serves no administration.
+    /// File that contains the operator token: 32 to 512 printable ASCII characters without spaces. Its mode must be
+    /// 0640 or stricter. Without it, `listen` does not serve the admin API.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token_file: Option<PathBuf>,
 }
@@ -40,7 +41,7 @@ impl Operations {
         }
         if let Some(address) = self.listen {
             if address.port() == 0 {
-                report.error("operations.listen", format!("{address} names no port"));
+                report.error("operations.listen", format!("{address} has no port"));
             } else if address.ip().is_loopback() {
                 report.info("operations.listen", format!("http://{address}"));
             } else {
@@ -56,14 +57,14 @@ impl Operations {
     }
 }
 
-/// The operator token in a file's bytes, less white space around it.
+/// Parses the operator token from a file's contents, ignoring surrounding whitespace.
 ///
 /// # Errors
-/// When it is too short, too long, or holds what no header can carry.
+/// When the token is too short, too long, or contains characters that an HTTP header cannot carry.
 pub fn operator_token(bytes: &[u8]) -> Result<&str, &'static str> {
     let text = std::str::from_utf8(bytes).map_err(|_| "is not text")?.trim_ascii();
     if !text.bytes().all(|byte| byte.is_ascii_graphic()) {
-        return Err("holds more than one line of printable ASCII without spaces");
+        return Err("must contain a single line of printable ASCII without spaces");
     }
     match text.len() {
         ..MIN_OPERATOR_TOKEN => Err("is shorter than 32 characters"),

@@ -9,15 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use super::{Report, TrustedProxy};
 
-/// What this node may fetch from elsewhere.
+/// Restrictions on this node's outgoing requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Outgoing {
-    /// Addresses (`10.0.0.7`) and networks (`10.0.0.0/24`) that may be reached all the same, at any port: where your own
-    /// services are.
+    /// IP addresses (`10.0.0.7`) and networks (`10.0.0.0/24`) that may be reached despite the restriction, on any port.
+    /// Use this for your internal services.
     #[schemars(with = "Vec<String>")]
     pub allow: Vec<TrustedProxy>,
-    /// PEM file with authorities that may vouch for these servers, beside those of this machine.
+    /// PEM file with CAs to trust for these servers, in addition to this machine's CAs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub authorities: Option<PathBuf>,
 }
@@ -29,7 +29,7 @@ impl Outgoing {
         let Some(pem) = report.file(KEY, path) else { return };
         match CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>() {
             Ok(found) if !found.is_empty() => report.info(KEY, format!("{} ({})", path.display(), found.len())),
-            _ => report.error(KEY, format!("{}: not certificates in PEM", path.display())),
+            _ => report.error(KEY, format!("{}: does not contain valid PEM certificates", path.display())),
         }
     }
 }

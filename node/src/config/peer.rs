@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use super::{Report, address};
 
-/// Longest name in the DNS (RFC 1035 §2.3.4).
+/// The maximum length of a DNS name (RFC 1035 §2.3.4).
 const MAX_HOST: usize = 253;
 
-/// Where the other nodes reach this one. Always mutual TLS under the cluster's own CA.
+/// The listener for the other nodes. It always uses mutual TLS with the cluster's own CA.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Peer {
@@ -19,11 +19,11 @@ pub struct Peer {
     #[schemars(with = "String")]
     #[serde(deserialize_with = "address::one")]
     pub listen: SocketAddr,
-    /// What the other nodes connect to, `host:port`. Default: `listen`, if that names one address.
+    /// The address that the other nodes connect to, `host:port`. Default: `listen`, unless that is a wildcard address.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertise: Option<String>,
-    /// Where other members are, each `ID=host:port`: only for when so many have new addresses at once that no quorum finds
-    /// itself. One node needs it, until `woadctl cluster status` shows the new addresses.
+    /// Addresses of other members, each `ID=host:port`. Needed only when so many nodes change their address at once
+    /// that no quorum can form. Set it on one node, until `woadctl cluster status` shows the new addresses.
     pub members: Vec<String>,
 }
 
@@ -34,13 +34,13 @@ impl Default for Peer {
 }
 
 impl Peer {
-    /// What the other nodes connect to.
+    /// Returns the address that the other nodes connect to.
     #[must_use]
     pub fn advertised(&self) -> String {
         self.advertise.clone().unwrap_or_else(|| self.listen.to_string())
     }
 
-    /// Where other members are, by their ids.
+    /// Returns the configured addresses of other members, by node ID.
     #[must_use]
     pub fn members(&self) -> BTreeMap<u64, String> {
         self.members.iter().filter_map(|text| member(text).ok()).collect()
@@ -49,7 +49,7 @@ impl Peer {
     pub(super) fn check(&self, report: &mut Report) {
         const KEY: &str = "peer.advertise";
         if self.listen.port() == 0 {
-            report.error("peer.listen", format!("{} names no port", self.listen));
+            report.error("peer.listen", format!("{} has no port", self.listen));
         } else {
             report.info("peer.listen", self.listen.to_string());
         }
@@ -65,40 +65,40 @@ impl Peer {
         }
         for text in &self.members {
             match member(text) {
-                Ok((id, address)) => report.info("peer.members", format!("node {id} is looked for at {address}")),
+                Ok((id, address)) => report.info("peer.members", format!("node {id} will be contacted at {address}")),
                 Err(why) => report.error("peer.members", format!("`{text}` {why}")),
             }
         }
     }
 }
 
-/// Takes `ID=host:port` apart.
+/// Parses `ID=host:port`.
 fn member(text: &str) -> Result<(u64, String), &'static str> {
     let (id, address) = text.split_once('=').ok_or("is not ID=host:port")?;
-    let id = id.trim().parse().map_err(|_| "does not begin with a node's id")?;
+    let id = id.trim().parse().map_err(|_| "does not start with a node ID")?;
     let address = address.trim();
     advertisable(address).map(|()| (id, address.to_owned()))
 }
 
-/// Whether a text is a `host:port` that others can connect to.
+/// Checks that the text is a `host:port` that other nodes can connect to.
 fn advertisable(text: &str) -> Result<(), &'static str> {
     let (host, port) = text.rsplit_once(':').ok_or("is not host:port")?;
     match port.parse::<u16>() {
-        Ok(0) => return Err("names no port"),
+        Ok(0) => return Err("has no port"),
         Ok(_) if port.bytes().all(|byte| byte.is_ascii_digit()) => {}
         _ => return Err("is not host:port"),
     }
     let literal = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
     let address: Option<IpAddr> = literal.unwrap_or(host).parse().ok();
     match address {
-        Some(address) if address.is_unspecified() => Err("is an address nobody can connect to"),
+        Some(address) if address.is_unspecified() => Err("is a wildcard address, which other nodes cannot connect to"),
         Some(IpAddr::V6(_)) if literal.is_none() => Err("needs brackets around its IPv6 address"),
         None if literal.is_some() || !hostname(host) => Err("is not host:port"),
         Some(_) | None => Ok(()),
     }
 }
 
-/// RFC 1123 §2.1.
+/// Returns whether `host` is a valid host name (RFC 1123 §2.1).
 fn hostname(host: &str) -> bool {
     let label = |label: &str| {
         (1..=63).contains(&label.len())

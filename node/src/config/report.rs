@@ -7,32 +7,33 @@ use std::path::Path;
 
 use zeroize::Zeroizing;
 
-/// Bits of a secret file's mode that must be clear: it may be 0640 at most.
+/// Mode bits that a secret file must not have. It may be 0640 at most.
 const SECRET_FORBIDDEN_MODE: u32 = 0o137;
-/// Mode bits that the cluster key must not have: the store reads it only so.
+/// Mode bits that the cluster key file must not have, because the store would not read it.
 const KEY_FORBIDDEN_MODE: u32 = 0o177;
-/// No file named in the configuration is larger; a wrong path (a disk image, `/dev/zero`) is noticed instead of read.
+/// The maximum size of a file that the configuration refers to, so that a wrong path (a disk image, `/dev/zero`) is
+/// reported instead of read.
 const MAX_FILE_BYTES: u64 = 1024 * 1024;
 
-/// How bad a finding is.
+/// The severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severity {
-    /// The node won't start.
+    /// The node will not start.
     Error,
-    /// It starts, but probably not as meant.
+    /// The node starts, but probably not as intended.
     Warning,
-    /// What will be used.
+    /// A value that the node will use.
     Info,
 }
 
-/// One thing found.
+/// One finding of a configuration check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// How bad.
+    /// The severity.
     pub severity: Severity,
     /// The key, as `section.key`.
     pub key: String,
-    /// What was found. Never holds a secret.
+    /// The message, which never contains a secret.
     pub text: String,
 }
 
@@ -47,31 +48,31 @@ impl fmt::Display for Finding {
     }
 }
 
-/// Everything found.
+/// All findings of a configuration check.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// In the order of the sections.
+    /// The findings, in the order of the sections.
     pub findings: Vec<Finding>,
 }
 
 impl Report {
-    /// Whether the node would refuse to start.
+    /// Returns whether any finding prevents the node from starting.
     #[must_use]
     pub fn failed(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
     }
 
-    /// Notes what stops the start.
+    /// Records a problem that prevents startup.
     pub fn error(&mut self, key: &str, text: impl Into<String>) {
         self.push(Severity::Error, key, text.into());
     }
 
-    /// Notes what is probably not meant.
+    /// Records a setting that is probably unintended.
     pub fn warning(&mut self, key: &str, text: impl Into<String>) {
         self.push(Severity::Warning, key, text.into());
     }
 
-    /// Notes what will be used.
+    /// Records a value that the node will use.
     pub fn info(&mut self, key: &str, text: impl Into<String>) {
         self.push(Severity::Info, key, text.into());
     }
@@ -80,7 +81,7 @@ impl Report {
         self.findings.push(Finding { severity, key: key.to_owned(), text });
     }
 
-    /// Reads a file that a key names; notes an error and answers `None` when that fails.
+    /// Reads the file that a key refers to. On failure, records an error and returns `None`.
     pub(super) fn file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
         match read_bounded(path) {
             Ok(bytes) => Some(bytes),
@@ -91,12 +92,12 @@ impl Report {
         }
     }
 
-    /// The same for a file that holds a secret, whose mode must not be wider than 0640.
+    /// Reads a file that holds a secret. Its mode must be 0640 or stricter.
     pub(super) fn secret_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
         self.private(key, path, SECRET_FORBIDDEN_MODE, "0640")
     }
 
-    /// The same for the cluster key, which is its owner's alone: its mode must not be wider than 0600.
+    /// Reads the cluster key file, which only its owner may access: its mode must be 0600 or stricter.
     pub(super) fn key_file(&mut self, key: &str, path: &Path) -> Option<Zeroizing<Vec<u8>>> {
         self.private(key, path, KEY_FORBIDDEN_MODE, "0600")
     }
@@ -112,15 +113,15 @@ impl Report {
     }
 }
 
-/// Reads a small text file, however it was saved: as UTF-8 without a byte order mark.
+/// Reads a small text file, however it was encoded, and returns it as UTF-8 without a byte order mark.
 ///
 /// # Errors
-/// When it can't be read, is no regular file, or is larger than 1 MiB.
+/// When the file cannot be read, is not a regular file, or is larger than 1 MiB.
 pub fn read_bounded(path: &Path) -> std::io::Result<Zeroizing<Vec<u8>>> {
     let regular = |meta: &fs::Metadata| {
         if meta.is_file() { Ok(()) } else { Err(std::io::Error::other("is not a regular file")) }
     };
-    // Asked before as well, since opening a pipe waits for somebody to write to it.
+    // Also checked before opening, because opening a pipe blocks until it has a writer.
     regular(&fs::metadata(path)?)?;
     let file = fs::File::open(path)?;
     regular(&file.metadata()?)?;

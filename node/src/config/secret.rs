@@ -1,4 +1,4 @@
-//! A setting that no message may show.
+//! Secret settings, which must not appear in any message.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -7,18 +7,18 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use zeroize::Zeroizing;
 
-/// Secret text. Prints as `[hidden]`, and an error about it never shows it.
+/// A secret string. It prints as `[hidden]`, and errors never include its value.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SecretText(Zeroizing<String>);
 
 impl SecretText {
-    /// Wraps a text.
+    /// Wraps a string.
     #[must_use]
     pub fn new(text: String) -> Self {
         Self(Zeroizing::new(text))
     }
 
-    /// The text itself.
+    /// Returns the secret value.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0

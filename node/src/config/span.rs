@@ -1,4 +1,4 @@
-//! A length of time as an operator writes it.
+//! Durations in the configuration.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -7,7 +7,7 @@ use std::time::Duration;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-/// A duration written with its unit: `10s`, `500ms`, `1h 30m`. A number without a unit is refused.
+/// A duration with its unit: `10s`, `500ms`, `1h 30m`. A number without a unit is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span(pub Duration);
 
@@ -27,7 +27,7 @@ impl<'de> Deserialize<'de> for Span {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = Cow::<str>::deserialize(deserializer)?;
         let duration = humantime::parse_duration(&text);
-        duration.map(Self).map_err(|_| de::Error::custom(format!("`{text}` is no duration; write for instance `10s`")))
+        duration.map(Self).map_err(|_| de::Error::custom(format!("`{text}` is not a duration; expected a value such as `10s`")))
     }
 }
 

@@ -10,21 +10,21 @@ use serde::{Deserialize, Serialize};
 use super::Report;
 use crate::tls::pem;
 
-/// Where VOMS clients reach this node. It has a listener for each VO that `woadctl voms` made.
+/// The listeners for VOMS clients. The node has one for each VO that was created with `woadctl voms`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Voms {
-    /// The address on which the listeners are opened.
+    /// The IP address that the listeners bind to.
     #[schemars(with = "String")]
     pub address: IpAddr,
-    /// Ports that differ on this node from those that the VOs have, by VO: `{ "vo.example" = 15001 }`. Needed where several
-    /// nodes share an address, or something in front of this node forwards to other ports.
+    /// Ports that override the VOs' ports on this node, by VO: `{ "vo.example" = 15001 }`. Needed when several nodes
+    /// share an IP address, or when something in front of this node forwards to different ports.
     pub ports: BTreeMap<String, u16>,
-    /// PEM file with another certificate than `https.certificate`: clients of the grid trust only the authorities that their
-    /// site installed.
+    /// PEM file with a certificate to use instead of `https.certificate`, because grid clients trust only the CAs that
+    /// their site has installed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub certificate: Option<PathBuf>,
-    /// PEM file with that certificate's private key. Its mode must not be wider than 0640.
+    /// PEM file with that certificate's private key. Its mode must be 0640 or stricter.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<PathBuf>,
 }
@@ -36,7 +36,7 @@ impl Default for Voms {
 }
 
 impl Voms {
-    /// Where this node serves a VO that has this port.
+    /// Returns the address at which this node serves a VO, given the VO's own port.
     #[must_use]
     pub fn listen(&self, vo: &str, port: u16) -> SocketAddr {
         SocketAddr::new(self.address, self.ports.get(vo).copied().unwrap_or(port))
@@ -45,7 +45,7 @@ impl Voms {
     pub(super) fn check(&self, report: &mut Report) {
         for (vo, port) in &self.ports {
             if *port == 0 {
-                report.error("voms.ports", format!("{vo}: 0 is no port"));
+                report.error("voms.ports", format!("{vo}: 0 is not a valid port"));
             }
         }
         let (certificate, key) = match (&self.certificate, &self.key) {

@@ -1,4 +1,4 @@
-//! What an application is told: issuer, client, and a person who can sign in.
+//! The settings that an application needs: issuer, client, and a user who can sign in.
 
 use std::io;
 
@@ -10,37 +10,36 @@ use woad_identity::user::UserName;
 use super::folder::Folder;
 use super::{DevArgs, DevError, ports};
 
-/// "woad" on the keys of a telephone.
+/// The default port: "woad" on a telephone keypad.
 const PORT: u16 = 9623;
-/// The person's name, unless another is asked for.
+/// The default user name.
 const USER: &str = "alice";
-/// The second person's name, unless that is the first one's.
+/// Names for the second user. The first that differs from the first user's name is used.
 const SECOND: [&str; 2] = ["bob", "alice"];
-/// The client's id.
 pub(super) const CLIENT: &str = "app";
 
-/// What was made once, and stays. Has no `Debug`, because it holds secrets.
+/// The settings that are generated once and then persisted. Does not implement `Debug`, because it holds secrets.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Application {
     pub(super) port: u16,
     pub(super) user: String,
-    /// Of both people.
+    /// The password of both users.
     pub(super) password: String,
-    /// Somebody with fewer rights, if the folder was made with them.
+    /// A second user with fewer permissions, if the directory was created with one.
     #[serde(default)]
     pub(super) second: Option<String>,
-    /// Random bytes behind the client's secret.
+    /// The random bytes from which the client secret is derived.
     secret: Vec<u8>,
 }
 
-/// Unpredictable bytes.
+/// Returns cryptographically random bytes.
 pub(super) fn random<const N: usize>() -> Result<[u8; N], DevError> {
     let mut out = [0; N];
     SystemRandom.fill(&mut out)?;
     Ok(out)
 }
 
-/// Sixteen hexadecimal digits, four times four, for who types it.
+/// Generates a password that is easy to type: four groups of four hexadecimal digits.
 fn password() -> Result<String, DevError> {
     let four = |bytes: &[u8]| bytes.iter().fold(0, |number: u32, byte| number << 8 | u32::from(*byte));
     let parts: Vec<String> = random::<8>()?.chunks(2).map(|two| format!("{:04x}", four(two))).collect();
@@ -48,7 +47,7 @@ fn password() -> Result<String, DevError> {
 }
 
 impl Application {
-    /// That of the folder, or a new one, which the folder then keeps.
+    /// Loads the settings stored in the directory, or generates new ones and stores them there.
     pub(super) fn of(folder: &Folder, args: &DevArgs) -> Result<Self, DevError> {
         if let Some(bytes) = folder.kept()? {
             let kept: Self = serde_json::from_slice(&bytes).map_err(|error| folder.failed(io::Error::other(error)))?;
@@ -69,7 +68,8 @@ impl Application {
         Ok(new)
     }
 
-    /// Issuer and person are in the store: they can't be others now.
+    /// Checks the arguments against the stored settings. The issuer and the user are in the store and can no longer
+    /// change.
     fn agrees(&self, folder: &Folder, args: &DevArgs) -> Result<(), DevError> {
         let port = args.port.filter(|port| *port != 0 && *port != self.port);
         let port = port.map(|asked| ("port", asked.to_string(), self.port.to_string()));
@@ -81,18 +81,19 @@ impl Application {
         }
     }
 
-    /// The client's secret.
+    /// Returns the client secret.
     pub(super) fn secret(&self) -> Result<ClientSecret, DevError> {
         let bytes = self.secret.as_slice().try_into().map_err(|_| DevError::Secret)?;
         Ok(ClientSecret::from_random(bytes))
     }
 
-    /// This name with the port, as a `Host` header has it.
+    /// Returns the host name with the port, as in a `Host` header.
     pub(super) fn host(&self, name: &str) -> String {
         if self.port == 80 { name.to_owned() } else { format!("{name}:{}", self.port) }
     }
 
-    /// Plain HTTP on `localhost`: what libraries take without a switch, and browsers trust as they trust https.
+    /// Returns the issuer. It is plain HTTP on `localhost`, which libraries accept without an override and browsers
+    /// trust like HTTPS.
     pub(super) fn issuer(&self) -> String {
         format!("http://{}", self.host("localhost"))
     }

@@ -1,4 +1,4 @@
-//! Issuer, client and person as variables, for shells and for readers of `.env` files.
+//! Writes the issuer, client and user as variables, for shells and `.env` loaders.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write as _};
@@ -8,29 +8,30 @@ use std::path::{Path, PathBuf};
 use super::DevError;
 use super::application::{Application, CLIENT};
 
-/// The first line of our files: others are never replaced.
+/// The first line of generated files. A file without it is never replaced.
 const MARK: &str = "# Written by `woad dev`, which removes this file when it ends.\n";
 
-/// The file's name in the folder, unless another is asked for.
+/// The default name of the file in the data directory.
 const NAME: &str = "env";
-/// The same for containers, always in the folder: `docker run --env-file` takes lines without `export` and quotes.
+/// The name of the file for containers, always in the data directory. `docker run --env-file` expects lines without
+/// `export` and quotes.
 const PLAIN: &str = "container.env";
 
-/// Both files. Removed when dropped.
+/// The two environment files, which are removed on drop.
 pub(super) struct EnvFile {
     path: PathBuf,
     plain: PathBuf,
-    /// What was written.
+    /// The content written to `path`.
     text: String,
 }
 
 impl Drop for EnvFile {
     fn drop(&mut self) {
-        // Another `woad dev` may have put its own in this place.
+        // Another `woad dev` may have replaced the file with its own.
         if !self.text.is_empty() && fs::read(&self.path).is_ok_and(|found| found == self.text.as_bytes()) {
             let _ = fs::remove_file(&self.path);
         }
-        // That lies in our own folder.
+        // This file is in our own directory.
         let _ = fs::remove_file(&self.plain);
     }
 }
@@ -40,7 +41,8 @@ fn is_ours(path: &Path) -> io::Result<bool> {
 }
 
 impl EnvFile {
-    /// The file of this name, or one in the folder. Makes sure that it is nobody else's.
+    /// Reserves the requested path, or one in the data directory. Fails if a file that `woad dev` did not write exists
+    /// there.
     pub(super) fn reserve(asked: Option<&Path>, folder: &Path) -> Result<Self, DevError> {
         let path = asked.map_or_else(|| folder.join(NAME), Path::to_owned);
         let path = &std::path::absolute(&path).map_err(|source| DevError::File { path, source })?;
@@ -57,16 +59,17 @@ impl EnvFile {
         &self.path
     }
 
-    /// The file for containers.
+    /// Returns the path of the file for containers.
     pub(super) fn plain(&self) -> &Path {
         &self.plain
     }
 
-    /// Writes them, readable for this user alone. Whoever waits for the first finds both whole.
+    /// Writes both files, readable only by the current user. The main file is written last, so a process that waits for
+    /// it finds both complete.
     pub(super) fn write(&mut self, application: &Application) -> Result<(), DevError> {
         let variables = variables(application)?;
         let lines = |line: fn(&(&str, String)) -> String| variables.iter().map(line).collect::<String>();
-        // Single quotes mean the same to a shell and to readers of `.env` files.
+        // Single quotes mean the same to shells and to `.env` loaders.
         let text = lines(|(name, value)| format!("export {name}='{}'\n", value.replace('\'', r"'\''")));
         self.text = format!("{MARK}{text}");
         replace(&self.plain, &lines(|(name, value)| format!("{name}={value}\n")))?;
@@ -86,7 +89,8 @@ fn replace(path: &Path, text: &str) -> Result<(), DevError> {
     write().map_err(|source| DevError::File { path: path.to_owned(), source })
 }
 
-/// Names that applications choose themselves, and those that Auth.js (for a provider called `woad`) and oauth2-proxy read.
+/// Returns the variables: generic names for applications, and the names that Auth.js (for a provider called `woad`) and
+/// oauth2-proxy read.
 fn variables(application: &Application) -> Result<Vec<(&'static str, String)>, DevError> {
     let (issuer, secret) = (application.issuer(), application.secret()?);
     let secret = secret.reveal();

@@ -1,4 +1,4 @@
-//! Why `woad dev` did not start.
+//! Errors of `woad dev`.
 
 use std::io;
 use std::path::PathBuf;
@@ -14,108 +14,111 @@ use crate::log::LogError;
 use crate::runtime::RunError;
 use crate::store::OpenError;
 
-/// Why `woad dev` did not start, or did not end well.
+/// An error that prevents `woad dev` from starting or makes it fail.
 #[derive(Debug, thiserror::Error)]
 pub enum DevError {
-    /// A file or folder.
+    /// A file or directory operation failed.
     #[error("{}: {source}", path.display())]
     File {
-        /// Which.
+        /// The path of the file or directory.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// The folder holds a member of a real cluster.
+    /// The directory holds the data of a member of a real cluster.
     #[error(
-        "--data {}: this folder belongs to a member of a cluster. `woad dev` keeps to folders of its own: name one that is \
-         new or empty", .0.display()
+        "--data {}: this directory belongs to a member of a cluster. `woad dev` uses only its own directories: \
+         specify one that is new or empty", .0.display()
     )]
     Member(PathBuf),
-    /// The folder holds something else.
+    /// The directory holds unrelated files.
     #[error(
-        "--data {}: this folder holds other files. `woad dev` keeps to folders of its own: name one that is new or empty",
+        "--data {}: this directory contains other files. `woad dev` uses only its own directories: specify one \
+         that is new or empty",
         .0.display()
     )]
     NotEmpty(PathBuf),
-    /// An option differs from what the folder was made with.
+    /// An option differs from the value that the directory was created with.
     #[error(
-        "--{option} {asked}: the folder {} was made with {kept}, which stays. Leave out --{option}, or name another folder",
+        "--{option} {asked}: the directory {} was created with {kept}, which cannot be changed. Omit \
+         --{option}, or specify another directory",
         path.display()
     )]
     Kept {
-        /// The option, without its hyphens.
+        /// The name of the option, without its hyphens.
         option: &'static str,
-        /// Its value.
+        /// The requested value.
         asked: String,
-        /// The folder's value.
+        /// The value stored in the directory.
         kept: String,
-        /// The folder.
+        /// The path of the directory.
         path: PathBuf,
     },
-    /// Nobody can have this name.
+    /// The user name is invalid.
     #[error("--user {0:?}: {1}")]
     User(String, #[source] InvalidUser),
-    /// There is a file that is not ours to replace.
+    /// The environment file exists and was not written by `woad dev`.
     #[error(
-        "--env-file {}: this file was not written by `woad dev`, and is left alone. Name another, or remove it", .0.display()
+        "--env-file {}: this file was not written by `woad dev` and will not be overwritten. Specify another \
+         file, or remove this one", .0.display()
     )]
     ForeignFile(PathBuf),
-    /// Another program has the port.
+    /// Another program uses the port.
     #[error(
-        "port {0} is taken, perhaps by another `woad dev`. Choose one with --port, or any that is free with --port 0"
+        "port {0} is in use, perhaps by another `woad dev`. Choose another with --port, or any free port with --port 0"
     )]
     PortTaken(u16),
-    /// The port can't be used.
+    /// The port cannot be bound.
     #[error("port {port}: {source}")]
     Port {
-        /// Which.
+        /// The port number.
         port: u16,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// The system does not tell of signals.
-    #[error("signals: {0}")]
+    /// The signal handlers cannot be installed.
+    #[error("cannot install signal handlers: {0}")]
     Signals(io::Error),
-    /// An address to which nobody may be sent.
+    /// A redirect URI is not allowed.
     #[error(
-        "--redirect-uri {0}: must be an https address without #fragment, or one of http://localhost or http://127.0.0.1, such as \
-         http://localhost:3000/cb"
+        "--redirect-uri {0}: must be an https URL without a #fragment, or a URL on http://localhost or \
+         http://127.0.0.1, such as http://localhost:3000/cb"
     )]
     RedirectUri(String),
-    /// A value that the realm does not take: an option's.
+    /// The realm rejected the value of an option.
     #[error("{0}")]
     Refused(#[from] DomainError),
-    /// The store did not take realm, person or client.
-    #[error("the store: {0}")]
+    /// The store failed to save the realm, user or client.
+    #[error("store error: {0}")]
     Store(#[from] StoreError),
-    /// No random numbers.
+    /// The system's random number generator failed.
     #[error(transparent)]
     Randomness(#[from] NoRandomness),
-    /// No signing keys.
+    /// The signing keys could not be generated.
     #[error("signing keys: {0}")]
     Keys(#[from] KeyError),
-    /// The client's secret in the folder was changed.
-    #[error("the secret in dev.json is damaged: remove the folder, and start again")]
+    /// The client secret stored in the directory was modified.
+    #[error("the secret in dev.json is corrupt: remove the directory and start again")]
     Secret,
-    /// One of the names that every `woad dev` has.
+    /// One of the built-in IDs of `woad dev` is invalid.
     #[error(transparent)]
     Id(#[from] InvalidId),
-    /// The issuer.
+    /// The issuer is invalid.
     #[error(transparent)]
     Issuer(#[from] InvalidIssuer),
-    /// A task ended by a panic.
-    #[error("a part of the start ended early: {0}")]
+    /// A task panicked.
+    #[error("a startup task failed: {0}")]
     Task(#[from] tokio::task::JoinError),
-    /// See [`LogError`].
+    /// Logging could not be initialised.
     #[error(transparent)]
     Log(#[from] LogError),
-    /// The node.
+    /// The node failed.
     #[error(transparent)]
     Node(RunError),
 }
 
 impl From<RunError> for DevError {
-    /// What `DevOpener` refused comes out as it went in.
+    /// Unwraps errors that `DevOpener` raised, so that they are reported unchanged.
     fn from(error: RunError) -> Self {
         match error {
             RunError::Open(OpenError::Start(source)) => match source.downcast::<Self>() {

@@ -1,4 +1,4 @@
-//! The folder of a `woad dev`: its store, and a file that says whose it is.
+//! The data directory of `woad dev`: its store, and a marker file that identifies it.
 
 use std::fs::{self, DirBuilder, OpenOptions};
 use std::io::{self, Write as _};
@@ -9,31 +9,32 @@ use tempfile::TempDir;
 
 use super::DevError;
 
-/// Marks a folder of `woad dev`, and holds what is needed to go on with it.
+/// The file that marks a `woad dev` directory and holds the settings needed to reuse it.
 const MARK: &str = "dev.json";
 
-/// Where a `woad dev` keeps its data.
+/// The directory in which `woad dev` keeps its data.
 pub(super) struct Folder {
     path: PathBuf,
-    /// Removes the folder when dropped.
+    /// Removes the directory when dropped.
     temporary: Option<TempDir>,
 }
 
-/// Refuses to serve a folder of `woad dev` as a member of a real cluster.
+/// Prevents a member of a real cluster from running on a `woad dev` directory.
 ///
 /// # Errors
-/// When it is one.
+/// When `path` is a `woad dev` directory.
 pub fn refuse_folder(path: &Path) -> anyhow::Result<()> {
     anyhow::ensure!(
         !path.join(MARK).exists(),
-        "node.data_dir: {} was made by `woad dev`, and can't become a server's. Name another folder",
+        "node.data_dir: {} was created by `woad dev` and cannot be used by a server. Specify another directory",
         path.display()
     );
     Ok(())
 }
 
 impl Folder {
-    /// A temporary folder, or the one that is named. That one must be new, empty, or a `woad dev`'s.
+    /// Opens the requested directory, or a temporary one. A requested directory must be new, empty, or created by
+    /// `woad dev`.
     pub(super) fn open(named: Option<&Path>) -> Result<Self, DevError> {
         let Some(path) = named else {
             let temporary = tempfile::Builder::new().prefix("woad-dev-").tempdir();
@@ -41,7 +42,7 @@ impl Folder {
             return Ok(Self { path: temporary.path().to_owned(), temporary: Some(temporary) });
         };
         let failed = |source| DevError::File { path: path.to_owned(), source };
-        // Print an absolute path, since the command may be used in another folder.
+        // Use an absolute path, because the printed commands may be run from another directory.
         let path = &std::path::absolute(path).map_err(failed)?;
         DirBuilder::new().mode(0o700).recursive(true).create(path).map_err(failed)?;
         if !path.join(MARK).exists() {
@@ -59,12 +60,12 @@ impl Folder {
         &self.path
     }
 
-    /// Whether it goes at the end.
+    /// Returns whether the directory is removed on exit.
     pub(super) const fn is_temporary(&self) -> bool {
         self.temporary.is_some()
     }
 
-    /// What was kept, if the folder was used before.
+    /// Returns the stored settings, if the directory was used before.
     pub(super) fn kept(&self) -> Result<Option<Vec<u8>>, DevError> {
         match fs::read(self.path.join(MARK)) {
             Ok(bytes) => Ok(Some(bytes)),
@@ -73,7 +74,8 @@ impl Folder {
         }
     }
 
-    /// Keeps this, readable for this user alone. Done before the store is made, so that no store is without its mark.
+    /// Stores the settings, readable only by the current user. This precedes the creation of the store, so that no
+    /// store lacks its marker file.
     pub(super) fn keep(&self, bytes: &[u8]) -> Result<(), DevError> {
         let (path, fresh) = (self.path.join(MARK), self.path.join("dev.json.new"));
         let write = || {
@@ -85,7 +87,7 @@ impl Folder {
         write().map_err(|source| self.failed(source))
     }
 
-    /// An error of the file that marks the folder.
+    /// Wraps an I/O error on the marker file.
     pub(super) fn failed(&self, source: io::Error) -> DevError {
         DevError::File { path: self.path.join(MARK), source }
     }

@@ -1,7 +1,8 @@
-//! `woad dev`: one node with a realm, a person and a client, for somebody who writes an application.
+//! `woad dev`: a single node with a realm, a user and a client, for application developers.
 //!
-//! It is an ordinary node ([`crate::runtime`]) that serves plain HTTP on loopback alone, and whose store is filled while it
-//! is opened. It reads neither configuration file nor environment: nothing of a real server can slip in.
+//! It is an ordinary node ([`crate::runtime`]) that serves plain HTTP on loopback only, and whose store is seeded while
+//! it is opened. It reads neither a configuration file nor the environment, so no settings of a real server can leak
+//! in.
 
 mod application;
 mod env_file;
@@ -34,43 +35,43 @@ use crate::config::{Config, Format, Log, Peer};
 use crate::runtime::{self, Controls};
 use crate::store;
 
-/// Warnings, and what somebody who writes an application wants to know: why a request is refused.
+/// The log filter: warnings, plus the reasons why requests are rejected, which application developers need.
 const LOG: &str = "warn,woad_oauth=info,woad_pages=info,woad_ui=info,woad_http::bearer=info";
 
-/// What `woad dev` is told.
+/// The arguments of `woad dev`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct DevArgs {
-    /// Port of the issuer, `http://localhost:PORT`; 0 takes any that is free. Default: 9623, or that of --data.
+    /// Port of the issuer, `http://localhost:PORT`; 0 picks a free port. Default: 9623, or the port stored in --data.
     #[arg(long, value_name = "PORT")]
     pub port: Option<u16>,
-    /// Name of the person who can sign in. Default: alice, or that of --data.
+    /// Name of the user who can sign in. Default: alice, or the user stored in --data.
     #[arg(long, value_name = "NAME")]
     pub user: Option<String>,
-    /// One more address to which the application may have people sent back. Those on localhost with a usual path need no
-    /// mention. May be repeated.
+    /// An additional redirect URI for the application. Common callback paths on localhost are already registered. May
+    /// be repeated.
     #[arg(long = "redirect-uri", value_name = "URI")]
     pub redirect_uris: Vec<String>,
-    /// Keep everything in this folder, and go on with it the next time. Default: a temporary folder.
+    /// Keep all data in this directory, and reuse it on the next run. Default: a temporary directory.
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// Write issuer, client and person to this file, as variables for a shell or a reader of `.env` files. It is removed at the
-    /// end. Default: a file in the data folder.
+    /// Write the issuer, client and user to this file, as variables for a shell or a `.env` loader. The file is removed
+    /// on exit. Default: a file in the data directory.
     #[arg(long, value_name = "FILE")]
     pub env_file: Option<PathBuf>,
-    /// Declared here so that the help does not show it: no configuration file is read.
+    /// Redeclared here to hide it from the help, because no configuration file is read.
     #[arg(long, short, hide = true)]
     pub config: Option<PathBuf>,
 }
 
-/// Serves until a signal.
+/// Serves until the process receives a signal.
 ///
 /// # Errors
-/// See [`DevError`].
+/// When the development server cannot start or the node fails.
 pub async fn run(args: &DevArgs) -> Result<(), DevError> {
     let started = Instant::now();
     if let Some(file) = &args.config {
         // Standard error may be closed.
-        let _ = writeln!(io::stderr(), "woad dev reads no configuration file: {} is not used", file.display());
+        let _ = writeln!(io::stderr(), "woad dev does not read a configuration file: {} is ignored", file.display());
     }
     let stop = stopped_by_signals()?;
     let folder = Folder::open(args.data.as_deref())?;
@@ -114,8 +115,8 @@ fn config(folder: &Folder, listen: Vec<SocketAddr>) -> Config {
     config
 }
 
-/// Cancelled by SIGINT, SIGTERM, and by SIGHUP, which comes when the terminal is closed: the folder is to be removed then,
-/// too.
+/// Returns a token that is cancelled by SIGINT, SIGTERM or SIGHUP. SIGHUP is sent when the terminal is closed, and the
+/// temporary directory must be removed then too.
 fn stopped_by_signals() -> Result<CancellationToken, DevError> {
     let stop = CancellationToken::new();
     for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
@@ -123,7 +124,7 @@ fn stopped_by_signals() -> Result<CancellationToken, DevError> {
         tokio::spawn(async move {
             signals.recv().await;
             stop.cancel();
-            // Received until the process ends: a second Ctrl-C must not end it before it has cleaned up.
+            // Keep receiving until the process exits, so that a second Ctrl-C cannot interrupt the cleanup.
             while signals.recv().await.is_some() {}
         });
     }

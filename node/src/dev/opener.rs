@@ -1,4 +1,4 @@
-//! Opens the store of a `woad dev`, and fills it before anybody is served.
+//! Opens the store of `woad dev` and seeds it before any request is served.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use super::seed::Seed;
 use crate::config::SecretText;
 use crate::store::{Bundle, Member, OpenError, Opener, Opening, Options, Presence};
 
-/// Makes a cluster where there is none, so that nobody has to ask for it.
+/// An opener that initialises a cluster automatically if there is none.
 pub(super) struct DevOpener {
     inner: Box<dyn Opener>,
     seed: Arc<Seed>,
@@ -19,7 +19,7 @@ impl DevOpener {
 }
 
 impl Opener for DevOpener {
-    /// Always a member: [`Self::start`] makes it one.
+    /// Always reports a member, because [`Self::start`] creates one.
     fn presence(&self, _: &Options) -> Result<Presence, OpenError> {
         Ok(Presence::Member)
     }

@@ -1,4 +1,4 @@
-//! Loopback addresses for one port.
+//! Selection of the port and its loopback addresses.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
@@ -7,7 +7,7 @@ use tokio::net::TcpSocket;
 
 use super::DevError;
 
-/// Ports that are tried before giving up.
+/// The number of ports to try before giving up.
 const TRIES: usize = 20;
 
 /// Reserves a free port until the process ends. Linux assigns a bound port to no other socket, and lets the node's listener
@@ -21,7 +21,7 @@ fn reserve() -> io::Result<u16> {
     Ok(port)
 }
 
-/// This port if it is free, or for 0 one that is.
+/// Returns `port` if it is free, or any free port if `port` is 0.
 pub(super) fn choose(port: u16) -> Result<u16, DevError> {
     if port != 0 {
         return listeners(port).map(|_| port);
@@ -37,8 +37,8 @@ pub(super) fn choose(port: u16) -> Result<u16, DevError> {
     Err(last)
 }
 
-/// Where to listen, so that `localhost` leads here however it is resolved: 127.0.0.1, and `::1` where there is one. Fails if
-/// another program has the port at either.
+/// Returns the addresses to listen on, so that `localhost` works however it is resolved: 127.0.0.1, and `::1` if
+/// available. Fails if another program uses the port on either.
 pub(super) fn listeners(port: u16) -> Result<Vec<SocketAddr>, DevError> {
     let free = |address: SocketAddr| match TcpListener::bind(address) {
         Err(error) if error.kind() == io::ErrorKind::AddrInUse => Err(DevError::PortTaken(port)),

@@ -1,4 +1,4 @@
-//! What `woad dev` prints when it serves.
+//! The banner that `woad dev` prints once it is serving.
 
 use std::io::{self, Write as _};
 use std::path::Path;
@@ -9,17 +9,17 @@ use super::env_file::EnvFile;
 use super::folder::Folder;
 use super::{DevError, seed};
 
-/// Paths of redirect URIs in one line of a terminal.
+/// The number of redirect URI paths per terminal line.
 const PATHS_A_LINE: usize = 6;
 
-/// A path as a shell takes it.
+/// Quotes a path for a shell, if necessary.
 fn word(path: &Path) -> String {
     let text = path.to_string_lossy();
     let plain = |c: char| c.is_alphanumeric() || "/._-+@%,:=".contains(c);
     if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
-/// Prints issuer, client and person, and what to try.
+/// Prints the issuer, client and users, and commands to try.
 pub(super) fn show(
     application: &Application,
     folder: &Folder,
@@ -31,14 +31,15 @@ pub(super) fn show(
     let Application { user, password, second, .. } = application;
     let (all, some) = (seed::LEADS, seed::TEAM);
     let people = match second {
-        Some(second) => format!("{user}, in the groups {some} and {all}; or {second}, in {some} alone"),
+        Some(second) => format!("{user}, in the groups {some} and {all}; or {second}, only in {some}"),
         None => user.clone(),
     };
     let end = if folder.is_temporary() {
-        "Ctrl-C ends it and removes everything. To keep issuer, client and people for the next time: --data DIR"
+        "Ctrl-C stops the server and removes all data. To keep the issuer, client and users for the next run: \
+         --data DIR"
             .to_owned()
     } else {
-        format!("Ctrl-C ends it. {} keeps everything for the next time.", word(folder.path()))
+        format!("Ctrl-C stops the server. The data is kept in {} for the next run.", word(folder.path()))
     };
     let paths: Vec<String> = seed::REDIRECT_PATHS.chunks(PATHS_A_LINE).map(|some| some.join("  ")).collect();
     let text = format!(
@@ -73,7 +74,7 @@ When a request is refused, this terminal says why.
         socket = word(socket),
         realm = seed::REALM,
     );
-    // A reader that has gone does not end the service.
+    // A closed standard output must not stop the server.
     let _ = io::stdout().lock().write_all(text.as_bytes());
     Ok(())
 }

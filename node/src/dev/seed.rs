@@ -1,4 +1,4 @@
-//! Realm, people, groups and client of a `woad dev`, made in one transaction.
+//! The realm, users, groups and client of `woad dev`, created in one transaction.
 
 use raft_store_core::{Abort, Freshness, Request, Store, Tx};
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -15,12 +15,11 @@ use woad_identity::{Caller, ClientId, DomainError, GroupId, Kid, RealmId, UserId
 use super::DevError;
 use super::application::{Application, CLIENT, random};
 
-/// The realm's id.
+/// The realm ID.
 pub(super) const REALM: &str = "dev";
-/// Hosts of redirect URIs whose port may be any.
+/// The hosts of redirect URIs that may use any port.
 const REDIRECT_HOSTS: [&str; 2] = ["http://localhost", "http://127.0.0.1"];
-/// Paths of redirect URIs that are registered without being asked for: what people write by hand, and those of common
-/// libraries.
+/// The paths of redirect URIs that are registered by default: typical hand-written ones, and those of common libraries.
 pub(super) const REDIRECT_PATHS: [&str; 11] = [
     "/callback",
     "/",
@@ -34,28 +33,28 @@ pub(super) const REDIRECT_PATHS: [&str; 11] = [
     "/api/auth/callback/woad",
     "/login/oauth2/code/woad",
 ];
-/// The group that both people are in, so that rights by group can be tried.
+/// The group that both users are in, for trying group-based permissions.
 pub(super) const TEAM: &str = "team";
-/// The group below it that the first person alone is in.
+/// The subgroup that only the first user is in.
 pub(super) const LEADS: &str = "team/leads";
-/// What the application may ask for.
+/// The scopes that the application may request.
 const SCOPES: &str = "openid profile email address phone offline_access wlcg.groups";
-/// Where people may be sent after logging out, which is compared whole.
+/// The ports of the post-logout redirect URIs, which are matched exactly.
 const LOGOUT_PORTS: [u16; 6] = [3000, 4200, 5000, 5173, 8000, 8080];
 
-/// Who says what is known of the people.
+/// The provenance of the users' data.
 const BY: Provenance = Provenance::Administrator;
 
-/// Keys and password hash, while they are computed.
+/// The background task that computes the keys and the password hash.
 pub(super) type Preparation = JoinHandle<Result<KeysAndPassword, DevError>>;
 
-/// What the store is to hold.
+/// The initial contents of the store.
 pub(super) struct Seed {
     application: Application,
     redirect_uris: Vec<String>,
 }
 
-/// The signing keys and the password hash, which take some hundred ms to compute.
+/// The signing keys and the password hash, which take a few hundred ms to compute.
 pub(super) struct KeysAndPassword {
     keys: Vec<GeneratedKey>,
     password: PasswordHash,
@@ -73,7 +72,7 @@ impl KeysAndPassword {
     }
 }
 
-/// An address for the person: libraries expect one.
+/// Builds an email address for the user, because libraries expect one.
 fn email(user: &str) -> Email {
     let plain: String = user.chars().filter(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_')).collect();
     let value = if user.contains('@') {
@@ -96,18 +95,18 @@ fn person(user: &str) -> UserPatch {
 }
 
 impl Seed {
-    /// `redirect_uris` are added to those that every client of `woad dev` has.
+    /// Creates the seed. `redirect_uris` are added to the client's default ones.
     pub(super) fn new(application: Application, redirect_uris: &[String]) -> Self {
         Self { application, redirect_uris: redirect_uris.to_vec() }
     }
 
-    /// Begins to make keys and to hash the password, which takes longer than to make a store.
+    /// Starts generating the keys and hashing the password, which takes longer than creating the store.
     pub(super) fn prepare(&self) -> Preparation {
         let password = self.application.password.clone();
         spawn_blocking(move || KeysAndPassword::make(&password))
     }
 
-    /// Makes what is missing in the store.
+    /// Creates the records that are missing from the store.
     pub(super) async fn fill(&self, store: &Store, prepared: Option<Preparation>) -> Result<(), DevError> {
         let id = RealmId::parse(REALM)?;
         let request = Request::new("dev");
@@ -170,7 +169,7 @@ impl Seed {
         added.await?.answer.map_err(|refused| self.told(refused))
     }
 
-    /// A refusal, by the option that has caused it. All other values are ours.
+    /// Converts a domain error, attributing it to the option that caused it. All other values are built in.
     fn told(&self, refused: DomainError) -> DevError {
         if refused.field == Some("redirect_uris") && !self.redirect_uris.is_empty() {
             let bad: Vec<&str> =
@@ -185,7 +184,7 @@ impl Seed {
         let host = |name| HostName::parse(&self.application.host(name));
         let hosts = [host("localhost"), host("127.0.0.1"), host("[::1]")].into_iter().filter_map(Result::ok).collect();
         let issuer = Issuer::parse(&self.application.issuer())?;
-        // So that programs can be tried out that register themselves.
+        // Allows testing clients that use dynamic registration.
         let settings = Settings { client_registration: Registrants::Anyone, ..Settings::default() };
         Ok(NewRealm { id, issuer, hosts, display_name: "Development".to_owned(), settings })
     }

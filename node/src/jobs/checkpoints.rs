@@ -1,4 +1,4 @@
-//! Signs the heads of audit chains, and prunes what their retention lets go.
+//! Signs the heads of audit chains, and prunes events that are past their retention period.
 
 use std::time::Duration;
 
@@ -8,10 +8,10 @@ use woad_identity::realm;
 
 use super::{Job, Work};
 
-/// Steps for one chain before the next one's turn.
+/// The maximum number of steps for one chain before the next chain's turn.
 const STEPS_AT_ONCE: usize = 16;
 
-/// See the module.
+/// The job that signs and prunes audit chains.
 #[derive(Default)]
 pub(super) struct Checkpoints;
 
@@ -31,7 +31,7 @@ impl Job for Checkpoints {
                     Ok(true) => work.done(),
                     Ok(false) => break,
                     Err(error) => {
-                        tracing::warn!(%error, chain = chain.name(), "an audit chain was not signed; it is tried again");
+                        tracing::warn!(%error, chain = chain.name(), "failed to sign an audit chain; will retry");
                         return work.failed();
                     }
                 }
@@ -45,14 +45,14 @@ fn chains(view: &View<'_>) -> Result<Vec<Chain>, Abort> {
     Ok(std::iter::once(Chain::Cluster).chain(realms).collect())
 }
 
-/// A checkpoint, signed outside of the transaction that writes it.
+/// A checkpoint, signed outside the transaction that writes it.
 enum Prepared {
     Nothing,
     NoKey,
     Signed(Due, String),
 }
 
-/// Says whether something was done, and so whether there may be more.
+/// Runs one step. Returns whether it did any work, in which case there may be more.
 async fn step(work: &Work, chain: &Chain) -> Result<bool, StoreError> {
     let request = work.request();
     let prepared = work.store().view(&request, Freshness::Local, |view| {

@@ -8,17 +8,17 @@ use woad_identity::{RealmId, UserId};
 
 use super::{Job, Work};
 
-/// Steps for one user before the next user's turn, so that one large user does not hold up the others. The next round
-/// does the rest.
+/// The maximum number of steps for one user before the next user's turn, so that one user with many records does not
+/// hold up the others. The next round does the rest.
 const STEPS_AT_ONCE: usize = 64;
 
-/// See the module.
+/// The job that purges the records of deleted users.
 #[derive(Default)]
 pub(super) struct Deletions;
 
 impl Job for Deletions {
     const NAME: &'static str = "user_deletion";
-    // Nothing waits for it: what is deleted is gone before its remains are.
+    // Nothing waits for this job: a deleted user is gone before the remaining records are.
     const EVERY: Duration = Duration::from_secs(2);
 
     async fn round(&mut self, work: &Work) {
@@ -39,7 +39,7 @@ impl Job for Deletions {
                         break;
                     }
                     Err(error) => {
-                        tracing::warn!(%error, realm = %realm, user = %id, "a step of a deletion failed; it is tried again");
+                        tracing::warn!(%error, realm = %realm, user = %id, "a deletion step failed; will retry");
                         return work.failed();
                     }
                 }
@@ -87,7 +87,7 @@ mod tests {
                 })
                 .unwrap();
         }
-        // Two nodes may believe to lead.
+        // Two nodes may both believe that they are the leader.
         let (work, other) = (Work::on(&memory, Deletions::NAME), Work::on(&memory, Deletions::NAME));
         let (mut one, mut two) = (Deletions, Deletions);
         tokio::join!(one.round(&work), two.round(&other));

@@ -1,4 +1,4 @@
-//! Tells those who may decide that people wait for an account, or to join a group.
+//! Notifies approvers of pending registration requests and requests to join a group.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -9,10 +9,11 @@ use woad_identity::{RealmId, realm};
 
 use super::{Job, Work};
 
-/// After a look at all who wait, so many times as long as it took: they may be thousands.
+/// After scanning all pending requests, of which there may be thousands, the job pauses for this multiple of the scan
+/// time.
 const RESTS: u32 = 20;
 
-/// See the module.
+/// The job that emails digests of pending requests to approvers.
 #[derive(Default)]
 pub(super) struct Digests {
     rests_until: Option<Instant>,
@@ -42,10 +43,10 @@ impl Job for Digests {
             let told = work.store().transact(&work.request(), |tx| digest::tell(tx, &realm, &digest, random)).await;
             match told {
                 Ok(told) if told.answer => work.done(),
-                // Too many mails wait. The next round tries again.
+                // Too many emails are queued. The next round retries.
                 Ok(_) => drop(held.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "nobody was told of requests that wait; it is tried again");
+                    tracing::warn!(%error, %realm, "failed to notify approvers of pending requests; will retry");
                     work.failed();
                 }
             }

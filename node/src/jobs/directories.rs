@@ -1,4 +1,4 @@
-//! Reads the directories and SAML metadata that are due, and counts what needs attention at identity managers.
+//! Synchronises the directories and SAML metadata that are due, and counts the warnings of identity sources.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,15 +15,15 @@ use woad_identity_sources::{Kind, Source, attention};
 
 use super::{Job, Work};
 
-/// Directories that are read at once. One that is slow delays no other.
+/// The number of directories that are synchronised concurrently, so that a slow one delays no other.
 const AT_ONCE: usize = 4;
-/// Between two counts of what needs attention.
+/// The interval between counts of source warnings.
 const COUNT_EVERY: Duration = Duration::from_secs(5);
 
-/// See the module.
+/// The job that synchronises identity sources.
 #[derive(Default)]
 pub(super) struct Directories {
-    /// They end when this node leads no more.
+    /// The running synchronisations, which are aborted when this node loses leadership.
     runs: JoinSet<()>,
     progress: Arc<Mutex<Progress>>,
     counted: Option<Instant>,
@@ -32,11 +32,11 @@ pub(super) struct Directories {
 #[derive(Clone, Default)]
 struct Progress {
     running: BTreeSet<(RealmId, ManagerId)>,
-    /// When the last run of each came to its end.
+    /// When the last synchronisation of each source completed.
     ended: BTreeMap<(RealmId, ManagerId), Instant>,
 }
 
-/// A directory that is being read, until this is dropped.
+/// Marks a source as being synchronised until it is dropped.
 struct Running(Arc<Mutex<Progress>>, (RealmId, ManagerId));
 
 impl Drop for Running {
@@ -69,13 +69,13 @@ async fn run(work: Work, remote: Arc<Remote>, plan: Plan, running: Running) {
         }
         Err(error) => {
             let (realm, manager) = (&remote.source().realm, &remote.source().id);
-            tracing::warn!(%realm, %manager, %error, "an identity manager was not read to its end; it is tried again");
+            tracing::warn!(%realm, %manager, %error, "the synchronisation of an identity source did not complete; will retry");
             work.failed();
         }
     }
 }
 
-/// Removes the institutes of sources that no identity manager names any more.
+/// Removes the SAML IdPs of metadata sources that no identity source refers to any more.
 async fn sweep(work: &Work) -> Result<(), StoreError> {
     while !work.is_over() {
         let keys = work.store().view(&work.request(), Freshness::Local, load::orphans).await?.answer;
@@ -93,7 +93,7 @@ impl Job for Directories {
 
     async fn round(&mut self, work: &Work) {
         while self.runs.try_join_next().is_some() {}
-        // Before the view: a run that ends in between must not seem due once more.
+        // Read before the view, so that a run that finishes in between does not appear to be due again.
         let Progress { running, ended } = self.progress.lock().clone();
         let counts = self.counted.is_none_or(|at| at.elapsed() >= COUNT_EVERY);
         let look = |view: &View<'_>| {

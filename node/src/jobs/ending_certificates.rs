@@ -1,4 +1,4 @@
-//! Counts linked certificates that end soon: once a day, a page of people at a time.
+//! Counts linked certificates that expire soon, once a day and one page of users at a time.
 
 use std::time::{Duration, Instant};
 
@@ -8,18 +8,18 @@ use woad_identity::{Caller, RealmId, UserId, realm};
 
 use super::{Job, Work};
 
-/// People that one step looks at.
+/// The number of users that one step examines.
 const PAGE: usize = 1000;
-/// From the beginning of one count to that of the next.
+/// The interval from the start of one count to the start of the next.
 const COUNT: Duration = Duration::from_secs(24 * 3600);
-/// How long before its end a certificate counts, in seconds.
+/// A certificate is counted from this many seconds before its expiry.
 const SOON: u64 = 30 * 24 * 3600;
 
-/// How far this node has counted as the leader.
+/// The job that counts expiring certificates, with its progress on this leader.
 #[derive(Debug, Default)]
 pub(super) struct EndingCertificates {
     began: Option<Instant>,
-    /// Realms that are not counted to their end, and the last person looked at in the last one.
+    /// The realms that are not fully counted yet. `after` is the last user examined in the last of them.
     left: Vec<RealmId>,
     after: Option<UserId>,
     ending: i64,
@@ -27,7 +27,7 @@ pub(super) struct EndingCertificates {
 
 impl Job for EndingCertificates {
     const NAME: &'static str = "ending_certificates";
-    // Between two pages.
+    // The delay between two pages.
     const EVERY: Duration = Duration::from_secs(2);
 
     async fn round(&mut self, work: &Work) {
@@ -65,7 +65,8 @@ impl Job for EndingCertificates {
     }
 }
 
-/// How many certificates of a page of people end soon, or have ended within as long, and where the next page begins.
+/// Counts the certificates in a page of users that expire soon or expired equally recently. Also returns where the next
+/// page starts.
 fn page(view: &View<'_>, realm: &RealmId, after: Option<UserId>, by: &Caller) -> Result<(i64, Option<UserId>), Abort> {
     let people = access::see(view, realm, by, Right::ReadPeople)?.users(after, PAGE)?;
     let now = view.now().seconds();

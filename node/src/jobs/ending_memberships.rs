@@ -1,4 +1,4 @@
-//! Tells members of groups, once a day, and those who look after the groups, that memberships end soon.
+//! Once a day, notifies group members and group managers of memberships that expire soon.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, SystemTime};
@@ -11,31 +11,31 @@ use woad_identity::{GroupId, RealmId, realm};
 
 use super::{Job, Work};
 
-/// From one look at all groups to the next, by the wall clock.
+/// The interval between scans of all groups, by the wall clock.
 const LOOK: Duration = Duration::from_secs(24 * 3600);
-/// Groups that are looked for at once.
+/// The number of groups that are fetched at a time.
 const PAGE: usize = 500;
-/// After each page, and after a step in a large group, so that requests wait for little.
+/// The pause after each page, and after each step in a large group, to keep request latency low.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// See the module.
+/// The job that sends reminders about expiring memberships.
 #[derive(Default)]
 pub(super) struct EndingMemberships {
-    /// When the last complete pass over each realm began.
+    /// When the last complete scan of each realm started.
     looked: BTreeMap<RealmId, SystemTime>,
 }
 
-/// What became of the look at a group.
+/// The outcome of notifying a group or a realm.
 enum Told {
-    /// Everybody who is to be told.
+    /// All due notifications were queued.
     All,
-    /// Too many mails wait, or this node leads no more.
+    /// Too many emails are queued, or this node is no longer the leader.
     NotNow,
 }
 
 impl Job for EndingMemberships {
     const NAME: &'static str = "ending_memberships";
-    // So long a full outbox is left alone.
+    // Also the time before a full outbox is tried again.
     const EVERY: Duration = Duration::from_secs(60);
 
     async fn round(&mut self, work: &Work) {
@@ -53,7 +53,7 @@ impl Job for EndingMemberships {
                 Ok(Told::NotNow) if work.is_over() => return,
                 Ok(Told::NotNow) => drop(held.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "people were not told that memberships end; it is tried again");
+                    tracing::warn!(%error, %realm, "failed to notify users of expiring memberships; will retry");
                     work.failed();
                 }
             }

@@ -1,4 +1,4 @@
-//! Removes every trace of people who are being erased.
+//! Removes every trace of users who are being erased.
 
 use std::time::Duration;
 
@@ -9,16 +9,16 @@ use woad_identity::{RealmId, UserId};
 
 use super::{Job, Work};
 
-/// Idempotency keys that one look reads.
+/// The number of idempotency keys that one scan reads.
 const KEYS_READ: usize = 1_000;
 
-/// See the module.
+/// The job that carries out erasures.
 #[derive(Default)]
 pub(super) struct Erasures;
 
 impl Job for Erasures {
     const NAME: &'static str = "erasures";
-    // Whoever has somebody erased waits for the report.
+    // The requester of an erasure is waiting for the report.
     const EVERY: Duration = Duration::from_secs(1);
 
     async fn round(&mut self, work: &Work) {
@@ -29,14 +29,14 @@ impl Job for Erasures {
                 return;
             }
             if let Err(error) = erase(work, &at).await {
-                tracing::warn!(%error, realm = %at.0, person = %at.1, "an erasure was broken off; it is tried again");
+                tracing::warn!(%error, realm = %at.0, person = %at.1, "an erasure was interrupted; will retry");
                 return work.failed();
             }
         }
     }
 }
 
-/// Follows one person's traces until none is left, or this node leads no more. Then another one begins anew.
+/// Removes one user's traces until none is left or this node loses leadership. The next leader then starts over.
 async fn erase(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
     forget_keys(work, at).await?;
     let (request, caller) = (work.request(), work.caller());
@@ -62,7 +62,8 @@ async fn erase(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
     Ok(())
 }
 
-/// Forgets the idempotency key of the request that made the account, which has its id for a day. The domain does not know them.
+/// Deletes the idempotency key of the request that created the account, which holds the user's ID for a day. The domain
+/// layer does not know about these keys.
 async fn forget_keys(work: &Work, at: &(RealmId, UserId)) -> Result<(), StoreError> {
     let (store, request, realm) = (work.store(), work.request(), at.0.to_string());
     let erased = store.view(&request, Freshness::Local, |view| view.get::<ErasedPeople>(at)).await?.answer;

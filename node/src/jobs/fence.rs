@@ -1,4 +1,5 @@
-//! The only way from a job to a mail server, a webhook or a SCIM target: every request needs the response of a quorum.
+//! The only path from a job to an SMTP server, a webhook or a SCIM target. Every request requires a response from a
+//! quorum.
 
 use std::sync::Arc;
 
@@ -22,7 +23,7 @@ impl Egress {
     }
 }
 
-/// Allows one request to another server. Use it immediately: it proves only that a quorum answered just before.
+/// Permits one request to another server. Use it immediately: it proves only that a quorum responded just before.
 pub(super) struct SendPermit<'a>(&'a Egress);
 
 impl<'a> SendPermit<'a> {
@@ -31,14 +32,14 @@ impl<'a> SendPermit<'a> {
         self.0.outgoing.post(Requester { purpose: Purpose::Webhooks, realm: Some(realm) }, url, headers, body).await
     }
 
-    /// The mail server, for one email; `None` if this node has none configured.
+    /// Returns the SMTP server for sending one email, or `None` if this node has none configured.
     pub(super) const fn into_mail_server(self) -> Option<&'a MailServer> {
         self.0.mail.as_ref()
     }
 }
 
 impl Work {
-    /// Reads from a linearizable view as the leader, and allows one request that is based on the result.
+    /// Reads from a linearizable view as the leader, and permits one request that is based on the result.
     pub(super) async fn confirm<A: Send>(
         &self,
         read: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
@@ -47,9 +48,10 @@ impl Work {
         Ok((answer, SendPermit(&self.post.egress)))
     }
 
-    /// Sends a request whose order matters, and returns the response, whatever its status. Once the connection is established, a
-    /// quorum must confirm that this node leads and that `is_current` holds; otherwise the result is [`FetchError::Cancelled`].
-    /// A confirmation from before the connection could be older than the next leader's first request.
+    /// Sends a request whose order matters, and returns the response, whatever its status. Once the connection is
+    /// established, a quorum must confirm that this node is the leader and that `is_current` holds; otherwise the
+    /// result is [`FetchError::Cancelled`]. A confirmation from before the connection could be older than the next
+    /// leader's first request.
     pub(super) async fn call_if_current(
         &self,
         by: Requester<'_>,
@@ -60,8 +62,8 @@ impl Work {
         self.post.egress.outgoing.call_if(by, call, is_confirmed).await
     }
 
-    /// Runs a transaction that reserves a request for this process, and allows the request if it succeeded. No other node sends
-    /// what is reserved, so this node need not be the leader any more.
+    /// Runs a transaction that reserves a request for this process, and permits the request if it succeeded. No other
+    /// node sends a reserved request, so this node need not still be the leader.
     pub(super) async fn reserve<E: Send>(
         &self,
         claim: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<Result<(), E>>, Abort> + Send,

@@ -1,4 +1,4 @@
-//! Every node writes down how often people signed in there, and how many tokens it issued: see [`woad_identity::figures`].
+//! Records, on every node, the number of sign-ins and issued tokens: see [`woad_identity::figures`].
 
 use std::time::Duration;
 
@@ -8,17 +8,17 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::figures;
 
-/// Until a store that gives no answer is asked again.
+/// The delay before retrying an unresponsive store.
 const AGAIN: Duration = Duration::from_secs(5);
-/// Realms of one transaction, each a few of the 1024 mutations that it may hold.
+/// The number of realms per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
 const STEP: usize = 100;
 
-/// How long tokens by client are counted before they are written.
+/// The interval at which the token counts per client are written.
 const BY_CLIENT_EVERY: Duration = Duration::from_secs(3600);
-/// How long a node that stops tries to write them.
+/// The time that a stopping node spends on writing the token counts per client.
 const LAST_WRITE: Duration = Duration::from_millis(300);
 
-/// Runs until told to stop.
+/// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) {
     let mut written = Instant::now();
     loop {
@@ -32,7 +32,7 @@ pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) 
         }
         let Ok(day) = began.map(figures::day) else { continue };
         if let Err(error) = write(&services, node, day).await {
-            tracing::debug!(%error, "sign-ins and tokens were not written down");
+            tracing::debug!(%error, "failed to record sign-in and token counts");
         }
         let is_over = now(&services).await.is_ok_and(|now| figures::day(now) != day);
         if is_over || written.elapsed() >= BY_CLIENT_EVERY {
@@ -47,11 +47,11 @@ async fn now(services: &Services) -> Result<Timestamp, StoreError> {
     Ok(services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await?.answer)
 }
 
-/// Writes down the tokens of each client since the last time.
+/// Writes each client's token count since the last flush.
 async fn write_by_client(services: &Services, day: u32) {
     for some in services.tokens_by_client.take().chunks(STEP) {
         match services.store.transact(&Request::new("figures"), |tx| figures::write_by_client(tx, day, some)).await {
-            // It may have been written: better too few than twice.
+            // The write may have succeeded. Undercounting is better than counting twice.
             Ok(_) | Err(StoreError::Unknown { .. }) => {}
             Err(_) => {
                 for (realm, client, tokens) in some {
@@ -62,13 +62,13 @@ async fn write_by_client(services: &Services, day: u32) {
     }
 }
 
-/// Writes down what was counted since the last time.
+/// Writes the counts since the last flush.
 async fn write(services: &Services, node: u64, day: u32) -> Result<(), StoreError> {
     let (request, mut outcome) = (Request::new("figures"), Ok(()));
     for some in services.figures.take().chunks(STEP) {
         match services.store.transact(&request, |tx| figures::write(tx, node, day, some)).await {
             Ok(_) => {}
-            // It may have been written: better too few than twice.
+            // The write may have succeeded. Undercounting is better than counting twice.
             Err(error @ StoreError::Unknown { .. }) => outcome = Err(error),
             Err(error) => {
                 services.figures.put_back(some);

@@ -1,4 +1,4 @@
-//! Removes what is left of deleted groups.
+//! Removes the remaining records of deleted groups.
 
 use std::time::Duration;
 
@@ -9,12 +9,11 @@ use woad_identity::{GroupId, RealmId};
 
 use super::{Job, Work};
 
-/// Steps for one group before the next one's turn.
+/// The maximum number of steps for one group before the next group's turn.
 const STEPS_AT_ONCE: usize = 64;
-/// Groups looked for in one round.
 const GROUPS_AT_ONCE: usize = 100;
 
-/// See the module.
+/// The job that purges the records of deleted groups.
 #[derive(Default)]
 pub(super) struct GroupRemains;
 
@@ -39,7 +38,7 @@ impl Job for GroupRemains {
                         }
                     }
                     Err(error) => {
-                        tracing::warn!(%error, %realm, group_id = %id, "a step of a deletion failed; it is tried again");
+                        tracing::warn!(%error, %realm, group_id = %id, "a deletion step failed; will retry");
                         return work.failed();
                     }
                 }

@@ -1,4 +1,4 @@
-//! Reminds those who may decide of people who have asked for days to join a group.
+//! Reminds approvers of requests to join a group that have been pending for days.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use woad_identity::{RealmId, realm};
 use super::realm_steps::{self, Progress};
 use super::{Job, Work};
 
-/// See the module.
+/// The job that sends reminders about pending group requests.
 #[derive(Default)]
 pub(super) struct GroupRequests;
 

@@ -1,4 +1,4 @@
-//! The metric and log lines of jobs that a full outbox queue holds back.
+//! The metric and log lines for jobs that are held back by a full outbox queue.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,7 +16,8 @@ pub(super) struct HeldJobs {
 
 impl HeldJobs {
     pub(super) fn new(jobs: impl Iterator<Item = &'static str>) -> prometheus::Result<Self> {
-        let help = "Realms for which a job is held back because too many of their emails wait; counted by the leader, 0 elsewhere.";
+        let help = "Realms for which a job is held back because too many of their emails are queued; counted by the \
+            leader, 0 elsewhere.";
         // Not `job`: Prometheus gives that label to the scraped service.
         let gauge = IntGaugeVec::new(Opts::new("woad_job_held_realms", help), &["job_name"])?;
         for job in jobs {
@@ -25,18 +26,18 @@ impl HeldJobs {
         Ok(Self { gauge, realms: Arc::default() })
     }
 
-    /// Replaces a job's realms, and logs those that are new.
+    /// Replaces a job's set of held realms, and logs the newly held ones.
     pub(super) fn set(&self, job: &'static str, now: BTreeSet<RealmId>) {
         self.gauge.with_label_values(&[job]).set(i64::try_from(now.len()).unwrap_or(i64::MAX));
         let mut all = self.realms.lock();
         let before = all.entry(job).or_default();
         for realm in now.difference(before) {
-            tracing::info!(job, %realm, "a job is held back until fewer emails of this realm wait; see woadctl mail list");
+            tracing::info!(job, %realm, "a job is held back until fewer emails of this realm are queued; see woadctl mail list");
         }
         *before = now;
     }
 
-    /// Forgets everything, when this node stops leading.
+    /// Clears all held realms. Called when this node loses leadership.
     pub(super) fn clear(&self) {
         for job in std::mem::take(&mut *self.realms.lock()).into_keys() {
             self.gauge.with_label_values(&[job]).set(0);

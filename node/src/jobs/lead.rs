@@ -1,4 +1,4 @@
-//! Runs the leader's jobs while this node leads.
+//! Runs the jobs while this node is the leader.
 
 use std::panic::AssertUnwindSafe;
 use std::time::Duration;
@@ -11,24 +11,24 @@ use tokio::time::{sleep, timeout};
 use super::Job;
 use super::work::Work;
 
-/// Time between two looks at who leads.
+/// The interval between leadership checks.
 const LOOK: Duration = Duration::from_millis(250);
-/// How long the step that a job is at may still take when this node stops or leads no more. A server that does not answer
-/// is waited for no longer.
+/// The time that a job has to finish its current step when this node stops or loses leadership. An unresponsive server
+/// is not waited for any longer.
 pub(super) const GRACE: Duration = Duration::from_millis(500);
 
-/// A job in the list of all.
+/// An entry in the list of jobs.
 pub(super) struct Declared {
     pub(super) name: &'static str,
     rounds: fn(Work) -> BoxFuture<'static, ()>,
 }
 
-/// Puts a job into the list.
+/// Creates the list entry for a job type.
 pub(super) const fn declare<J: Job>() -> Declared {
     Declared { name: J::NAME, rounds: |work| rounds::<J>(work).boxed() }
 }
 
-/// Runs the jobs whenever this node leads, until told to stop.
+/// Runs the jobs whenever this node is the leader, until the node stops.
 pub(super) async fn follow(jobs: &[Declared], leads: impl Fn() -> bool, work: &Work) {
     let stops = || timeout(LOOK, work.stop.cancelled()).map(|stopped| stopped.is_ok());
     while !work.stop.is_cancelled() {
@@ -48,7 +48,7 @@ pub(super) async fn follow(jobs: &[Declared], leads: impl Fn() -> bool, work: &W
     }
 }
 
-/// Runs one job until it is over.
+/// Runs one job until it is cancelled.
 async fn run(rounds: fn(Work) -> BoxFuture<'static, ()>, work: Work) {
     let over = work.stop.clone();
     tokio::select! {
@@ -60,9 +60,9 @@ async fn run(rounds: fn(Work) -> BoxFuture<'static, ()>, work: Work) {
 async fn rounds<J: Job>(work: Work) {
     let mut job = J::default();
     loop {
-        // What a panic left of the job is not used again.
+        // The job's state is discarded after a panic.
         if AssertUnwindSafe(job.round(&work)).catch_unwind().await.is_err() {
-            tracing::error!(job = J::NAME, "a job ended by a panic, and begins anew; please report it");
+            tracing::error!(job = J::NAME, "a job panicked and was restarted; please report this bug");
             work.failed();
             job = J::default();
         }

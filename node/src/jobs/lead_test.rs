@@ -1,4 +1,4 @@
-//! Jobs beside each other, on a clock that goes on when nobody has anything to do.
+//! Tests of concurrent jobs, on a paused clock that advances when all tasks are idle.
 
 use std::cell::Cell;
 
@@ -8,10 +8,10 @@ use tokio::time::Instant;
 
 use super::*;
 
-/// Longer than any test would have to wait for what it waits for.
+/// Longer than any test should have to wait.
 const FOREVER: Duration = Duration::from_secs(3600);
 
-/// Asks a server that never answers.
+/// A job that waits for a server that never responds.
 #[derive(Default)]
 struct Silent;
 
@@ -25,7 +25,7 @@ impl Job for Silent {
     }
 }
 
-/// Counts its rounds, and fails at its third one since this node leads.
+/// A job that counts its rounds, and panics in its third round after each start.
 #[derive(Default)]
 struct Quick(u32);
 
@@ -51,7 +51,7 @@ fn steps(work: &Work) -> [u64; 3] {
         .map(|(job, how)| work.metrics.steps(job, how))
 }
 
-/// Waits until the quick job has taken so many steps.
+/// Waits until the fast job has completed the given number of steps.
 async fn quick(work: &Work, wanted: u64) {
     let taken = async {
         while steps(work)[1] < wanted {
@@ -93,7 +93,7 @@ async fn jobs_move_with_the_lead() {
         assert_eq!(steps(&other), [0, 0, 0]);
         leader.set(2);
         quick(&other, 2).await;
-        // The silent job of the first node was given up by now.
+        // By now the first node has abandoned its hanging job.
         let before = steps(&one);
         quick(&other, 4).await;
         assert_eq!(steps(&one), before);

@@ -1,4 +1,4 @@
-//! Ends memberships whose end date has passed, and what nobody uses: see [`woad_enrolment::lifecycle`].
+//! Expires accounts whose end time has passed, and unused accounts and clients: see [`woad_enrolment::lifecycle`].
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
@@ -11,38 +11,39 @@ use woad_identity::realm::{self, Realms};
 
 use super::{Job, Work};
 
-/// From the end of one run to the beginning of the next, by the wall clock.
+/// The minimum delay between the end of one run and the start of the next, by the wall clock.
 const LOOK: Duration = Duration::from_secs(60);
-/// It is so many times as long as the run spent reading, too: stages last for days, and this node has other things to do.
+/// The delay is also at least this multiple of the run's scan time, because stages last for days and the node has other
+/// work.
 const RESTS: u32 = 20;
-/// People that are looked at together: this takes some 10 ms.
+/// The number of users that are examined together, which takes about 10 ms.
 const PAGE: usize = 1000;
-/// Between two such looks, so that requests wait for little.
+/// The pause between pages, to keep request latency low.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// See the module.
+/// The job that warns, suspends and removes expired or unused accounts and clients.
 #[derive(Default)]
 pub(super) struct Lifecycles {
-    /// When the last run ended, and how long the next one waits.
+    /// When the last run finished, and the delay until the next one.
     last: Option<(SystemTime, Duration)>,
 }
 
-/// Why a run did not come to its end. The next one goes on.
+/// An error that interrupts a run. The next run continues the work.
 #[derive(Debug, thiserror::Error)]
 enum Unfinished {
     #[error(transparent)]
     Store(#[from] StoreError),
-    #[error("no randomness")]
+    #[error("the system's random number generator is unavailable")]
     NoRandomness,
     #[error(transparent)]
     NotTaken(#[from] NotTaken),
-    #[error("this node leads no more")]
+    #[error("this node is no longer the leader")]
     Over,
 }
 
 impl Job for Lifecycles {
     const NAME: &'static str = "lifecycle";
-    // A wall clock that is set anew is noticed soon.
+    // Short, so that a change of the wall clock is noticed soon.
     const EVERY: Duration = Duration::from_secs(2);
 
     async fn round(&mut self, work: &Work) {
@@ -71,7 +72,7 @@ impl Job for Lifecycles {
                 }
                 Err(Unfinished::Over) => return,
                 Err(error) => {
-                    tracing::warn!(%error, realm = %realm.key, "ends of accounts could not all be dealt with; it is tried again");
+                    tracing::warn!(%error, realm = %realm.key, "failed to process all account expiries; will retry");
                     work.failed();
                 }
             }
@@ -92,7 +93,7 @@ struct RunSummary {
     scan_time: Duration,
 }
 
-/// Looks at everybody and everything in a realm, and does what is due.
+/// Scans all users and clients of a realm, and applies the steps that are due.
 async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinished> {
     let (mut due, mut people, mut clients) = (Vec::new(), Tally::default(), Tally::default());
     let (by, began) = (work.caller(), Instant::now());
@@ -196,7 +197,7 @@ mod tests {
     const DAY_MS: u64 = 86_400_000;
     const NOW: Timestamp = Timestamp(1_800_000_000_000);
 
-    /// A realm that grants a week, and so many people of whom some ended a moment ago.
+    /// Creates a realm with a grace period of one week and the given number of users, some of whom have just expired.
     fn world(people: u32, ended: u32) -> std::sync::Arc<MemoryStore> {
         let memory = MemoryStore::new(NOW, woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
@@ -230,13 +231,13 @@ mod tests {
 
     async fn run_now(memory: &std::sync::Arc<MemoryStore>) -> i64 {
         let work = Work::on(memory, Lifecycles::NAME);
-        // As a node that begins to lead.
+        // Starts with a fresh job, as a new leader does.
         Lifecycles::default().round(&work).await;
         assert_eq!(work.metrics.steps(Lifecycles::NAME, "failed"), 0);
         work.metrics.ends_waiting.get()
     }
 
-    /// A directory that answers "success" with no entries must not end everybody's account.
+    /// A directory that responds with "success" and no entries must not expire every account.
     #[tokio::test(start_paused = true)]
     async fn a_run_that_would_end_many_touches_nobody_and_asks() {
         let memory = world(1_000, 300);

@@ -1,17 +1,17 @@
-//! Every node keeps its lists of people and groups near the state, so that who asks for one waits for little.
+//! Keeps each node's user and group lists up to date with the state, so that list requests are fast.
 
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 
-/// How often it looks for changes. Whoever asks for a list meanwhile takes in those of a second at most.
+/// The interval between checks for changes. A list request therefore has to catch up on at most one second of changes.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// Runs until told to stop.
+/// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, stop: CancellationToken) {
     while !stop.is_cancelled() {
-        // A store that can't be read now may be read later; requests say so meanwhile.
+        // A store that cannot be read now may be readable later. Requests report the error in the meantime.
         if services.listings.keep(&services.store).await.unwrap_or(true) {
             drop(tokio::time::timeout(EVERY, stop.cancelled()).await);
         } else {

@@ -1,4 +1,4 @@
-//! Writes the messages that tell clients of sessions that were ended.
+//! Queues the back-channel logout messages that notify clients of terminated sessions.
 
 use std::time::Duration;
 
@@ -7,10 +7,10 @@ use woad_identity::backchannel;
 
 use super::{Job, Work};
 
-/// Users of one realm before the next realm's turn.
+/// The maximum number of users of one realm before the next realm's turn.
 const USERS_AT_ONCE: usize = 16;
 
-/// See the module.
+/// The job that queues back-channel logout messages.
 #[derive(Default)]
 pub(super) struct Logouts;
 
@@ -24,7 +24,7 @@ impl Job for Logouts {
                 Ok(true) => work.done(),
                 Ok(false) => return,
                 Err(error) => {
-                    tracing::warn!(%error, "clients were not told of a sign-out; it is tried again");
+                    tracing::warn!(%error, "failed to notify clients of a sign-out; will retry");
                     return work.failed();
                 }
             }
@@ -32,7 +32,7 @@ impl Job for Logouts {
     }
 }
 
-/// Says whether something was done, and so whether there may be more.
+/// Runs one step. Returns whether it did any work, in which case there may be more.
 async fn step(work: &Work) -> Result<bool, StoreError> {
     let due = work
         .store()

@@ -1,4 +1,4 @@
-//! Metrics of jobs.
+//! Job metrics.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use prometheus::{IntCounterVec, IntGauge, Opts};
 use super::held::HeldJobs;
 use super::{JOBS, OutboxMetrics};
 
-/// Metrics of jobs.
+/// The metrics of all background jobs.
 #[derive(Clone, Debug)]
 pub struct JobMetrics {
     steps: IntCounterVec,
@@ -22,12 +22,12 @@ pub struct JobMetrics {
 }
 
 impl JobMetrics {
-    /// Nothing was done yet.
+    /// Creates the metrics with zero values.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
-        let steps = Opts::new("woad_job_steps_total", "Steps of jobs that this node took as the leader, by outcome.");
+        let steps = Opts::new("woad_job_steps_total", "Job steps that this node ran as the leader, by outcome.");
         let steps = IntCounterVec::new(steps, &["job", "outcome"])?;
         for outcome in ["done", "failed"] {
             for job in JOBS {
@@ -36,15 +36,17 @@ impl JobMetrics {
         }
         let pending_deletions = IntGauge::new(
             "woad_user_deletions_pending",
-            "Deleted people whose remains are not all removed yet; counted by the leader, 0 elsewhere.",
+            "Deleted users whose records are not yet fully removed; counted by the leader, 0 elsewhere.",
         )?;
         let ending_certificates = IntGauge::new(
             "woad_certificates_ending",
-            "Certificates linked to people that end within 30 days or ended in the last 30; counted once a day by the leader, 0 elsewhere.",
+            "Certificates linked to users that expire within 30 days or expired in the last 30; counted once a \
+             day by the leader, 0 elsewhere.",
         )?;
         let ends_waiting = IntGauge::new(
             "woad_ends_waiting",
-            "People and clients that are not suspended or removed until somebody agrees, since they are many; counted by the leader, 0 elsewhere.",
+            "Users and clients whose suspension or removal awaits approval because too many are affected; \
+             counted by the leader, 0 elsewhere.",
         )?;
         let reviews_held = IntGauge::new(
             "woad_reviews_held",
@@ -52,7 +54,8 @@ impl JobMetrics {
         )?;
         let manager_warnings = IntGauge::new(
             "woad_identity_manager_warnings",
-            "Things to see to at identity managers: secrets, keys and certificates that end within 30 days, failed and waiting synchronisations; counted by the leader, 0 elsewhere.",
+            "Warnings of identity sources: secrets, keys and certificates that expire within 30 days, and \
+             failed or waiting synchronisations; counted by the leader, 0 elsewhere.",
         )?;
         Ok(Self {
             steps,
@@ -66,7 +69,7 @@ impl JobMetrics {
         })
     }
 
-    /// The collectors to register.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         let own: [Box<dyn Collector>; 7] = [
@@ -81,12 +84,11 @@ impl JobMetrics {
         own.into_iter().chain(self.outbox.collectors()).collect()
     }
 
-    /// Counts a step.
     pub(super) fn step(&self, job: &str, outcome: &str) {
         self.steps.with_label_values(&[job, outcome]).inc();
     }
 
-    /// Forgets what only the leader counts.
+    /// Resets the gauges that only the leader maintains.
     pub(super) fn leads_no_more(&self) {
         self.held.clear();
         self.pending_deletions.set(0);

@@ -1,6 +1,6 @@
-//! Work that goes on without a request. Most of it the node that leads does, each job in a task of its own.
+//! Background jobs. Most of them run only on the leader, each in its own task.
 //!
-//! A new job is a file with a `Job` in it, and its line in `JOBS`.
+//! To add a job, create a file with a type that implements `Job`, and list it in `JOBS`.
 
 mod checkpoints;
 mod deletions;
@@ -51,7 +51,7 @@ pub use metrics::JobMetrics;
 pub use outbox::{MAIL_CONNECTIONS, MAILS_AT_ONCE, OutboxMetrics, Post, WEBHOOKS_PER_QUEUE};
 use work::Work;
 
-/// The jobs of the node that leads.
+/// The jobs that run on the leader.
 const JOBS: &[Declared] = &[
     declare::<deletions::Deletions>(),
     declare::<erasures::Erasures>(),
@@ -77,24 +77,25 @@ const JOBS: &[Declared] = &[
     declare::<scheduled_events::ScheduledEvents>(),
 ];
 
-/// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times
-/// but what is stored.
+/// A job that runs on the leader. It is created afresh each time the node becomes the leader, and knows only the stored
+/// state of earlier terms.
 ///
-/// A deposed leader may run its jobs for a few more seconds, and a node may exit in the middle of a round. So every step is a
-/// transaction that finds out by itself what is still to be done, and every request to another server needs a
-/// [`SendPermit`](fence::SendPermit).
+/// A deposed leader may run its jobs for a few more seconds, and a node may exit in the middle of a round. So every
+/// step is a transaction that determines for itself what remains to be done, and every request to another server needs
+/// a [`SendPermit`](fence::SendPermit).
 trait Job: Default + Send + 'static {
-    /// Its name in metrics, in the audit log and in the ids of its requests.
+    /// The job's name in metrics, in the audit log and in its request IDs.
     const NAME: &'static str;
-    /// From the end of one round to the beginning of the next. The first round begins at once.
+    /// The delay between the end of one round and the start of the next. The first round starts immediately.
     const EVERY: Duration;
 
-    /// Does what is due. It may take as long as it likes and wait for other servers: that delays no other job. When
-    /// [`Work::is_over`] it should return soon, and is dropped [a little later](lead::GRACE).
+    /// Does the work that is due. It may take any time and wait for other servers without delaying other jobs. Once
+    /// [`Work::is_over`] is true it should return soon, and it is dropped [shortly afterwards](lead::GRACE).
     fn round(&mut self, work: &Work) -> impl Future<Output = ()> + Send;
 }
 
-/// Runs everything until told to stop, which takes half a second at most, and [`DRAIN`] where messages are being sent.
+/// Runs all jobs until `stop` is cancelled. Stopping takes at most half a second, or [`DRAIN`] while messages are being
+/// sent.
 pub async fn run(
     services: Services,
     member: Arc<dyn Member>,

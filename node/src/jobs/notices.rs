@@ -1,4 +1,4 @@
-//! Tells people by mail what was done to their accounts and clients.
+//! Notifies users by email of changes to their accounts and clients.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use woad_identity::{RealmId, realm};
 use super::realm_steps::{self, Progress};
 use super::{Job, Work};
 
-/// See the module.
+/// The job that queues notification emails.
 #[derive(Default)]
 pub(super) struct Notices;
 

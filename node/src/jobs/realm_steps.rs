@@ -1,4 +1,4 @@
-//! The round of a job that writes emails for one realm after the other. A realm whose queue is full, or whose step fails, delays no
+//! Runs a round of a job that queues emails realm by realm. A realm whose queue is full, or whose step fails, delays no
 //! other realm.
 
 use std::collections::BTreeSet;
@@ -8,7 +8,7 @@ use woad_identity::{RealmId, realm};
 
 use super::Work;
 
-/// Steps for one realm before the next one's turn.
+/// The maximum number of steps for one realm before the next realm's turn.
 const STEPS_AT_ONCE: usize = 64;
 
 /// The result of one step for one realm.
@@ -16,20 +16,20 @@ const STEPS_AT_ONCE: usize = 64;
 pub(super) enum Progress {
     /// Nothing is due.
     Idle,
-    /// Something was done, and there may be more.
+    /// Work was done, and there may be more.
     Advanced,
-    /// Something is due, but the realm's queue in the outbox has no room for it.
+    /// Work is due, but the realm's outbox queue has no room for it.
     Held,
 }
 
 impl Progress {
-    /// The progress of a transaction that returns whether the outbox accepted its emails.
+    /// Converts the result of a transaction that returns whether the outbox accepted its emails.
     pub(super) const fn from_accepted(accepted: bool) -> Self {
         if accepted { Self::Advanced } else { Self::Held }
     }
 }
 
-/// Takes steps for each realm, and reports the realms for which the job is held back.
+/// Runs steps for each realm, and reports the realms for which the job is held back.
 pub(super) async fn run<Step: Future<Output = Result<Progress, StoreError>>>(
     work: &Work,
     step: impl Fn(RealmId) -> Step,
@@ -51,7 +51,7 @@ pub(super) async fn run<Step: Future<Output = Result<Progress, StoreError>>>(
                 Ok(Progress::Idle) => {}
                 Ok(Progress::Held) => drop(held.insert(realm.clone())),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, job = work.job, "a job could not write its emails; it will try again");
+                    tracing::warn!(%error, %realm, job = work.job, "a job failed to queue its emails; will retry");
                     work.failed();
                 }
             }

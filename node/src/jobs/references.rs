@@ -30,7 +30,7 @@ impl Job for ReferenceMigration {
             match migrate(work, &realm).await {
                 Ok(()) => drop(self.migrated.insert(realm)),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "group names could not be bound to ids; the job will try again");
+                    tracing::warn!(%error, %realm, "failed to bind group names to IDs; will retry");
                     work.failed();
                 }
             }

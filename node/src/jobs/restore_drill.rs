@@ -1,4 +1,4 @@
-//! Proves from time to time that the newest backup can be restored.
+//! Periodically verifies that the latest backup can be restored.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use woad_identity::settings::{drill_due, note_drill};
 
 use super::{Job, Work};
 
-/// See the module.
+/// The job that runs restore drills when they are due.
 #[derive(Default)]
 pub(super) struct RestoreDrill;
 
@@ -23,17 +23,17 @@ impl Job for RestoreDrill {
         if work.confirm(|_| Ok(())).await.is_err() {
             return work.failed();
         }
-        tracing::info!(place = schedule.to, "a restore drill begins");
+        tracing::info!(place = schedule.to, "starting a restore drill");
         let Some(outcome) = backups.drill(&schedule).await else { return };
         let (name, fault) = (&outcome.backup, &outcome.fault);
         if fault.is_empty() {
-            tracing::info!(backup = name, "the newest backup was restored in a drill, and all checks hold");
+            tracing::info!(backup = name, "the latest backup was restored in a drill, and all checks passed");
         } else {
             tracing::warn!(
                 backup = name,
                 error = fault,
                 place = schedule.to,
-                "a restore drill failed; it is tried again"
+                "a restore drill failed; will retry"
             );
         }
         let by = work.caller();

@@ -1,4 +1,4 @@
-//! Makes the lists of review campaigns, and does what follows from their ends.
+//! Builds the item lists of access reviews, and applies the consequences when a review ends.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use woad_authorization::review;
 
 use super::{Job, Work};
 
-/// See the module.
+/// The job that advances access reviews.
 #[derive(Default)]
 pub(super) struct Reviews;
 
@@ -17,7 +17,7 @@ impl Job for Reviews {
 
     async fn round(&mut self, work: &Work) {
         if let Err(error) = all(work).await {
-            tracing::warn!(%error, "a review campaign did not go on; it is tried again");
+            tracing::warn!(%error, "failed to advance an access review; will retry");
             work.failed();
         }
     }

@@ -1,4 +1,4 @@
-//! Removes what is left of deleted roles, policy sets and receivers: see [`woad_authorization::sweep`].
+//! Removes the remaining records of deleted roles, policy sets and subscriptions: see [`woad_authorization::sweep`].
 
 use std::time::Duration;
 
@@ -9,7 +9,8 @@ use woad_identity::realm;
 
 use super::{Job, Work};
 
-/// See the module. It leaves out its first round: a new leader has other things to do, and these records harm nobody.
+/// The job that removes these leftover records. It skips its first round, because a new leader has more urgent work and
+/// the records are harmless.
 #[derive(Default)]
 pub(super) struct RoleRemains {
     has_waited: bool,
@@ -23,7 +24,7 @@ impl Job for RoleRemains {
         if std::mem::replace(&mut self.has_waited, true)
             && let Err(error) = all(work).await
         {
-            tracing::warn!(%error, "what is left of deleted roles was not removed; it is tried again");
+            tracing::warn!(%error, "failed to remove the remaining records of deleted roles; will retry");
             work.failed();
         }
     }

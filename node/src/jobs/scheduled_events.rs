@@ -1,4 +1,4 @@
-//! Writes the events for access that starts or ends by the clock: see [`woad_identity::schedule`].
+//! Writes the events for access that starts or expires at a set time: see [`woad_identity::schedule`].
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,10 +10,10 @@ use woad_identity::{Caller, RealmId, realm};
 
 use super::{Job, Work};
 
-/// Steps for one realm before the next one's turn.
+/// The maximum number of steps for one realm before the next realm's turn.
 const STEPS_AT_ONCE: usize = 64;
 
-/// The job's progress in each realm.
+/// The job that writes scheduled events, with its progress in each realm.
 #[derive(Default)]
 pub(super) struct ScheduledEvents(BTreeMap<RealmId, ScheduleCursor>);
 
@@ -27,7 +27,7 @@ impl Job for ScheduledEvents {
         };
         for realm in realms.answer.into_iter().map(|realm| realm.key) {
             if let Err(error) = advance(work, &realm, self.0.entry(realm.clone()).or_default()).await {
-                tracing::warn!(%error, %realm, "the events for start and end times were not written; the job will try again");
+                tracing::warn!(%error, %realm, "failed to write the events for start and end times; will retry");
                 work.failed();
             }
         }

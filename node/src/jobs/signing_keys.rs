@@ -1,4 +1,4 @@
-//! Has the realms' signing keys replace each other in time.
+//! Rotates the realms' signing keys on schedule.
 
 use std::time::{Duration, SystemTime};
 
@@ -8,10 +8,10 @@ use woad_identity::{Kid, RealmId, realm};
 
 use super::{Job, Work};
 
-/// How often the leader looks, by the wall clock, as all that is due here: that has days of slack.
+/// The interval between checks. It uses the wall clock, like all deadlines here, which have days of slack.
 const LOOK: Duration = Duration::from_secs(60);
 
-/// See the module.
+/// The job that rotates signing keys.
 #[derive(Default)]
 pub(super) struct SigningKeys {
     looked: Option<SystemTime>,
@@ -19,7 +19,7 @@ pub(super) struct SigningKeys {
 
 impl Job for SigningKeys {
     const NAME: &'static str = "signing_keys";
-    // A wall clock that is set anew is noticed soon.
+    // Short, so that a change of the wall clock is noticed soon.
     const EVERY: Duration = Duration::from_secs(2);
 
     async fn round(&mut self, work: &Work) {
@@ -37,7 +37,7 @@ impl Job for SigningKeys {
             match step(work, &realm, algs).await {
                 Ok(()) => work.done(),
                 Err(error) => {
-                    tracing::warn!(%error, %realm, "signing keys could not be rotated; it is tried again");
+                    tracing::warn!(%error, %realm, "failed to rotate signing keys; will retry");
                     work.failed();
                 }
             }
@@ -61,16 +61,16 @@ async fn step(work: &Work, realm: &RealmId, algs: Vec<SigningAlg>) -> Result<(),
     let by = work.caller();
     work.store().transact(&work.request(), |tx| keys::take_due(tx, realm, &made, &by)).await?;
     for key in made {
-        tracing::info!(%realm, kid = %key.kid, alg = key.alg.name(), "the next signing key is published");
+        tracing::info!(%realm, kid = %key.kid, alg = key.alg.name(), "the next signing key was published");
     }
     Ok(())
 }
 
-/// None when the machine has no randomness now: the next round tries again.
+/// Generates a key. Returns `None` if no randomness is available; the next round then retries.
 async fn make(work: &Work, alg: SigningAlg) -> Option<GeneratedKey> {
     let mut random = [0; 8];
     work.services.random.fill(&mut random).ok()?;
     let kid = Kid::fresh(alg.name(), random);
-    // An RSA key takes some hundred ms.
+    // Generating an RSA key takes a few hundred ms.
     tokio::task::spawn_blocking(move || generate(alg, kid)).await.ok()?.ok()
 }

@@ -1,4 +1,4 @@
-//! Deletes clients that registered themselves and that nobody uses.
+//! Deletes dynamically registered clients that are not used.
 
 use std::time::Duration;
 
@@ -7,10 +7,10 @@ use woad_identity::client::registration;
 
 use super::{Job, Work};
 
-/// Steps of one round. The next round goes on.
+/// The maximum number of steps in one round. The next round continues.
 const STEPS_AT_ONCE: usize = 64;
 
-/// See the module.
+/// The job that deletes unused dynamically registered clients.
 #[derive(Default)]
 pub(super) struct UnusedClients;
 
@@ -26,11 +26,11 @@ impl Job for UnusedClients {
             match step(work).await {
                 Ok(0) => return,
                 Ok(deleted) => {
-                    tracing::info!(deleted, "clients that registered themselves and were not used are deleted");
+                    tracing::info!(deleted, "deleted unused dynamically registered clients");
                     work.done();
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "unused clients could not be deleted; it is tried again");
+                    tracing::warn!(%error, "failed to delete unused clients; will retry");
                     return work.failed();
                 }
             }
@@ -38,7 +38,7 @@ impl Job for UnusedClients {
     }
 }
 
-/// Deletes some; says how many.
+/// Deletes one batch of clients, and returns their number.
 async fn step(work: &Work) -> Result<usize, StoreError> {
     let request = work.request();
     let due = work.store().view(&request, Freshness::Local, registration::due).await?.answer;
@@ -59,7 +59,7 @@ mod tests {
 
     use super::*;
 
-    /// More than one step deletes.
+    /// More clients than one step deletes.
     const UNUSED: u8 = 30;
 
     #[tokio::test]
@@ -67,7 +67,7 @@ mod tests {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let realm = RealmId::parse("vo").unwrap();
         for number in 0..UNUSED + 2 {
-            // The last two end not at all, and later.
+            // Of the last two clients, one never expires and the other expires later.
             let ends_ms = if number < UNUSED { 1_000 } else { 2_000 * u64::from(number - UNUSED) };
             let at = (realm.clone(), ClientId::from_random([number; 16]));
             let made = memory.run(|tx| {

@@ -1,4 +1,4 @@
-//! Tells people by mail that they have to sign rules of use, or that their signature ends.
+//! Notifies users by email that they must sign the acceptable use policy, or that their signature is about to expire.
 
 use std::time::Duration;
 
@@ -10,13 +10,13 @@ use woad_identity::{RealmId, realm};
 use super::realm_steps::{self, Progress};
 use super::{Job, Work};
 
-/// See the module.
+/// The job that queues AUP reminders.
 #[derive(Default)]
 pub(super) struct UsageRules;
 
 impl Job for UsageRules {
     const NAME: &'static str = "usage_rules";
-    // A realm's next run begins when it is due; this is how soon people learn of new rules.
+    // A realm's next run starts when it is due. This interval determines how soon users learn of a new AUP.
     const EVERY: Duration = Duration::from_secs(10);
 
     async fn round(&mut self, work: &Work) {

@@ -1,4 +1,4 @@
-//! Every node writes down who was active there: see [`woad_identity::uses`].
+//! Records, on every node, which users and clients were active: see [`woad_identity::uses`].
 
 use std::time::Duration;
 
@@ -7,23 +7,23 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::uses;
 
-/// What a crash loses, and the next use tells again.
+/// The interval between writes. A crash loses at most this much activity, which the next use records again.
 const EVERY: Duration = Duration::from_secs(60);
-/// People and clients that are looked up together, so that requests wait for little.
+/// The number of users and clients that are looked up together, to keep request latency low.
 const LOOKED_UP: usize = 1000;
-/// Those of one transaction, each a few of the 1024 mutations that it may hold.
+/// The number of users and clients per transaction. Each takes a few of the 1024 mutations that a transaction may hold.
 const STEP: usize = 100;
 
-/// Runs until told to stop.
+/// Runs until `stop` is cancelled.
 pub(super) async fn run(services: Services, stop: CancellationToken) {
     while tokio::time::timeout(EVERY, stop.cancelled()).await.is_err() {
         if let Err(error) = write(&services).await {
-            tracing::debug!(%error, "who was active was not written down");
+            tracing::debug!(%error, "failed to record the last activity of users and clients");
         }
     }
 }
 
-/// Writes down those who were active since the last time.
+/// Records the users and clients that were active since the last flush.
 async fn write(services: &Services) -> Result<(), StoreError> {
     let request = Request::new("uses");
     for seen in services.uses.take().chunks(LOOKED_UP) {

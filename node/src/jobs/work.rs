@@ -1,4 +1,4 @@
-//! What a job works with.
+//! The context in which a job runs.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -13,20 +13,20 @@ use super::{JobMetrics, Post};
 use crate::backup::Backups;
 use crate::leadership::Leadership;
 
-/// The dependencies of a job, while this node leads.
+/// The dependencies of a job while this node is the leader.
 #[derive(Clone)]
 pub(super) struct Work {
-    /// What handlers have as well: randomness, metrics, pages.
+    /// The services shared with request handlers: randomness, metrics, pages.
     pub(super) services: Services,
-    /// This node.
+    /// This node's ID.
     pub(super) node: u64,
     pub(super) leadership: Leadership,
     pub(super) metrics: JobMetrics,
-    /// The backups of this node; `None`: its store has none.
+    /// This node's backup service, or `None` if its store does not support backups.
     pub(super) backups: Option<Arc<Backups>>,
-    /// What messages are sent with.
+    /// The dispatcher for outbox messages.
     pub(super) post: Arc<Post>,
-    /// Where large files are kept for a while: the data folder.
+    /// The data directory, where large files are kept temporarily.
     pub(super) folder: PathBuf,
     /// The job's name.
     pub(super) job: &'static str,
@@ -45,32 +45,32 @@ impl Work {
         Self { services, node, leadership, metrics, backups: None, post, folder: PathBuf::new(), job: "", stop }
     }
 
-    /// The same for one job, until this node leads no more.
+    /// Returns a copy of the context for one job, valid until `stop` is cancelled.
     pub(super) fn of(&self, job: &'static str, stop: &CancellationToken) -> Self {
         Self { job, stop: stop.clone(), ..self.clone() }
     }
 
-    /// The replicated state.
+    /// Returns the replicated store.
     pub(super) fn store(&self) -> &Store {
         &self.services.store
     }
 
-    /// A request to the store, with the job's name in its id.
+    /// Creates a store request with the job's name in its ID.
     pub(super) fn request(&self) -> Request {
         Request::new(format!("job:{}", self.job))
     }
 
-    /// The job, as the audit log names it.
+    /// Returns the job's identity in the audit log.
     pub(super) const fn caller(&self) -> Caller {
         Caller::job(self.job)
     }
 
-    /// Whether this node stops or leads no more. Asked between two steps.
+    /// Returns whether this node is stopping or has lost leadership. Jobs check this between steps.
     pub(super) fn is_over(&self) -> bool {
         self.stop.is_cancelled()
     }
 
-    /// Counts a step that was taken.
+    /// Counts a completed step.
     pub(super) fn done(&self) {
         self.metrics.step(self.job, "done");
     }
@@ -80,7 +80,7 @@ impl Work {
         self.metrics.held.set(self.job, realms);
     }
 
-    /// Counts a step that failed.
+    /// Counts a failed step.
     pub(super) fn failed(&self) {
         self.metrics.step(self.job, "failed");
     }
@@ -88,7 +88,7 @@ impl Work {
 
 #[cfg(test)]
 impl Work {
-    /// For one job on a store in memory.
+    /// Creates the context for one job on an in-memory store.
     pub(super) fn on(memory: &Arc<raft_store_core::memory::MemoryStore>, job: &'static str) -> Self {
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<raft_store_core::memory::MemoryStore>::clone(memory)), metrics);

@@ -1,4 +1,4 @@
-//! Committed audit events as lines of the log. Their JSON comes from the domain.
+//! Writes committed audit events to the log. Their JSON is produced by the domain layer.
 
 use std::sync::Arc;
 
@@ -6,11 +6,11 @@ use raft_store_core::AuditObserver;
 use tracing::Level;
 use woad_identity::audit;
 
-/// The target of these lines. Their message is a JSON object that has all that they say.
+/// The log target of audit lines. Their message is a JSON object with the whole event.
 pub(super) const TARGET: &str = "woad::audit";
 
-/// Writes a line for each audit event that this node commits. Whoever waits for the commit doesn't wait for the line to be
-/// written: it goes into the buffer of all others.
+/// Returns an observer that logs each audit event that this node commits. The commit does not wait for the line to be
+/// written: it goes into the same buffer as all other lines.
 #[must_use]
 pub fn observer() -> Arc<AuditObserver> {
     Arc::new(|evaluated| {

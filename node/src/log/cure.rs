@@ -1,4 +1,4 @@
-//! For `woad dev`: below the line that tells of a refused redirect URI, the option that allows it.
+//! For `woad dev`: follows a log line about a rejected redirect URI with the option that allows it.
 
 use std::fmt;
 use std::io::Write as _;
@@ -9,10 +9,10 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::layer::Context;
 
-/// The field of such a line that holds what the application sent.
+/// The log field that holds the URI that the application sent.
 const URI: &str = "redirect_uri";
 
-/// Writes where the log's lines go.
+/// A layer that writes hints to the log's destination.
 pub(super) struct Cures<W>(pub(super) W);
 
 #[derive(Default)]
@@ -36,13 +36,13 @@ impl<S: Subscriber, W: for<'a> MakeWriter<'a> + 'static> Layer<S> for Cures<W> {
         let mut sent = Sent::default();
         event.record(&mut sent);
         if let Some(told) = cure(&sent.0) {
-            // Nobody is left to tell when nobody reads the log.
+            // If the log cannot be written, there is nowhere to report that.
             let _ = self.0.make_writer().write_all(told.as_bytes());
         }
     }
 }
 
-/// The option, as a shell takes it. What follows a `?` was left out of the log.
+/// Formats the hint, with the option quoted for a shell. The query string is dropped, because the log omits it.
 fn cure(uri: &str) -> Option<String> {
     let uri = uri.split('?').next().filter(|uri| !uri.is_empty() && uri.bytes().all(|byte| byte.is_ascii_graphic()))?;
     let uri = uri.replace('\'', r"'\''");

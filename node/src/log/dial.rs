@@ -1,4 +1,4 @@
-//! How much is written can be changed while the node runs, for a time.
+//! Temporary changes of the log level while the node runs.
 
 use std::sync::OnceLock;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -10,10 +10,10 @@ use tracing_subscriber::EnvFilter;
 
 use super::level::{LevelError, filter};
 
-/// Puts another filter into the logger.
+/// A callback that replaces the logger's filter.
 type Turn = Box<dyn Fn(EnvFilter) + Send + Sync>;
 
-/// One for the process, as the logger is.
+/// Process-wide, like the logger.
 static DIAL: OnceLock<Dial> = OnceLock::new();
 
 struct Dial {
@@ -22,34 +22,34 @@ struct Dial {
     now: Mutex<Now>,
 }
 
-/// What an operator wants.
+/// An operator's request to change the log level.
 #[derive(Deserialize)]
 struct Wanted {
-    /// None: what the configuration says.
+    /// The new level. `None` restores the configured level.
     level: Option<String>,
     seconds: u64,
 }
 
-/// What counts instead of the configuration.
+/// The level that currently overrides the configuration.
 #[derive(Default)]
 struct Now {
     level: Option<(String, SystemTime)>,
-    /// How often it was set: a time that ends after another one has begun ends nothing.
+    /// Incremented by each change, so that the timer of an earlier override does not reset a later one.
     turns: u64,
 }
 
-/// Tells how the level is changed. Only the first call counts.
+/// Registers the callback that changes the level. Only the first call has an effect.
 pub(super) fn install(configured: &str, turn: impl Fn(EnvFilter) + Send + Sync + 'static) {
     let _ = DIAL.set(Dial { turn: Box::new(turn), configured: configured.to_owned(), now: Mutex::default() });
 }
 
-/// How much this node logs.
+/// Returns this node's log level as JSON.
 #[must_use]
 pub fn level() -> Option<String> {
     DIAL.get().map(Dial::told)
 }
 
-/// The same after another node has had it changed. Within a runtime.
+/// Changes the log level at another node's request, and returns the new level as JSON. Must be called within a runtime.
 #[must_use]
 pub fn set_level(wanted: &str) -> Option<String> {
     let dial = DIAL.get()?;
@@ -88,11 +88,11 @@ impl Dial {
         if now.turns != turns {
             return;
         }
-        // It was read when the node started.
+        // The configured level was already parsed successfully at startup.
         if let Ok(filter) = filter(&self.configured) {
             (self.turn)(filter);
         }
         now.level = None;
-        tracing::info!(log_level = self.configured, "the configured log level counts again");
+        tracing::info!(log_level = self.configured, "the configured log level applies again");
     }
 }

@@ -1,5 +1,5 @@
-//! The last requests that failed, with the reasons that the log gives, in memory: an operator who is given the reference
-//! of an error page need not search the log of each node.
+//! Keeps the most recent failed requests in memory, with the reasons from the log, so that an operator who is given the
+//! reference from an error page need not search each node's log.
 
 use std::collections::VecDeque;
 use std::fmt::{self, Write as _};
@@ -13,13 +13,14 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 use tracing_subscriber::registry::LookupSpan;
 
-/// Requests that are remembered.
+/// The number of failed requests that are kept.
 const REQUESTS: usize = 2_000;
-/// Reasons of one request that are kept, and characters of each.
+/// The maximum number of reasons kept per request. The next constant limits their length.
 const REASONS: usize = 8;
 const CHARACTERS: usize = 400;
 
-/// Characters of an id that tell requests apart: error pages show as many. They are random, the beginning is the time.
+/// The number of trailing characters of a request ID that error pages show. These are random and identify the request;
+/// the start of the ID is a timestamp.
 const SHOWN: usize = 8;
 
 struct Failed {
@@ -40,10 +41,11 @@ impl Failed {
     }
 }
 
-/// One for the process, as the logger is.
+/// Process-wide, like the logger.
 static FAILED: Mutex<VecDeque<Failed>> = Mutex::new(VecDeque::new());
 
-/// What is known of a failed request, by its id or the end of it that error pages show; `None`: nothing.
+/// Returns the details of a failed request, given its ID or the suffix that error pages show. Returns `None` if the
+/// request is unknown.
 #[must_use]
 pub fn explain(reference: &str) -> Option<Value> {
     let all = FAILED.lock();
@@ -51,16 +53,16 @@ pub fn explain(reference: &str) -> Option<Value> {
     all.iter().rev().find(meant).map(Failed::told)
 }
 
-/// All that are remembered, the newest first.
+/// Returns all recorded failed requests, newest first.
 #[must_use]
 pub fn failed_requests() -> Vec<Value> {
     FAILED.lock().iter().rev().map(Failed::told).collect()
 }
 
-/// Reasons that were logged so far for the request of a span.
+/// The reasons logged so far for a span's request.
 struct Reasons(Vec<String>);
 
-/// An event's text: its message, then the other fields.
+/// Collects an event's text: its message, then the other fields.
 #[derive(Default)]
 struct Text {
     message: String,
@@ -72,7 +74,7 @@ impl Visit for Text {
         // Writing to a string cannot fail.
         let _ = match field.name() {
             "message" => write!(self.message, "{value:?}"),
-            // What kind of line it is, for programs.
+            // These fields only classify the line for programs.
             "@type" | "category" => Ok(()),
             name => write!(self.fields, ", {name}: {value:?}"),
         };
@@ -83,7 +85,7 @@ impl Visit for Text {
     }
 }
 
-/// The texts in the line that is written of each request.
+/// Collects the text fields of an access log line.
 #[derive(Default)]
 struct Access {
     id: String,
@@ -107,7 +109,7 @@ impl Visit for Access {
     }
 }
 
-/// Reads the status alone, which costs successful requests next to nothing.
+/// Reads only the status, which costs successful requests almost nothing.
 #[derive(Default)]
 struct Status(u64);
 
@@ -121,7 +123,7 @@ impl Visit for Status {
     }
 }
 
-/// Watches the log for [`explain`]. It sees what `log.level` lets through.
+/// A layer that records failed requests for [`explain`]. It sees only the events that `log.level` lets through.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FailedRequests;
 

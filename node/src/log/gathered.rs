@@ -1,8 +1,9 @@
-//! Lines that are gathered for a moment and written together: a `write` for each was a twenty-fifth of what a token costs.
+//! Buffers log lines briefly and writes them together. One `write` per line accounted for 4% of the cost of issuing a
+//! token.
 //!
-//! A warning or an error, and whatever waits before it, is written before the call returns. Other lines are written within
-//! [`WAIT`] by a thread: a process that is killed may lose what it said last. Whoever says more than the reader of the lines
-//! takes has to wait, as without this.
+//! A warning or an error, and all lines buffered before it, is written before the call returns. Other lines are written
+//! by a background thread within [`WAIT`], so a process that is killed may lose its last lines. Logging faster than the
+//! log's reader consumes blocks, as it would without the buffer.
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -12,9 +13,9 @@ use parking_lot::{Condvar, Mutex};
 use tracing::{Level, Metadata};
 use tracing_subscriber::fmt::MakeWriter;
 
-/// How long a line may wait.
+/// The maximum time that a line stays buffered.
 const WAIT: Duration = Duration::from_millis(5);
-/// Bytes that may wait; whoever adds to more writes them.
+/// The buffer size at which the logging thread writes the buffer itself.
 const MOST: usize = 64 * 1024;
 
 struct Lines<W> {
@@ -24,7 +25,7 @@ struct Lines<W> {
 }
 
 impl<W: Write> Lines<W> {
-    /// Writes what waits. Lines keep their order: who takes some holds `out` already.
+    /// Writes the buffered lines. They keep their order, because `out` is locked before they are taken.
     fn write(&self) -> io::Result<()> {
         let mut out = self.out.lock();
         let lines = std::mem::take(&mut *self.waiting.lock());
@@ -35,7 +36,8 @@ impl<W: Write> Lines<W> {
         out.flush()
     }
 
-    /// Whether this makes lines wait that nobody has been told of, and whether they are many.
+    /// Appends to the buffer. Returns whether the buffer was empty, so that the background thread must be woken, and
+    /// whether it is now full.
     fn add(&self, bytes: &[u8]) -> (bool, bool) {
         let mut waiting = self.waiting.lock();
         let first = waiting.is_empty();
@@ -44,11 +46,11 @@ impl<W: Write> Lines<W> {
     }
 }
 
-/// Where lines go.
+/// The buffered destination of log lines.
 pub(super) struct Gathered<W>(Arc<Lines<W>>);
 
-/// Writes what still waits when it goes.
-#[must_use = "what waits when the process ends is lost without it"]
+/// A guard that writes the remaining buffered log lines when dropped.
+#[must_use = "without this guard, lines that are still buffered at exit are lost"]
 pub struct Rest(Box<dyn Fn() + Send + Sync>);
 
 impl std::fmt::Debug for Rest {
@@ -67,7 +69,7 @@ impl<W: Write + Send + 'static> Gathered<W> {
     /// Starts the thread that writes to `out`.
     ///
     /// # Errors
-    /// When there can't be another thread.
+    /// When the thread cannot be spawned.
     pub(super) fn new(out: W) -> io::Result<(Self, Rest)> {
         let lines = Arc::new(Lines { waiting: Mutex::default(), more: Condvar::new(), out: Mutex::new(out) });
         let all = Arc::clone(&lines);
@@ -77,7 +79,7 @@ impl<W: Write + Send + 'static> Gathered<W> {
                 all.more.wait_while(&mut waiting, |waiting| waiting.is_empty());
                 drop(waiting);
                 std::thread::sleep(WAIT);
-                // Nobody is left to tell when nobody reads the log.
+                // If the log cannot be written, there is nowhere to report that.
                 let _ = all.write();
             }
         })?;
@@ -98,7 +100,7 @@ impl<W> Clone for Gathered<W> {
     }
 }
 
-/// One line.
+/// The writer for one log line.
 pub(super) struct Line<'a, W> {
     lines: &'a Lines<W>,
     at_once: bool,
@@ -138,7 +140,7 @@ mod tests {
 
     use super::*;
 
-    /// Tells of each `write`.
+    /// Sends the bytes of each `write` to a channel.
     struct Told(mpsc::Sender<Vec<u8>>);
 
     impl Write for Told {
@@ -178,7 +180,7 @@ mod tests {
         tracing::subscriber::with_default(subscriber, || {
             tracing::info!("first");
             tracing::error!("second");
-            // No thread is waited for.
+            // The lines must be there without waiting for the background thread.
             let text: Vec<u8> = written.try_iter().flatten().collect();
             let text = String::from_utf8(text).unwrap();
             assert!(text.find("first").unwrap() < text.find("second").unwrap(), "{text}");

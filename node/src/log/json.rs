@@ -1,5 +1,6 @@
-//! Lines of JSON, written straight into the buffer: tracing-subscriber's own build a map of values for each span, keep it
-//! as text, and parse that text again for each event. Two lines a token are an eighth of its cost.
+//! A JSON log formatter that writes directly into the buffer. The one in tracing-subscriber builds a map of values for
+//! each span, stores it as text, and parses that text again for each event. The two log lines per token account for an
+//! eighth of the cost of issuing it.
 
 use std::fmt::{self, Write as _};
 use std::time::SystemTime;
@@ -14,10 +15,10 @@ use tracing_subscriber::registry::LookupSpan;
 
 use super::audit;
 
-/// Fields whose names begin so have JSON as their value: lists and objects. Their names are written without it.
+/// Fields with this name prefix have a JSON value, such as a list or an object. The prefix is omitted from the output.
 const JSON: &str = "json.";
 
-/// Text inside a JSON string (RFC 8259 §7).
+/// A writer that escapes text for a JSON string (RFC 8259 §7).
 struct Escaped<'a>(&'a mut dyn fmt::Write);
 
 impl fmt::Write for Escaped<'_> {
@@ -44,7 +45,8 @@ impl fmt::Write for Escaped<'_> {
     }
 }
 
-/// A time as RFC 3339 has it, in UTC with microseconds. Formatting macros take ten times as long, for two lines a token.
+/// Writes an RFC 3339 timestamp in UTC with microseconds. Formatting macros take ten times as long, which matters at
+/// two lines per token.
 fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
     let at = OffsetDateTime::from(at);
     let mut text = *b"0000-00-00T00:00:00.000000Z";
@@ -64,7 +66,7 @@ fn write_time(out: &mut dyn fmt::Write, at: SystemTime) -> fmt::Result {
     out.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
 }
 
-/// Takes the message alone.
+/// Collects only an event's message.
 struct Message<'a>(&'a mut String);
 
 impl Visit for Message<'_> {
@@ -76,7 +78,7 @@ impl Visit for Message<'_> {
     }
 }
 
-/// Writes members of an object, without its braces.
+/// Writes the members of a JSON object, without its braces.
 struct Members<'a> {
     out: &'a mut dyn fmt::Write,
     first: bool,
@@ -93,7 +95,7 @@ impl<'a> Members<'a> {
             return;
         }
         let comma = if std::mem::replace(&mut self.first, false) { "" } else { "," };
-        // Names of fields are identifiers, or literals of ours.
+        // Field names need no escaping: they are identifiers or our own literals.
         let name = field.name();
         let name = name.strip_prefix("r#").or_else(|| name.strip_prefix(JSON)).unwrap_or(name);
         let started = [comma, "\"", name, "\":"].into_iter().try_for_each(|part| self.out.write_str(part));
@@ -150,7 +152,7 @@ impl Visit for Members<'_> {
     }
 }
 
-/// Fields of spans, kept as members without braces.
+/// Formats span fields as JSON members without braces.
 #[derive(Clone, Copy, Debug)]
 pub struct Fields;
 
@@ -174,7 +176,7 @@ impl<'writer> FormatFields<'writer> for Fields {
     }
 }
 
-/// Events: their own fields flat, the span around them as one member.
+/// Formats an event as one JSON object: its own fields at the top level, and the enclosing span as one member.
 #[derive(Clone, Copy, Debug)]
 pub struct Lines;
 
@@ -190,7 +192,7 @@ where
     ) -> fmt::Result {
         let about = event.metadata();
         if about.target() == audit::TARGET {
-            // The line's own members come first, and in their own order.
+            // The audit line's own members come first, in their original order.
             let mut line = String::new();
             event.record(&mut Message(&mut line));
             let members = line.strip_suffix('}').ok_or(fmt::Error)?;
@@ -252,7 +254,7 @@ mod tests {
         }
     }
 
-    /// What is written, parsed by somebody else.
+    /// Captures the logged lines and parses them with an independent JSON parser.
     fn lines(said: impl FnOnce()) -> Vec<Value> {
         let kept = Kept::default();
         let builder = tracing_subscriber::fmt().fmt_fields(Fields).event_format(Lines).with_writer(kept.clone());

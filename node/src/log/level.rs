@@ -3,27 +3,28 @@
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::filter::LevelFilter;
 
-/// The level of parts that the text does not name.
+/// The level of log targets that the text does not list.
 const REST: LevelFilter = LevelFilter::INFO;
-/// Raft's library says a great deal at `info`: unless it is named, it says no more than this.
+/// openraft is very verbose at `info`, so it is capped at this level unless it is listed.
 const OPENRAFT: (&str, LevelFilter) = ("openraft", LevelFilter::WARN);
 
-/// Why a text is no level. Nothing but levels is taken: the logger would take any other word for the name of a part,
-/// and write nothing of all others.
+/// An invalid log level. Only levels are accepted, because the logger would treat any other word as a target name and
+/// silence all other targets.
 #[derive(Debug, thiserror::Error)]
 pub enum LevelError {
-    /// It names none.
-    #[error("names no level: write error, warn, info, debug or trace, or by part info,raft_store=debug")]
+    /// The text contains no level.
+    #[error("no level is given: use error, warn, info, debug or trace, or levels by target such as info,raft_store=debug")]
     Empty,
-    /// A part of it between commas is neither.
-    #[error("`{0}` is no level: write error, warn, info, debug or trace, or by part info,raft_store=debug")]
+    /// A comma-separated part is neither a level nor `target=level`.
+    #[error("`{0}` is not a log level: use error, warn, info, debug or trace, or levels by target such as \
+        info,raft_store=debug")]
     Unknown(String),
 }
 
-/// A level, or levels by part.
+/// Parses a level, or levels by log target, into a filter.
 ///
 /// # Errors
-/// When the text is neither.
+/// When the text is empty or contains an invalid part.
 pub fn filter(text: &str) -> Result<EnvFilter, LevelError> {
     let (mut all, mut parts): (_, Vec<(String, LevelFilter)>) = (None, Vec::new());
     for written in text.split(',').map(str::trim).filter(|written| !written.is_empty()) {
@@ -31,7 +32,7 @@ pub fn filter(text: &str) -> Result<EnvFilter, LevelError> {
         match written.split_once('=') {
             None => all = Some(level(written).ok_or_else(unknown)?),
             Some((name, text)) if is_name(name.trim()) => {
-                // Crates are written with hyphens, and known to the logger without.
+                // Crate names are written with hyphens, but log targets use underscores.
                 parts.push((name.trim().replace('-', "_"), level(text.trim()).ok_or_else(unknown)?));
             }
             Some(_) => return Err(unknown()),
@@ -50,15 +51,15 @@ pub fn filter(text: &str) -> Result<EnvFilter, LevelError> {
 }
 
 fn level(text: &str) -> Option<LevelFilter> {
-    // The name in syslog and Python.
+    // The name that syslog and Python use.
     if text.eq_ignore_ascii_case("warning") {
         return Some(LevelFilter::WARN);
     }
-    // The parser takes nothing at all for `error`.
+    // The parser would read an empty string as `error`.
     text.parse().ok().filter(|_| !text.is_empty())
 }
 
-/// Whether a part of the program may be called so: a crate, or a module of one.
+/// Returns whether the text is a valid log target: a crate or one of its modules.
 fn is_name(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b':' | b'-'))
 }
@@ -67,7 +68,7 @@ fn is_name(text: &str) -> bool {
 mod tests {
     use super::*;
 
-    /// The directives, in order.
+    /// Returns the filter's directives, sorted.
     fn read(text: &str) -> Result<Vec<String>, String> {
         let filter = filter(text).map_err(|error| error.to_string())?.to_string();
         let mut directives: Vec<String> = filter.split(',').map(str::to_owned).collect();

@@ -1,4 +1,4 @@
-//! Drops those of openraft's log lines that would bury the useful ones.
+//! Drops the openraft log lines that would bury the useful ones.
 //!
 //! openraft logs an error for each request or heartbeat that is in flight when it stops, even if the stop was requested. When it
 //! stops because of a failure, it logs the cause in other lines, which are kept. It also logs a warning for each attempt to reach
@@ -22,12 +22,12 @@ const MAX_RECENT: usize = 64;
 /// Drops openraft's repeated warnings, and its errors that only report that Raft has stopped.
 #[derive(Default)]
 pub(super) struct OpenraftFilter {
-    /// Oldest first.
+    /// The recently logged warnings, oldest first.
     recent_warnings: Mutex<VecDeque<(Instant, String)>>,
 }
 
 impl OpenraftFilter {
-    /// Whether a warning was not logged recently. If so, it counts as logged now.
+    /// Returns whether a warning was not logged recently, and if so records it as logged now.
     fn admit_warning(&self, message: String, now: Instant) -> bool {
         let mut recent = self.recent_warnings.lock();
         recent.retain(|(logged, _)| now.saturating_duration_since(*logged) < REPEAT_INTERVAL);
@@ -65,7 +65,8 @@ fn message_of(event: &Event<'_>) -> String {
     message
 }
 
-/// The messages are in openraft's `raft/raft_inner.rs`, `raft/stream_append.rs` and `core/heartbeat/worker.rs`.
+/// Returns whether a message only reports that Raft has stopped. The messages are in openraft's `raft/raft_inner.rs`,
+/// `raft/stream_append.rs` and `core/heartbeat/worker.rs`.
 fn is_shutdown_message(message: &str) -> bool {
     // `Fatal::Stopped`, as opposed to a storage error or a panic.
     message.ends_with(": raft stopped")

@@ -1,4 +1,4 @@
-//! The operations listener, and the probes that https answers too.
+//! The operations listener, and the health probes that the HTTPS listeners also serve.
 
 pub mod probes;
 pub mod socket;

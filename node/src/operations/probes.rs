@@ -14,19 +14,20 @@ use serde_json::json;
 use crate::metrics::Metrics;
 use crate::status::Status;
 
-/// A probe's answer is about this moment.
+/// A probe's response must not be cached.
 const NO_STORE: (HeaderName, &str) = (CACHE_CONTROL, "no-store");
 
-/// The state behind the probes.
+/// The state that the probe handlers share.
 #[derive(Clone)]
 pub struct Probes {
-    /// The node.
+    /// The node's status.
     pub status: Arc<Status>,
-    /// Its registry.
+    /// The node's metrics.
     pub metrics: Arc<Metrics>,
 }
 
-/// `GET`, and what some load balancers ask with unless they are told otherwise: `OPTIONS`, for which the status is enough.
+/// Routes `GET` and `OPTIONS` to the handler. Some load balancers probe with `OPTIONS` by default, and need only the
+/// status.
 fn probe<H, T>(handler: H) -> MethodRouter<Probes>
 where
     H: Handler<T, Probes>,
@@ -35,7 +36,7 @@ where
     get(handler.clone()).options(handler)
 }
 
-/// For the operations listener: details and metrics.
+/// Returns the routes for the operations listener: health with details, and metrics.
 pub fn detailed(probes: Probes) -> Router {
     Router::new()
         .route("/livez", probe(live))
@@ -44,7 +45,8 @@ pub fn detailed(probes: Probes) -> Router {
         .with_state(probes)
 }
 
-/// For https: the status code alone, so that the outside learns nothing but whether to come here.
+/// Returns the routes for the HTTPS listeners. They expose only the status, so that outsiders learn nothing but whether
+/// to send requests here.
 pub fn bare(probes: Probes) -> Router {
     Router::new()
         .route("/livez", probe(bare_live))
@@ -76,7 +78,7 @@ async fn bare_ready(State(probes): State<Probes>) -> Response {
     (code(probes.status.assess().ready()), [NO_STORE]).into_response()
 }
 
-/// The shape of INDIGO IAM's health endpoint (Spring Boot's, without details).
+/// Responds in the format of INDIGO IAM's health endpoint (Spring Boot's, without details).
 async fn actuator(State(probes): State<Probes>) -> Response {
     let ready = probes.status.assess().ready();
     let body = json!({"status": if ready { "UP" } else { "DOWN" }});
@@ -90,7 +92,7 @@ async fn scrape(State(probes): State<Probes>) -> Response {
             ([NO_STORE, kind], text).into_response()
         }
         Err(error) => {
-            tracing::error!(%error, "metrics can't be encoded");
+            tracing::error!(%error, "failed to encode the metrics");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()
         }
     }

@@ -7,35 +7,35 @@ use std::os::unix::fs::{DirBuilderExt as _, FileTypeExt as _, PermissionsExt as 
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::{Path, PathBuf};
 
-/// `sun_path` of Linux, less its final zero.
+/// The size of `sun_path` on Linux, without its terminating zero.
 const MAX_PATH: usize = 107;
 
-/// Why the socket can't be opened.
+/// An error in opening the socket.
 #[derive(Debug, thiserror::Error)]
 pub enum SocketError {
-    /// The kernel takes no path as long as this.
-    #[error("{} is longer than the {MAX_PATH} bytes that a socket's path may have", .0.display())]
+    /// The path is longer than the kernel allows.
+    #[error("{} is longer than the {MAX_PATH} bytes allowed for a socket path", .0.display())]
     TooLong(PathBuf),
-    /// It has no file name.
+    /// The path has no file name.
     #[error("{} is not the path of a file", .0.display())]
     NotAFile(PathBuf),
-    /// Someone answers at it.
-    #[error("{} belongs to another process that runs", .0.display())]
+    /// Another process is listening on the socket.
+    #[error("{} is in use by another running process", .0.display())]
     InUse(PathBuf),
     /// The path exists and is not a socket, so it must not be removed.
     #[error("{} exists and is not a socket", .0.display())]
     NotASocket(PathBuf),
-    /// The system refused.
+    /// A system call failed.
     #[error("{}: {source}", path.display())]
     Io {
-        /// The socket.
+        /// The path of the socket.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
 }
 
-/// A socket that is removed when dropped.
+/// A guard that removes the socket file when dropped.
 #[derive(Debug)]
 pub struct Socket {
     path: PathBuf,
@@ -43,12 +43,12 @@ pub struct Socket {
 
 impl Drop for Socket {
     fn drop(&mut self) {
-        // Nobody listens at it any more; the next start would remove it as well.
+        // No process listens on it any more. If this fails, the next start replaces it.
         let _ = fs::remove_file(&self.path);
     }
 }
 
-/// Whether a socket can have this path, and the one it has while it is made.
+/// Checks that both `path` and the temporary path used during creation are valid socket paths.
 ///
 /// # Errors
 /// [`SocketError::TooLong`] or [`SocketError::NotAFile`].
@@ -60,13 +60,13 @@ pub fn path_fits(path: &Path) -> Result<(), SocketError> {
     Ok(())
 }
 
-/// Opens the socket with mode 0600. One that is there is replaced only if nobody answers at it.
+/// Opens the socket with mode 0600. An existing socket is replaced only if no process is listening on it.
 ///
-/// It is bound in a folder that only this user may enter and then renamed into place, so that nobody finds it at its
-/// path before its mode is set.
+/// The socket is bound in a directory that only the current user may enter, and then renamed into place, so that it is
+/// never reachable at its path before its mode is set.
 ///
 /// # Errors
-/// See [`SocketError`].
+/// When the path is invalid or in use, or a system call fails.
 pub fn bind(path: &Path) -> Result<(UnixListener, Socket), SocketError> {
     path_fits(path)?;
     must_be_free(path)?;
@@ -78,7 +78,7 @@ pub fn bind(path: &Path) -> Result<(UnixListener, Socket), SocketError> {
 }
 
 fn bind_within(folder: &Path, path: &Path) -> io::Result<UnixListener> {
-    // Left over by a process of the same id that was killed in between.
+    // Remove the leftovers of a killed process that had the same process ID.
     let _ = fs::remove_file(folder.join("s"));
     let _ = fs::remove_dir(folder);
     DirBuilder::new().mode(0o700).create(folder)?;

@@ -1,17 +1,17 @@
-//! Every limit that is a constant, gathered from the parts that keep it.
+//! The table of all constant limits, collected from the components that define them.
 
 use std::time::Duration;
 
 use raft_store_core::limits as store;
 
-/// One limit.
+/// One row of the table of limits.
 pub(super) struct Limit {
     pub(super) name: String,
     pub(super) value: String,
     pub(super) reason: String,
 }
 
-/// All of them, in the order of the parts.
+/// Returns all limits, grouped by component.
 pub(super) fn all() -> Vec<Limit> {
     let rows = node().into_iter().chain(peers()).chain(transactions()).chain(people()).chain(sign_in()).chain(grants());
     let rows = rows.chain(client_keys()).chain(messages()).chain(watch());
@@ -38,15 +38,15 @@ fn node() -> Vec<Row> {
     use crate::resources::{FEWEST_FILES, HARD_PERCENT, SOFT_PERCENT};
     use crate::runtime::OPERATIONS_CONNECTIONS;
     vec![
-        ("Ready: last answer of a quorum", span(MAX_QUORUM_AGE), "a cut-off node leaves the load balancer within 2 s"),
-        ("Ready: committed entries not applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),
-        ("Ready: clock off the voters' median", millis(MAX_CLOCK_OFFSET_MS), "tokens' times would be wrong"),
-        ("Requests under way at stop", span(DRAIN), "the whole stop takes less than 3 s"),
-        ("Flush that ends the process", span(raft_store::DISK_HUNG), "leadership was given away long before"),
-        ("Connections of an operations listener", OPERATIONS_CONNECTIONS.to_string(), "a few monitors and operators"),
-        ("Open files without which a node does not start", FEWEST_FILES.to_string(), "Raft and database keep theirs"),
-        ("Memory in use from which on fewer requests are let in", format!("{SOFT_PERCENT} %"), "503 before the killer"),
-        ("Memory in use from which on only the fewest are", format!("{HARD_PERCENT} %"), "what runs must still end"),
+        ("Readiness: time since a quorum last responded", span(MAX_QUORUM_AGE), "a partitioned node leaves the load balancer within 2 s"),
+        ("Readiness: committed entries not yet applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),
+        ("Readiness: clock offset from the voters' median", millis(MAX_CLOCK_OFFSET_MS), "token timestamps would be wrong"),
+        ("Time for requests in progress at shutdown", span(DRAIN), "the whole shutdown takes less than 3 s"),
+        ("Duration of a disk flush after which the process exits", span(raft_store::DISK_HUNG), "leadership has been transferred long before"),
+        ("Connections per operations listener", OPERATIONS_CONNECTIONS.to_string(), "a few monitors and operators"),
+        ("Open files required to start", FEWEST_FILES.to_string(), "Raft and the database need a reserved share"),
+        ("Memory use above which fewer requests are admitted", format!("{SOFT_PERCENT} %"), "respond with 503 before the OOM killer strikes"),
+        ("Memory use above which only a minimum of requests is admitted", format!("{HARD_PERCENT} %"), "requests in progress must still finish"),
     ]
 }
 
@@ -55,69 +55,69 @@ fn watch() -> Vec<Row> {
     use raft_store_core::audit::MAX_PRUNED;
     use woad_identity::{audit, refusal};
     vec![
-        ("Between two comparisons of the replicas", millis(EVERY_MS), "the longest that damage goes unseen"),
-        ("Time for a comparison's answers", millis(LASTS_MS), "a large state takes minutes to read"),
-        ("Between two counts of refused operations", span(crate::refusals::EVERY), "what a crash can lose of them"),
+        ("Interval between replica consistency checks", millis(EVERY_MS), "the longest time that corruption goes undetected"),
+        ("Time to wait for the responses to a consistency check", millis(LASTS_MS), "a large state takes minutes to read"),
+        ("Interval between batches of rejected operations", span(crate::refusals::EVERY), "a crash loses at most this much"),
         (
-            "Subjects and networks that such a count tells apart",
+            "Distinct subjects and networks per batch of rejected operations",
             refusal::MAX_COUNTED.to_string(),
             "a flood must not fill the log",
         ),
-        ("Chains counted for at once", refusal::MAX_CHAINS.to_string(), "bounds memory"),
-        ("Characters of a refused subject", refusal::MAX_SUBJECT.to_string(), "bounds memory and log"),
+        ("Audit chains for which rejected operations are counted at a time", refusal::MAX_CHAINS.to_string(), "bounds memory"),
+        ("Characters of a rejected operation's subject", refusal::MAX_SUBJECT.to_string(), "bounds memory and log size"),
         (
-            "Audit events after which a head is signed",
+            "Audit events after which a chain's head is signed",
             audit::AFTER_EVENTS.to_string(),
-            "what could be rewritten unseen",
+            "bounds what could be rewritten undetected",
         ),
-        ("Time after which a head is signed", millis(audit::AFTER_MS), "an entry a minute at most"),
+        ("Time after which a chain's head is signed", millis(audit::AFTER_MS), "at most one entry per minute"),
         (
-            "Audit events that one answer of a search looks at",
+            "Audit events examined per search request",
             audit::MAX_LOOKED_AT.to_string(),
-            "the answer says where to go on",
+            "the response says where to continue",
         ),
-        ("Audit events pruned at once", MAX_PRUNED.to_string(), "apply removes each by its key"),
-        ("Longest retention of audit events", format!("{} days", audit::MAX_KEEP_DAYS), "longer is for ever"),
+        ("Audit events pruned at a time", MAX_PRUNED.to_string(), "applying the entry removes each event by its key"),
+        ("Maximum retention of audit events", format!("{} days", audit::MAX_KEEP_DAYS), "anything longer is effectively indefinite"),
     ]
 }
 
 fn transactions() -> Vec<Row> {
     vec![
-        ("Guards of a transaction", store::MAX_GUARDS.to_string(), "bounds apply's reads"),
-        ("Mutations of a transaction", store::MAX_MUTATIONS.to_string(), "bounds apply's writes"),
-        ("Bytes of a transaction", store::MAX_ENTRY_BYTES.to_string(), "one append message must hold it"),
-        ("Evaluations again after conflicts", store::MAX_RETRIES.to_string(), "then 503: others write the same record"),
-        ("Time of a request at the store", span(store::DEFAULT_DEADLINE), "callers give up about then"),
-        ("Furthest deadline a leader accepts", millis(store::MAX_DEADLINE_MS), "outcomes are kept only so long"),
+        ("Guards per transaction", store::MAX_GUARDS.to_string(), "bounds the reads when it is applied"),
+        ("Mutations per transaction", store::MAX_MUTATIONS.to_string(), "bounds the writes when it is applied"),
+        ("Bytes per transaction", store::MAX_ENTRY_BYTES.to_string(), "it must fit in one append message"),
+        ("Transaction retries after conflicts", store::MAX_RETRIES.to_string(), "then 503: other requests are writing the same record"),
+        ("Deadline of a store request", span(store::DEFAULT_DEADLINE), "callers give up at about that time"),
+        ("Latest deadline that a leader accepts", millis(store::MAX_DEADLINE_MS), "outcomes are retained only for a limited time"),
         (
-            "Age at which an outcome is forgotten",
+            "Retention of transaction outcomes",
             millis(store::OUTCOME_RETENTION_MS),
-            "longer than deadline and resends together",
+            "longer than the deadline plus resends",
         ),
         (
-            "Outcomes forgotten at once",
+            "Transaction outcomes purged at a time",
             store::OUTCOME_PURGE_STEP.to_string(),
             "bounds the work of one entry after a pause",
         ),
-        ("Attempts of a node under way", store::MAX_IN_FLIGHT.to_string(), "latency grows beyond, throughput does not"),
-        ("Requests of a node that wait to write", store::MAX_WAITING.to_string(), "what waits is memory: 503 beyond"),
-        ("Reads of a node that wait for a quorum", store::MAX_READERS.to_string(), "what waits is memory: 503 beyond"),
-        ("Records a sweep removes at once", store::SWEEP_STEP.to_string(), "others' transactions go between"),
+        ("Write attempts in progress per node", store::MAX_IN_FLIGHT.to_string(), "beyond this, latency grows but throughput does not"),
+        ("Requests waiting to write per node", store::MAX_WAITING.to_string(), "waiting requests use memory; further ones get 503"),
+        ("Reads waiting for a quorum per node", store::MAX_READERS.to_string(), "waiting requests use memory; further ones get 503"),
+        ("Records removed per sweep transaction", store::SWEEP_STEP.to_string(), "lets other transactions run in between"),
     ]
 }
 
 fn peers() -> Vec<Row> {
     use raft_store::limits::{FAILED_JOINS, HANDSHAKE, JOINS, MEMBERS, STRANGER_BYTES, STRANGERS};
-    let joins = format!("{}, {} more a minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
+    let joins = format!("{}, plus {} per minute", FAILED_JOINS.burst, FAILED_JOINS.per_minute);
     vec![
-        ("Connections at the peer port", MEMBERS.total.to_string(), "members hold a handful each"),
-        ("Handshakes at the peer port at once", MEMBERS.fresh.to_string(), "the oldest goes for a new one"),
-        ("Time for a handshake at the peer port", span(HANDSHAKE), "members take milliseconds"),
-        ("Connections without certificate there", STRANGERS.total.to_string(), "they can only join"),
-        ("The same, of one address", STRANGERS.per_source.to_string(), "the oldest goes for a new one"),
-        ("Bytes of a join request", STRANGER_BYTES.to_string(), "a certificate request and a token"),
-        ("Joins looked at at once", JOINS.to_string(), "others ask another member"),
-        ("Failed joins of one address", joins, "a token can't be guessed, but looking costs"),
+        ("Connections on the peer port", MEMBERS.total.to_string(), "each member holds only a few"),
+        ("Concurrent handshakes on the peer port", MEMBERS.fresh.to_string(), "a new one evicts the oldest"),
+        ("Handshake timeout on the peer port", span(HANDSHAKE), "members take milliseconds"),
+        ("Connections without a certificate on the peer port", STRANGERS.total.to_string(), "they can only request to join"),
+        ("Connections without a certificate on the peer port, per IP address", STRANGERS.per_source.to_string(), "a new one evicts the oldest"),
+        ("Bytes per join request", STRANGER_BYTES.to_string(), "a certificate request and a token"),
+        ("Concurrent join requests", JOINS.to_string(), "further nodes try another member"),
+        ("Failed join requests per IP address", joins, "a token cannot be guessed, but checking one has a cost"),
     ]
 }
 
@@ -129,27 +129,27 @@ fn people() -> Vec<Row> {
     use woad_identity::realm::MAX_LOGO_BYTES;
     use woad_identity::user::limits;
     vec![
-        ("Characters of a user name", limits::USER_NAME.to_string(), "INDIGO's column"),
-        ("Characters of a name or text of a person", limits::TEXT.to_string(), "more is no name"),
-        ("Bytes of such a text", limits::TEXT_BYTES.to_string(), "the same, whatever the script"),
-        ("Characters of an e-mail address", limits::EMAIL.to_string(), "RFC 5321"),
-        ("E-mail addresses of a person", limits::EMAILS.to_string(), "each is an index entry"),
-        ("Attributes of a person", limits::ATTRIBUTES.to_string(), "a record is read with each token"),
-        ("Roles or entitlements of a person, each", limits::ROLES.to_string(), "one for each application, perhaps"),
-        ("Labels of a person or group", limits::LABELS.to_string(), "a record is read with each token"),
-        ("Certificates, keys, linked identities of a person, each", limits::IDENTITIES.to_string(), "index entries"),
-        ("Groups of a person, those above included", MAX_MEMBERSHIPS.to_string(), "a transaction guards each"),
-        ("Levels of groups", MAX_DEPTH.to_string(), "each is read with a member's token"),
-        ("Characters of a group's name", MAX_LEAF.to_string(), "INDIGO's column"),
-        ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "INDIGO's column"),
-        ("Managers of a group", MAX_MANAGERS.to_string(), "more is no management"),
-        ("Requests to join groups of one person that wait", MAX_PENDING.to_string(), "somebody reads each"),
-        ("Bytes of a password", MAX_PASSWORD_BYTES.to_string(), "hashing must not be work for attackers"),
-        ("Scope policies of a realm", MAX_POLICIES.to_string(), "all are read with a person's token"),
-        ("Scopes of a policy", MAX_POLICY_SCOPES.to_string(), "each is compared"),
-        ("Characters of a policy's scope", MAX_POLICY_SCOPE.to_string(), "INDIGO's column"),
-        ("Policies with patterns", MAX_PATTERNS.to_string(), "each is compiled"),
-        ("Bytes of a realm's logo", MAX_LOGO_BYTES.to_string(), "it is in the replicated state"),
+        ("Characters of a user name", limits::USER_NAME.to_string(), "the size of INDIGO IAM's column"),
+        ("Characters of a user's name or other text field", limits::TEXT.to_string(), "no real name is longer"),
+        ("Bytes of a user's name or other text field", limits::TEXT_BYTES.to_string(), "the same bound, regardless of script"),
+        ("Characters of an email address", limits::EMAIL.to_string(), "RFC 5321"),
+        ("Email addresses per user", limits::EMAILS.to_string(), "each is an index entry"),
+        ("Attributes per user", limits::ATTRIBUTES.to_string(), "the record is read for every token"),
+        ("Roles or entitlements per user, each", limits::ROLES.to_string(), "allows for one per application"),
+        ("Labels per user or group", limits::LABELS.to_string(), "the record is read for every token"),
+        ("Certificates, keys or linked identities per user, each", limits::IDENTITIES.to_string(), "each needs index entries"),
+        ("Groups per user, including ancestor groups", MAX_MEMBERSHIPS.to_string(), "a transaction guards each of them"),
+        ("Nesting depth of groups", MAX_DEPTH.to_string(), "every level is read for a member's token"),
+        ("Characters of a group's name", MAX_LEAF.to_string(), "the size of INDIGO IAM's column"),
+        ("Characters of a group's full name", MAX_FULL_NAME.to_string(), "the size of INDIGO IAM's column"),
+        ("Managers per group", MAX_MANAGERS.to_string(), "more would not be meaningful management"),
+        ("Pending group requests per user", MAX_PENDING.to_string(), "an approver has to read each"),
+        ("Bytes of a password", MAX_PASSWORD_BYTES.to_string(), "attackers must not be able to make hashing expensive"),
+        ("Scope policies per realm", MAX_POLICIES.to_string(), "all are read for a user's token"),
+        ("Scopes per policy", MAX_POLICY_SCOPES.to_string(), "each has to be compared"),
+        ("Characters of a policy's scope", MAX_POLICY_SCOPE.to_string(), "the size of INDIGO IAM's column"),
+        ("Policies with patterns", MAX_PATTERNS.to_string(), "each has to be compiled"),
+        ("Bytes of a realm's logo", MAX_LOGO_BYTES.to_string(), "it is stored in the replicated state"),
     ]
 }
 
@@ -160,19 +160,19 @@ fn sign_in() -> Vec<Row> {
     };
     use woad_identity::{authorize, csrf, link, session};
     vec![
-        ("Login attempts without delay: name and network", PAIR_FREE.to_string(), "people mistype"),
-        ("Login attempts without delay: known browser", DEVICE_FREE.to_string(), "people mistype"),
-        ("Login attempts without delay: account", ACCOUNT_FREE.to_string(), "at most 100 in twelve hours"),
-        ("Login attempts without delay: network", SOURCE_FREE.to_string(), "an institute behind one address"),
-        ("Wrong user codes of devices without delay: person", USER_CODES_FREE.to_string(), "people mistype"),
-        ("The same: network", SOURCE_FREE.to_string(), "an institute behind one address"),
-        ("Longest delay of a login", millis(LONGEST_DELAY_MS), "nobody is locked out for good"),
-        ("Login attempts are remembered", millis(REMEMBERED_MS), "then typing errors are forgotten"),
-        ("A browser is known", span(DEVICE_REMEMBERED), "half a year without a login makes it strange again"),
-        ("Sessions of a person", session::MAX_SESSIONS.to_string(), "the least recently used goes for a new one"),
-        ("Life of a one-time link", span(link::MAX_LIFETIME), "it lies in somebody's mail"),
-        ("Life of a form", span(csrf::MAX_FORM_AGE), "a page left open over the day still works"),
-        ("Wait of an authorization request for the person", span(authorize::MAX_WAIT), "clients forget their side"),
+        ("Login attempts without delay: per user name and network", PAIR_FREE.to_string(), "users mistype"),
+        ("Login attempts without delay: per known browser", DEVICE_FREE.to_string(), "users mistype"),
+        ("Login attempts without delay: per account", ACCOUNT_FREE.to_string(), "at most 100 in twelve hours"),
+        ("Login attempts without delay: per network", SOURCE_FREE.to_string(), "a whole institution may share one IP address"),
+        ("Wrong device user codes without delay: per user", USER_CODES_FREE.to_string(), "users mistype"),
+        ("Wrong device user codes without delay: per network", SOURCE_FREE.to_string(), "a whole institution may share one IP address"),
+        ("Maximum login delay", millis(LONGEST_DELAY_MS), "no user is locked out permanently"),
+        ("Time for which login attempts are remembered", millis(REMEMBERED_MS), "after that, typing errors are forgotten"),
+        ("Time for which a browser stays known", span(DEVICE_REMEMBERED), "it becomes unknown again after half a year without a login"),
+        ("Sessions per user", session::MAX_SESSIONS.to_string(), "a new one evicts the least recently used"),
+        ("Lifetime of a one-time link", span(link::MAX_LIFETIME), "it stays in the user's mailbox"),
+        ("Lifetime of a form", span(csrf::MAX_FORM_AGE), "a page left open for the day still works"),
+        ("Time that an authorization request waits for the user", span(authorize::MAX_WAIT), "clients discard their own state"),
     ]
 }
 
@@ -182,39 +182,39 @@ fn grants() -> Vec<Row> {
     };
     use woad_identity::{code, device, refresh};
     vec![
-        ("Life of an authorization code", millis(code::CODE_LIFE_MS), "RFC 9700: it is used at once or stolen"),
-        ("A used code is remembered", millis(code::USED_CODE_KEPT_MS), "its second use ends what it gave"),
+        ("Lifetime of an authorization code", millis(code::CODE_LIFE_MS), "RFC 9700: a code that is not used immediately is probably stolen"),
+        ("Time for which a used authorization code is remembered", millis(code::USED_CODE_KEPT_MS), "a second use revokes the tokens issued for it"),
         (
-            "An approved device code can be redeemed, at least",
+            "Minimum time to redeem an approved device code",
             millis(device::APPROVED_LIFE_MS),
-            "some devices ask rarely",
+            "some devices poll infrequently",
         ),
-        ("A device code that ended is remembered", millis(device::ENDED_KEPT_MS), "device and person are told why"),
+        ("Time for which an expired device code is remembered", millis(device::ENDED_KEPT_MS), "the device and the user are told the reason"),
         (
-            "A redeemed device code gives the same tokens",
+            "Time for which a redeemed device code returns the same tokens",
             millis(device::REPEATED_MS),
-            "a lost answer is asked for again",
+            "clients retry when a response is lost",
         ),
-        ("Grace of a replaced refresh token", millis(refresh::GRACE_MS), "a lost answer is asked for again"),
+        ("Grace period of a rotated refresh token", millis(refresh::GRACE_MS), "clients retry when a response is lost"),
         (
-            "Refresh families of a person at a client",
+            "Refresh token families per user and client",
             refresh::MAX_FAMILIES_PER_CLIENT.to_string(),
-            "the oldest goes for a new one",
+            "a new one evicts the oldest",
         ),
-        ("Refresh families of a person", refresh::MAX_FAMILIES.to_string(), "the oldest goes for a new one"),
-        ("Clients that a person registers", MAX_CLIENTS_OF_PERSON.to_string(), "more is a program that does not stop"),
-        ("Owners of a client", MAX_OWNERS.to_string(), "all go with it, in one transaction"),
+        ("Refresh token families per user", refresh::MAX_FAMILIES.to_string(), "a new one evicts the oldest"),
+        ("Clients registered per user", MAX_CLIENTS_OF_PERSON.to_string(), "more indicates a runaway program"),
+        ("Owners per client", MAX_OWNERS.to_string(), "all are removed with the client, in one transaction"),
         (
-            "Clients that a network registers in an hour, nobody signed in",
+            "Anonymous client registrations per network and hour",
             REGISTRATIONS_PER_HOUR.to_string(),
-            "an institute behind one address",
+            "a whole institution may share one IP address",
         ),
-        ("Client metadata, bytes", woad_oauth::MAX_METADATA.to_string(), "programs send less than a tenth"),
-        ("Life of a client that registered itself, never used", millis(UNUSED_MS), "some register at every start"),
+        ("Bytes of client metadata", woad_oauth::MAX_METADATA.to_string(), "clients send less than a tenth of this"),
+        ("Lifetime of a dynamically registered client that is never used", millis(UNUSED_MS), "some clients register at every start"),
         (
-            "Life of such a client after its last use",
+            "Lifetime of a dynamically registered client after its last use",
             format!("{} days", IDLE_MS / 86_400_000),
-            "or longer, as its refresh tokens live",
+            "or longer, while its refresh tokens are valid",
         ),
     ]
 }
@@ -226,16 +226,16 @@ fn client_keys() -> Vec<Row> {
     let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let seconds = |seconds| span(Duration::from_secs(seconds));
     vec![
-        ("Bytes of a client's assertion", MAX_ASSERTION_BYTES.to_string(), "as many as of an access token"),
-        ("Life that an assertion has left", seconds(MAX_LIFE_SECONDS), "its id is remembered as long"),
-        ("Difference of a client's clock", seconds(LEEWAY_SECONDS), "clocks differ"),
-        ("Keys of a client", MAX_KEYS.to_string(), "it has two while it replaces one"),
+        ("Bytes of a client assertion", MAX_ASSERTION_BYTES.to_string(), "the same as for an access token"),
+        ("Remaining lifetime of a client assertion", seconds(MAX_LIFE_SECONDS), "its ID is remembered for that long"),
+        ("Allowed clock skew of a client", seconds(LEEWAY_SECONDS), "clocks differ"),
+        ("Keys per client", MAX_KEYS.to_string(), "a client has two during a rotation"),
         ("Bytes of a fetched key set", MAX_KEY_SET_BYTES.to_string(), "it is held in memory"),
-        ("Pause before a client's keys are fetched anew", span(PAUSE), "anybody can send what no key fits"),
-        ("Use of a client's last keys while no newer ones can be fetched", span(LAST_KEYS), "its server may be down"),
-        ("Time for a request for a client's keys", span(keys.longest()), "somebody waits for it"),
-        ("Such requests at once", limits.connections.to_string(), "clients name these servers"),
-        ("Of these to one server", limits.per_server.to_string(), "it may never answer"),
+        ("Delay before a client's keys are fetched again", span(PAUSE), "anyone can send an assertion that matches no key"),
+        ("Time for which a client's cached keys are used while fetching fails", span(LAST_KEYS), "its server may be down"),
+        ("Timeout for fetching a client's keys", span(keys.longest()), "a request is waiting for them"),
+        ("Concurrent requests for client keys", limits.connections.to_string(), "clients choose these servers"),
+        ("Concurrent requests for client keys, per server", limits.per_server.to_string(), "the server may never respond"),
     ]
 }
 
@@ -243,50 +243,50 @@ fn messages() -> Vec<Row> {
     use woad_identity::{mail_count, outbox};
     let webhooks = woad_outgoing::Purpose::Webhooks;
     vec![
-        ("Time for a webhook", span(webhooks.longest()), "its receiver may never answer"),
+        ("Webhook timeout", span(webhooks.longest()), "the endpoint may never respond"),
         (
-            "Mails at once",
+            "Concurrent emails",
             crate::jobs::MAILS_AT_ONCE.to_string(),
-            "few mail servers like more connections from one sender",
+            "few mail servers accept more connections from one sender",
         ),
         (
-            "Mails at once, including stalled ones",
+            "Concurrent emails, including stalled ones",
             crate::jobs::MAIL_CONNECTIONS.to_string(),
             "a slow recipient must not delay others",
         ),
         (
-            "Webhooks at once",
+            "Concurrent webhooks",
             format!("{} to {}", woad_outgoing::MIN_DELIVERY_CONNECTIONS, crate::resources::MAX_DELIVERY_CONNECTIONS),
             "as open files and memory allow",
         ),
-        ("Of these from one realm to one server", crate::jobs::WEBHOOKS_PER_QUEUE.to_string(), "it may never answer"),
+        ("Concurrent webhooks per realm and server", crate::jobs::WEBHOOKS_PER_QUEUE.to_string(), "the server may never respond"),
         (
-            "Mails to one address that strangers cause",
+            "Emails to one address triggered by anonymous requests",
             mail_count::ADDRESS_FREE.to_string(),
-            "then one each 20 minutes: a link that was lost, no flood",
+            "then one every 20 minutes: enough for a lost link, but not for a flood",
         ),
         (
-            "Mails that strangers in one network cause",
+            "Emails triggered by anonymous requests from one network",
             mail_count::NETWORK_FREE.to_string(),
-            "then one each 30 seconds: a school that registers in one lesson",
+            "then one every 30 seconds: a school may register during one lesson",
         ),
-        ("Bytes of a realm's own text of a mail", woad_enrolment::letter::MAX_SOURCE.to_string(), "people read it"),
+        ("Bytes of a custom email template", woad_enrolment::letter::MAX_SOURCE.to_string(), "emails are read by humans"),
         (
-            "Waiting messages of one realm and destination: urgent, notice, lifecycle, bulk",
+            "Queued messages per realm and destination: urgent, notice, lifecycle, bulk",
             outbox::Priority::ALL
                 .iter()
                 .filter_map(|priority| Some(priority.budget()?.to_string()))
                 .collect::<Vec<_>>()
                 .join(", "),
-            "a mail server that is down must not fill disks, nor reminders crowd out password links",
+            "a mail server outage must not fill the disks, and reminders must not crowd out password links",
         ),
         (
-            "What a message says",
+            "Size of a message's content",
             format!("{} KiB", outbox::MAX_CONTENT_BYTES / 1024),
-            "transactions write messages beside their causes",
+            "a message is written in the same transaction as its cause",
         ),
-        ("Time for which a message is tried", span(outbox::LIFE), "a server may be down over a long weekend"),
-        ("Time for which a message is listed after its end", span(outbox::KEPT), "somebody may ask for it"),
+        ("Time for which delivery of a message is retried", span(outbox::LIFE), "a server may be down over a long weekend"),
+        ("Time for which a finished message stays listed", span(outbox::KEPT), "a user may ask about it"),
     ]
 }
 

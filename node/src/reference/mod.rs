@@ -1,4 +1,4 @@
-//! The reference pages of the operator's guide, generated from what the binary itself knows.
+//! The reference pages of the operator's guide, generated from the binary's own definitions.
 
 mod configuration;
 mod limits;
@@ -7,7 +7,7 @@ mod metrics;
 pub use configuration::configuration;
 pub use metrics::metrics;
 
-/// Text within a cell of a Markdown table.
+/// Escapes text for a cell of a Markdown table.
 fn cell(text: &str) -> String {
     text.replace('|', "\\|").replace('\n', " ")
 }

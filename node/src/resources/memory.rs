@@ -1,12 +1,13 @@
-//! How much memory this process may use, and uses.
+//! The memory limit and memory use of this process.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Larger values mean that there is no limit (version 1 has no word for that).
+/// Larger values mean that there is no limit, because cgroup v1 has no keyword for that.
 const NONE: u64 = 1 << 60;
 
-/// Bytes that this process may use: the machine's, or less by a limit of its control groups, of either version.
+/// Returns the number of bytes that this process may use: the machine's memory, or a lower limit of its control groups
+/// (v1 or v2).
 #[must_use]
 pub fn limit() -> u64 {
     let groups = fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
@@ -15,13 +16,14 @@ pub fn limit() -> u64 {
     limits.chain(machine).filter(|bytes| *bytes < NONE).min().unwrap_or(NONE)
 }
 
-/// Bytes that this process has of its own, without what the kernel could read again from files.
+/// Returns the anonymous resident memory of this process in bytes, which excludes pages that the kernel could reload
+/// from files.
 #[must_use]
 pub fn used() -> Option<u64> {
     kib(&fs::read_to_string("/proc/self/status").ok()?, "RssAnon:")
 }
 
-/// The files that may hold a limit: of the group, and of all above it.
+/// Returns the files that may hold a limit, for the control group and all its ancestors.
 fn files(groups: &str) -> Vec<PathBuf> {
     let mut out = Vec::new();
     for line in groups.lines() {
@@ -41,7 +43,7 @@ fn files(groups: &str) -> Vec<PathBuf> {
     out
 }
 
-/// The value of a line like `MemTotal:  24 kB`, in bytes.
+/// Parses the value of a line such as `MemTotal: 24 kB` into bytes.
 fn kib(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()?.checked_mul(1024)

@@ -1,4 +1,4 @@
-//! The memory and file descriptors of this process, and how they are shared out.
+//! The memory and file descriptors of this process, and how they are allocated.
 
 mod files;
 mod memory;

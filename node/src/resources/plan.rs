@@ -1,4 +1,4 @@
-//! How files and memory are shared out.
+//! The allocation of file descriptors and memory.
 
 use woad_http::LoadLimits;
 use woad_outgoing::MIN_DELIVERY_CONNECTIONS;
@@ -7,42 +7,41 @@ use super::files::for_https;
 use crate::config::Limits;
 
 const MIB: u64 = 1024 * 1024;
-/// Memory of a node without requests: caches and write buffers of the database.
+/// The memory of an idle node: the database's caches and write buffers.
 const BASE: u64 = 128 * MIB;
-/// Memory for hashing a password.
+/// The memory for hashing one password.
 const HASH: u64 = 19 * MIB;
-/// The least memory for requests, however little there is.
+/// The minimum memory for requests, however little is available.
 const LEAST: u64 = 32 * MIB;
-/// Memory for a connection: buffers of TLS and of HTTP.
+/// The memory for one connection: TLS and HTTP buffers.
 const CONNECTION: u64 = 48 * 1024;
-/// Memory for a request under way, without its body.
+/// The memory for one request in progress, without its body.
 const REQUEST: u64 = 64 * 1024;
-/// Connections at least.
 const LEAST_CONNECTIONS: u64 = 64;
-/// Bytes of bodies and answers under way, at least: a few of the largest.
+/// The minimum budget for request and response bodies in flight: a few of the largest.
 const LEAST_BYTES: u64 = 8 * MIB;
-/// And at most: more is not in flight on any line.
+/// The maximum budget for bodies in flight. No network link has more in flight.
 const MOST_BYTES: u64 = 256 * MIB;
-/// Connections for webhooks, and those for event subscriptions, at most.
+/// The maximum number of connections for webhooks, and likewise for event subscriptions.
 pub const MAX_DELIVERY_CONNECTIONS: usize = 1024;
 
-/// The share of each part.
+/// The resources allocated to each component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// Bytes that the process may use.
+    /// The number of bytes that the process may use.
     pub memory: u64,
-    /// Connections at https.
+    /// The maximum number of HTTPS connections.
     pub connections: usize,
-    /// Of these, from one source.
+    /// The maximum number of HTTPS connections from one source.
     pub connections_per_source: usize,
-    /// Connections for webhooks, and as many for event subscriptions.
+    /// The number of connections for webhooks, and likewise for event subscriptions.
     pub delivery_connections: usize,
-    /// Requests and their bytes under way.
+    /// The limits on requests in progress and their bytes.
     pub load: LoadLimits,
 }
 
 impl Plan {
-    /// Of what is configured, as much as files and memory allow.
+    /// Reduces the configured limits to what the available file descriptors and memory allow.
     #[must_use]
     pub fn of(limits: &Limits, files: u64, detected: u64) -> Self {
         let memory = if limits.memory_mib == 0 { detected } else { u64::from(limits.memory_mib) * MIB };

@@ -1,4 +1,4 @@
-//! Letting in less while memory is short.
+//! Admits fewer requests while memory is short.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,14 +9,14 @@ use woad_http::Load;
 
 use super::memory_used;
 
-/// How often memory is looked at.
+/// The interval at which memory use is sampled.
 pub const PERIOD: Duration = Duration::from_millis(200);
-/// Up to this share of the memory everything configured is let in…
+/// Up to this percentage of the memory limit, the full configured load is admitted.
 pub const SOFT_PERCENT: u64 = 70;
-/// … and from this one on only the least.
+/// From this percentage of the memory limit upwards, only the minimum load is admitted.
 pub const HARD_PERCENT: u64 = 90;
 
-/// Metrics of memory.
+/// Memory metrics.
 #[derive(Clone, Debug)]
 pub struct MemoryMetrics {
     limit: IntGauge,
@@ -24,30 +24,30 @@ pub struct MemoryMetrics {
 }
 
 impl MemoryMetrics {
-    /// All at zero.
+    /// Creates the metrics with zero values.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
         let limit = IntGauge::new("woad_memory_limit_bytes", "Memory that this process may use.")?;
-        let used = IntGauge::new("woad_memory_used_bytes", "Memory of its own that this process uses.")?;
+        let used = IntGauge::new("woad_memory_used_bytes", "Anonymous resident memory that this process uses.")?;
         Ok(Self { limit, used })
     }
 
-    /// For a registry.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![Box::new(self.limit.clone()), Box::new(self.used.clone())]
     }
 }
 
-/// How much is let in, of a thousand.
+/// Returns the share of the configured load to admit, in thousandths.
 fn given(used: u64, limit: u64) -> u64 {
     let (soft, hard) = (limit / 100 * SOFT_PERCENT, limit / 100 * HARD_PERCENT);
     (hard.saturating_sub(used)).saturating_mul(1000) / (hard - soft).max(1)
 }
 
-/// Looks at memory until it is dropped.
+/// Samples memory use and adjusts the admitted load, until the future is dropped.
 pub async fn watch(load: Arc<Load>, limit: u64, metrics: MemoryMetrics) {
     metrics.limit.set(i64::try_from(limit).unwrap_or(i64::MAX));
     let mut ticks = tokio::time::interval(PERIOD);
@@ -61,9 +61,9 @@ pub async fn watch(load: Arc<Load>, limit: u64, metrics: MemoryMetrics) {
         if short != (given < 1000) {
             short = !short;
             if short {
-                tracing::warn!(used, limit, "memory is short: fewer requests are let in");
+                tracing::warn!(used, limit, "memory is short: admitting fewer requests");
             } else {
-                tracing::info!(used, limit, "memory suffices again");
+                tracing::info!(used, limit, "memory is no longer short");
             }
         }
     }

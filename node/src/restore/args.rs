@@ -1,4 +1,4 @@
-//! What an operator says on the command line.
+//! The command-line arguments of `woad restore`.
 
 use std::path::PathBuf;
 
@@ -8,43 +8,43 @@ use woad_backup::Address;
 use super::copy::CopyArgs;
 use super::moment::{Moment, moment};
 
-/// Which backup, to which moment, and how.
+/// The backup to restore, the restore point, and further options.
 #[derive(Clone, Debug, Args)]
 pub struct RestoreArgs {
-    /// Where the backups lie: a folder, or `s3://BUCKET/PREFIX`.
+    /// The backup target: a directory, or `s3://BUCKET/PREFIX`.
     #[arg(long, value_name = "PLACE", value_parser = address)]
     pub(super) from: Address,
-    /// The last moment that counts, with its time zone ("2026-12-18 10:00:04+01:00", or ...Z for UTC), or the index of
-    /// the last log entry. Default: everything that was saved.
+    /// The restore point: a time with its time zone ("2026-12-18 10:00:04+01:00", or ...Z for UTC), or the index of the
+    /// last log entry to include. Default: everything that was saved.
     #[arg(long, value_name = "TIME|INDEX", value_parser = moment)]
     pub(super) until: Option<Moment>,
-    /// The recovery bundle that opens the backup: the newest one of the cluster opens all of its backups.
+    /// The recovery bundle that decrypts the backup. A cluster's latest bundle decrypts all its backups.
     #[arg(long, value_name = "FILE")]
     pub(super) bundle: PathBuf,
-    /// Write the new cluster's recovery bundle to this new file, mode 0600. Default: to standard output.
+    /// Write the new cluster's recovery bundle to this new file, with mode 0600. Default: standard output.
     #[arg(long, value_name = "FILE")]
     pub(super) new_bundle: Option<PathBuf>,
-    /// File with the keys of the object store. Default: the variables `AWS_ACCESS_KEY_ID` and so on.
+    /// File with the credentials for the object store. Default: the variables `AWS_ACCESS_KEY_ID` and so on.
     #[arg(long, value_name = "FILE")]
     pub(super) credentials: Option<PathBuf>,
-    /// The cluster whose backup is meant, by its id. Default: that of the bundle.
+    /// The ID of the cluster whose backup to restore. Default: the cluster of the bundle.
     #[arg(long, value_name = "CLUSTER-ID")]
     pub(super) cluster: Option<String>,
-    /// Go by what else is there, as if this backup or piece of the log were not: for one that is damaged. May be given
-    /// several times.
+    /// Ignore this backup or log segment, for example because it is damaged, and restore from the remaining data. May
+    /// be repeated.
     #[arg(long, value_name = "NAME")]
     pub(super) without: Vec<String>,
-    /// What took power away after that moment is repeated, but not what this author did: a synchronisation that suspended
-    /// everybody, for instance. May be given several times.
+    /// Do not repeat this author's revocations from after the restore point, for example those of a synchronisation
+    /// that suspended all users. All other later revocations are repeated. May be repeated.
     #[arg(long = "leave-out", value_name = "AUTHOR")]
     pub(super) leave_out: Vec<String>,
     /// Print every later change that narrowed access and is not repeated. Default: the first 20 of each kind.
     #[arg(long)]
     pub(super) list_all: bool,
-    /// End all tokens, also those that were given before that moment.
+    /// Revoke all tokens, including those issued before the restore point.
     #[arg(long)]
     pub(super) end_tokens: bool,
-    /// Don't ask.
+    /// Do not ask for confirmation.
     #[arg(long, short)]
     pub(super) yes: bool,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! Building the two states: that of the moment, and the last one known.
+//! Rebuilds the two states that a restore needs: the state at the restore point, and the last known state.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write as _};
@@ -22,16 +22,16 @@ use super::plan::{Leg, Plan};
 use super::prove::Proven;
 use super::{Failure, RestoreArgs, parts};
 
-/// Time between two lines on how far it is.
+/// The interval between progress lines.
 const TELL: Duration = Duration::from_secs(5);
 
-/// Both states.
+/// The state at the restore point and the last known state.
 pub(super) struct States {
     pub(super) point: Rebuild,
     pub(super) last: Rebuild,
 }
 
-/// The records and audit chains of the state of the moment, as a report describes them.
+/// The records and audit chains of the state at the restore point, as a report describes them.
 #[derive(Default)]
 pub(super) struct Contents {
     pub(super) inventory: Inventory,
@@ -40,7 +40,7 @@ pub(super) struct Contents {
     later_restrictions: Vec<restore::LaterRestriction>,
 }
 
-/// Tells on standard error how far reading a backup is.
+/// Reports the progress of reading a backup on standard error.
 struct Progress {
     begun: Instant,
     told: Instant,
@@ -64,7 +64,7 @@ impl Progress {
         let spent = self.begun.elapsed().as_secs();
         let left = spent.saturating_mul(total - done) / done;
         let (mib, rate) = (1024 * 1024, done / spent.max(1) / 1024 / 1024);
-        // Nobody is left to tell when standard error is closed.
+        // If standard error is closed, there is nowhere to report that.
         let _ = writeln!(
             io::stderr(),
             "read {} of {} MiB, {rate} MiB/s, about {left} s left",
@@ -74,7 +74,7 @@ impl Progress {
     }
 }
 
-/// Reads and verifies a backup, then the log behind it up to the moment.
+/// Reads and verifies a backup, then replays the following log up to `until`.
 pub(super) async fn read(
     mut state: raft_store::recovery::Loading,
     target: &Target,
@@ -123,7 +123,7 @@ async fn replay(
     Ok(())
 }
 
-/// Builds both states, and opens their sealed fields with one of the cluster keys.
+/// Rebuilds both states, and unseals their sealed fields with one of the cluster keys.
 pub(super) async fn states(
     restoring: &Restoring,
     target: &Target,
@@ -144,15 +144,15 @@ pub(super) async fn states(
     Ok(States { point, last })
 }
 
-/// The changes that the restore makes to the state of the moment.
+/// The changes that the restore makes to the state at the restore point.
 pub(super) struct Changes {
     pub(super) plan: RestorePlan,
-    /// Entry and time of the moment.
+    /// The log entry and time of the restore point.
     pub(super) point: (Revision, Timestamp),
 }
 
 impl Changes {
-    /// What was restored, and how long it took to read and to write it, s.
+    /// Builds the report of what was restored, with the read and write times in seconds.
     pub(super) fn report(
         &self,
         plan: &Plan<'_>,
@@ -185,12 +185,12 @@ impl Changes {
 }
 
 impl States {
-    /// Reads the state of the moment and the last one, each at its own time.
+    /// Reads the state at the restore point and the last known state, each at its own time.
     pub(super) fn compare<A>(&self, look: impl FnOnce(&View<'_>, &View<'_>) -> Result<A, Abort>) -> Result<A, Failure> {
         Ok(self.point.view(|past| Ok(self.last.view(|last| look(past, last))))??)
     }
 
-    /// Examines the state of the moment for a report.
+    /// Examines the state at the restore point for a report.
     pub(super) fn contents(&self, plan: &RestorePlan) -> Result<Contents, Failure> {
         Ok(self.point.view(|view| {
             Ok(Contents {
@@ -202,7 +202,7 @@ impl States {
         })?)
     }
 
-    /// Makes the new cluster.
+    /// Creates the new cluster.
     pub(super) fn become_cluster(
         self,
         restoring: Restoring,
@@ -231,12 +231,12 @@ impl States {
     }
 }
 
-/// A transaction of the new cluster.
+/// Boxes a transaction that the new cluster runs.
 pub(super) fn step<'a>(f: impl Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a) -> Step<'a> {
     Box::new(f)
 }
 
-/// The domain's transactions, and those that the options ask for.
+/// Returns the domain's restore transactions, plus those that the options request.
 fn steps<'a>(
     past: &View<'_>,
     last: &'a View<'a>,

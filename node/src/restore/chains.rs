@@ -1,5 +1,5 @@
-//! Whether the audit chains of a state hold: each event is computed again, which takes a thousandth of what it takes over
-//! the administration API.
+//! Verifies the audit chains of a state by recomputing each event. This is a thousand times faster than doing so
+//! through the admin API.
 
 use std::iter;
 
@@ -7,15 +7,15 @@ use raft_store_core::{Abort, View};
 use serde::Serialize;
 use woad_identity::realm;
 
-/// Events read at once.
+/// The number of events that are read at a time.
 const EVENTS: usize = 1000;
 
 /// The result of verifying the audit chains.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Chains {
-    /// Events in all chains, without those that were pruned.
+    /// The number of events in all chains, excluding pruned ones.
     audit_events: u64,
-    /// Where chains are broken.
+    /// A description of each broken chain.
     pub(super) broken_chains: Vec<String>,
 }
 
@@ -26,14 +26,14 @@ impl Chains {
         for chain in iter::once(String::new()).chain(realms) {
             if let Some(number) = found.broken_at(view, &chain)? {
                 let whose =
-                    if chain.is_empty() { "the cluster's chain".to_owned() } else { format!("that of {chain}") };
+                    if chain.is_empty() { "the cluster's chain".to_owned() } else { format!("the chain of {chain}") };
                 found.broken_chains.push(format!("{whose} is broken at event {number}"));
             }
         }
         Ok(found)
     }
 
-    /// The first event that does not follow from the one before it.
+    /// Returns the number of the first event that does not follow from its predecessor.
     fn broken_at(&mut self, view: &View<'_>, chain: &str) -> Result<Option<u64>, Abort> {
         let (mut head, end) = (view.audit_base(chain)?.head, view.audit_head(chain)?);
         while head.count < end.count {

@@ -1,4 +1,4 @@
-//! Copies that live beside a cluster that goes on, and what programs are told of them.
+//! Options for restoring a copy alongside a running cluster, and the machine-readable restore report.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
@@ -14,72 +14,72 @@ use super::Failure;
 use super::chains::Chains;
 use super::prove::Proven;
 
-/// What a copy is made with.
+/// Options for restoring a copy.
 #[derive(Clone, Debug, Args)]
-#[command(next_help_heading = "Copies beside a cluster that goes on")]
+#[command(next_help_heading = "Copies alongside a running cluster")]
 pub(super) struct CopyArgs {
-    /// Leave out the schedule of backups, so that the copy writes to none of the places where the cluster keeps its own.
+    /// Omit the backup schedule, so that the copy does not write to the original cluster's backup targets.
     #[arg(long)]
     pub(super) no_schedule: bool,
-    /// Make a copy for tests: names, addresses, passwords, keys, secrets, sessions, tokens, free text and the audit log are
-    /// replaced or removed. Numbers, ids, group names and who is in which group stay.
+    /// Create a test copy: names, addresses, passwords, keys, secrets, sessions, tokens, free text and the audit log
+    /// are replaced or removed. Record counts, IDs, group names and memberships are kept.
     #[arg(long, conflicts_with_all = ["leave_out", "end_tokens"])]
     pub(super) scrub: bool,
-    /// File with a password that everybody in the copy for tests gets. Default: nobody has one.
+    /// File with a password to give to every user in the test copy. Default: users have no password.
     #[arg(long, value_name = "FILE", requires = "scrub")]
     pub(super) test_password: Option<PathBuf>,
-    /// Before anything else, rebuild the backup's state out of an older backup and the log between them, where there are any. If it
-    /// is not the same byte for byte, nothing is restored.
+    /// First rebuild the backup's state from an older backup and the log between them, if there are any. Nothing is
+    /// restored unless both states are identical byte for byte.
     #[arg(long)]
     pub(super) prove: bool,
-    /// Count what is restored, check that the records fit together, and write all that to this new file, as JSON.
+    /// Count the restored records, check their consistency, and write the result as JSON to this new file.
     #[arg(long, value_name = "FILE")]
     pub(super) report: Option<PathBuf>,
 }
 
-/// What was restored.
+/// The report of a restore.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Report {
-    /// The id of the cluster that made the backup.
+    /// The ID of the cluster that created the backup.
     pub(super) cluster: String,
     /// The backup's name.
     pub(super) backup: String,
-    /// Its size.
+    /// The size of the sealed backup.
     pub(super) sealed_bytes: u64,
-    /// The size of its state.
+    /// The plaintext size of the backup's state.
     pub(super) plain_bytes: u64,
-    /// Pieces of the log that were applied.
+    /// The number of log segments that were applied.
     pub(super) segments: usize,
-    /// The last log entry in the state.
+    /// The index of the last log entry in the state.
     pub(super) index: u64,
-    /// Cluster time of it, ms.
+    /// The cluster time of that entry, in ms.
     pub(super) time_ms: u64,
-    /// What took power away after it and was repeated.
+    /// The number of later revocations that were repeated.
     pub(super) repeated: usize,
-    /// Changes after it that narrowed access and were not repeated.
+    /// The number of later changes that narrowed access and were not repeated.
     pub(super) reverted: usize,
-    /// The kinds of records that `woadctl backup extract` leaves out, by realm.
+    /// The kinds of records that `woadctl backup extract` omits, by realm.
     pub(super) extract_omissions: BTreeMap<String, ExtractOmissions>,
-    /// The changes after it about which `woadctl backup extract` warns.
+    /// The later changes that `woadctl backup extract` warns about.
     pub(super) later_restrictions: Vec<LaterRestriction>,
-    /// People who were deleted after it. They are there, suspended.
+    /// The users who were deleted after the restore point. They are restored as suspended.
     pub(super) deleted_people: Vec<String>,
-    /// The records.
+    /// The inventory of the records.
     #[serde(flatten)]
     pub(super) inventory: Inventory,
-    /// The audit chains.
+    /// The result of verifying the audit chains.
     #[serde(flatten)]
     pub(super) chains: Chains,
-    /// `None`: it was not asked for, or no older backup leads to this one.
+    /// The result of `--prove`. `None` if it was not requested, or if no older backup leads to this one.
     pub(super) proven: Option<Proven>,
-    /// How long reading took.
+    /// The time taken to read the backup.
     pub(super) read_seconds: f64,
-    /// How long making the new cluster took.
+    /// The time taken to create the new cluster.
     pub(super) write_seconds: f64,
 }
 
-/// The file for a [`Report`]. Made before the restore, so that nothing is restored when it can't be written; dropped
-/// without a report, it is removed.
+/// The file for a [`Report`]. It is created before the restore, so that nothing is restored if it cannot be written. It
+/// is removed if it is dropped without a report.
 pub(super) struct ReportFile(Option<(PathBuf, File)>);
 
 impl ReportFile {
@@ -89,7 +89,7 @@ impl ReportFile {
         Ok(Self(Some((path.clone(), file.map_err(Failure::io(path.display()))?))))
     }
 
-    /// Whether anybody wants a report.
+    /// Returns whether a report was requested.
     pub(super) const fn is_wanted(&self) -> bool {
         self.0.is_some()
     }

@@ -1,8 +1,8 @@
-//! `woad restore-drill`: the process that tries a backup for the node that started it.
+//! `woad restore-drill`: the child process that tests a backup for the node that started it.
 //!
-//! It restores the newest backup and the log behind it into a folder of its own and checks the result, but makes no new
-//! cluster of it and writes no key to the disk: those who keep the cluster key on another disk than the data do so for a
-//! reason.
+//! It restores the latest backup and the following log into its own directory and checks the result. It creates no new
+//! cluster and writes no key to disk, because operators may deliberately keep the cluster key on a different disk than
+//! the data.
 
 use std::fs;
 use std::io::{self, BufRead as _, Read as _, Write as _};
@@ -26,34 +26,34 @@ use crate::backup::{PlaceError, open_place};
 use crate::config::Config;
 use crate::store::Options;
 
-/// How long a drill may take.
+/// The maximum duration of a drill.
 pub(crate) const LONGEST: Duration = Duration::from_secs(6 * 3600);
-/// Time between two looks at the disk.
+/// The interval between checks of the free disk space.
 const LOOK: Duration = Duration::from_secs(1);
-/// The state is there twice: as it was proven or in the backup, and the last one known.
+/// The state exists twice on disk: as it was proven or as in the backup, and as last known.
 const COPIES: u64 = 2;
-/// Beside the states: what a database takes before it holds anything.
+/// The disk space that an empty database takes, in addition to the states.
 const ROOM: u64 = 512 * 1024 * 1024;
-/// Bytes of an order at most: some hundred keys.
+/// The maximum size of a request, enough for a few hundred keys.
 const MAX_ORDER: u64 = 64 * 1024;
-/// The kernel ends this process first when memory is short, and never the node for it.
+/// Makes the kernel kill this process first when memory is short, rather than the node.
 const ENDS_FIRST: &str = "1000";
 
-/// What the node tells this process, in one line of JSON on standard input. The input's end means that nobody waits for the
-/// result any more.
+/// The node's request to this process, as one line of JSON on standard input. End of input means that the node no
+/// longer waits for the result.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Order {
-    /// Where the backups lie, as in [`BackupSchedule`].
+    /// The backup target, as in [`BackupSchedule`].
     pub(crate) to: String,
     pub(crate) credentials_file: String,
     pub(crate) mark: String,
-    /// The cluster's id.
+    /// The cluster ID.
     pub(crate) cluster: String,
-    /// Where to restore to. It is removed before and after.
+    /// The directory to restore into. It is removed before and after the drill.
     pub(crate) folder: PathBuf,
-    /// Bytes that have to stay free on that disk.
+    /// The number of bytes that must stay free on that disk.
     pub(crate) spared: u64,
-    /// The cluster keys that open the backups, the present one first.
+    /// The cluster keys that decrypt the backups, the current one first.
     pub(crate) keys: Vec<[u8; 32]>,
 }
 
@@ -63,16 +63,16 @@ impl Drop for Order {
     }
 }
 
-/// What came of it, in one line of JSON on standard output.
+/// The result of the drill, as one line of JSON on standard output.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Outcome {
-    /// The backup's name; empty: none was found.
+    /// The backup's name. Empty if none was found.
     pub(crate) backup: String,
-    /// Why it can't be relied on; empty: it can be.
+    /// The reason why the backup cannot be relied on. Empty if the drill succeeded.
     pub(crate) fault: String,
 }
 
-/// Why a backup can't be relied on.
+/// The reason why a drill failed.
 #[derive(Debug, thiserror::Error)]
 enum Fault {
     #[error(transparent)]
@@ -84,33 +84,35 @@ enum Fault {
     #[error("the cluster keys can't be read")]
     Keys,
     #[error(
-        "the restored state may need {needed} MiB on the node's disk, and of the {free} MiB that are free it gets {room}"
+        "the restored state may need {needed} MiB on the node's disk, but of the {free} MiB that are free the \
+         drill may use only {room}"
     )]
     Room { needed: u64, free: u64, room: u64 },
-    #[error("the restored state took more of the node's disk than it may")]
+    #[error("the restored state exceeded the disk space allowed for a drill")]
     TooLarge,
-    #[error("it took longer than {} hours", LONGEST.as_secs() / 3600)]
+    #[error("the drill took longer than {} hours", LONGEST.as_secs() / 3600)]
     TooLong,
     #[error("{0}")]
     Checks(String),
 }
 
-/// Does what standard input says.
+/// Runs the drill requested on standard input, and writes the outcome to standard output.
 ///
 /// # Errors
-/// When standard input holds no order, or standard output takes no answer.
+/// When standard input holds no valid request, or standard output cannot be written.
 pub fn run() -> io::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     {
         let _within = runtime.enter();
-        // systemd tells all processes of a service to end, and a terminal all that it started. This one ends when the node does:
-        // otherwise the node would take a stop for a drill that failed, and nobody would remove the folder.
+        // systemd signals all processes of a service, and a terminal all processes that it started. This process must
+        // exit only when the node does: otherwise the node would mistake a shutdown for a failed drill, and the
+        // directory would not be removed.
         for kind in [SignalKind::terminate(), SignalKind::interrupt(), SignalKind::hangup()] {
-            // From the first listener on, the signal no longer ends the process.
+            // Once a listener has been registered, the signal no longer terminates the process.
             drop(signal(kind)?);
         }
     }
-    // Refused only where there is no /proc.
+    // Fails only where there is no /proc.
     let _ = fs::write("/proc/self/oom_score_adj", ENDS_FIRST);
     let mut line = Zeroizing::new(String::with_capacity(usize::try_from(MAX_ORDER).unwrap_or_default()));
     io::stdin().lock().take(MAX_ORDER).read_line(&mut line)?;
@@ -124,29 +126,30 @@ pub fn run() -> io::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Ends this process when the node does, or waits for it no longer. Everybody's data are in the folder: it goes before.
+/// Exits this process when the node exits or stops waiting. The directory is removed first, because it holds all users'
+/// data.
 fn end_with_the_node(folder: PathBuf) -> io::Result<()> {
     let wait = move || {
         let _ = io::copy(&mut io::stdin().lock(), &mut io::sink());
         remove_folder(&folder);
-        // Work that blocks can't be stopped otherwise.
+        // Blocking work cannot be stopped in any other way.
         std::process::exit(1);
     };
     thread::Builder::new().name("node".to_owned()).spawn(wait).map(drop)
 }
 
-/// Bytes that are free on a folder's disk.
+/// Returns the number of free bytes on a directory's disk.
 fn free(folder: &Path) -> io::Result<u64> {
     let disk = rustix::fs::statvfs(folder)?;
     Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
-/// Bytes that have to stay free of so many: half of them, and what the node needs for itself.
+/// Returns how many of the free bytes must stay free: half of them, and at least the node's reserve.
 fn least(free: u64, spared: u64) -> u64 {
     (free / 2).max(spared)
 }
 
-/// Tries the backup within the limits of time and disk.
+/// Runs the drill within the limits on time and disk space.
 async fn bounded(order: Order) -> Outcome {
     let (folder, spared) = (order.folder.clone(), order.spared);
     let (name, named) = std::sync::mpsc::channel();
@@ -154,7 +157,7 @@ async fn bounded(order: Order) -> Outcome {
         remove_folder(&folder);
         fs::DirBuilder::new().mode(0o700).create(&folder)?;
         let least = least(free(&folder)?, spared);
-        // In a task of its own, because it blocks its thread for long.
+        // Runs in its own task, because it blocks its thread for a long time.
         let drill = tokio::spawn(async move { drill(&order, &name).await });
         let grows = async {
             while free(&folder).is_ok_and(|free| free >= least) {
@@ -171,7 +174,7 @@ async fn bounded(order: Order) -> Outcome {
     Outcome { backup: named.try_recv().unwrap_or_default(), fault }
 }
 
-/// Restores the newest backup and checks it. Tells its name as soon as it is known.
+/// Restores the latest backup and checks it. Sends the backup's name as soon as it is known.
 async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<(), Fault> {
     let keys: Option<Vec<ClusterKey>> = order.keys.iter().map(|key| ClusterKey::from_bytes(key)).collect();
     let keys = keys.ok_or(Fault::Keys)?;
@@ -200,7 +203,7 @@ async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<
     prove::prove(options.clone(), &target, (life, plan.point.backup), &ring).await?;
     let restoring = Restoring::begin(options.into()).map_err(Failure::from)?;
     let states = build::states(&restoring, &target, &plan, &ring, &keys).await?;
-    // The changes that a restore would repeat or list have to be readable, too.
+    // The changes that a restore would repeat or list must be readable too.
     let changes = states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?))?;
     let Contents { inventory, chains, .. } = states.contents(&changes)?;
     let signing = states.point.view(signing_faults).map_err(Failure::from)?;

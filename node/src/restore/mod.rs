@@ -1,4 +1,4 @@
-//! `woad restore`: makes a new cluster of a backup, with this machine as its first node.
+//! `woad restore`: creates a new cluster from a backup, with this machine as its first node.
 
 mod args;
 mod build;
@@ -35,55 +35,55 @@ use copy::ReportFile;
 pub use drill::run as run_drill;
 use scrub::TwoLives;
 
-/// Attempts to remove a folder into which a database still writes.
+/// The number of attempts to remove a directory that a database is still writing to.
 const REMOVALS: u32 = 10;
-/// Bytes of a recovery bundle at most.
+/// The maximum size of a recovery bundle.
 const MAX_BUNDLE: u64 = 64 * 1024;
 
-/// Why nothing was restored.
+/// An error of `woad restore`.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
     /// A file, standard input or standard output could not be read or written.
     #[error("{what}: {error}")]
     Io {
-        /// Which.
+        /// The file or stream that failed.
         what: String,
-        /// Why.
+        /// The underlying I/O error.
         error: io::Error,
     },
-    /// This is no recovery bundle.
+    /// The file is not a recovery bundle.
     #[error("{0}")]
     Bundle(String),
-    /// See [`CryptoError`].
+    /// A cryptographic operation failed.
     #[error(transparent)]
     Crypto(#[from] CryptoError),
-    /// The place of the backups can't be read.
+    /// The backup target cannot be read.
     #[error(transparent)]
     Target(#[from] TargetError),
-    /// There is no backup for what was asked.
+    /// No backup leads to the requested restore point.
     #[error(transparent)]
     Plan(#[from] plan::NoPlan),
-    /// A part of the backup can't be used.
+    /// A part of the backup cannot be used.
     #[error("{0}")]
     Part(String),
-    /// The log does not lead from one backup to the next.
+    /// Replaying the log from one backup does not produce the state of the next.
     #[error(
-        "{from} and the log after it lead to another state than {to} holds: one of them is damaged, or there is a bug in \
-         Woad. Nothing was restored; please report it"
+        "{from} and the log after it produce a different state than {to} contains: one of them is corrupt, or \
+         Woad has a bug. Nothing was restored; please report this"
     )]
     Differs {
         /// The older backup.
         from: String,
-        /// The newer one.
+        /// The newer backup.
         to: String,
     },
-    /// No copy for tests can be made.
-    #[error("a copy for tests can't be made: {0}")]
+    /// The scrubbed test copy cannot be created.
+    #[error("cannot create a test copy: {0}")]
     Scrub(String),
-    /// See [`RestoreError`].
+    /// The store could not be restored.
     #[error(transparent)]
     Restore(#[from] RestoreError),
-    /// See [`AuthorError`].
+    /// An author given with `--leave-out` is invalid.
     #[error("--leave-out: {0}")]
     Author(#[from] AuthorError),
 }
@@ -94,9 +94,9 @@ impl Failure {
         move |error| Self::Io { what, error }
     }
 
-    /// Says what is wrong with an object, and how to go on without it.
+    /// Creates an error that describes a damaged object and how to continue without it.
     fn damaged(object: &str, backup: &str, error: &dyn std::fmt::Display) -> Self {
-        Self::Part(format!("{object} {error}. To go by what else is there: --without {backup}"))
+        Self::Part(format!("{object} {error}. To restore from the remaining data: --without {backup}"))
     }
 }
 
@@ -107,19 +107,19 @@ fn read_bundle(path: &Path) -> Result<RecoveryBundle, Failure> {
     RecoveryBundle::from_text(text.trim()).map_err(|error| Failure::Bundle(format!("{}: {error}", path.display())))
 }
 
-/// The bundle's cluster keys, the newest first.
+/// Returns the bundle's cluster keys, newest first.
 fn cluster_keys(bundle: &RecoveryBundle) -> Vec<ClusterKey> {
     std::iter::once(&bundle.cluster_key).chain(&bundle.earlier).cloned().collect()
 }
 
-/// The keys that open what was sealed under these cluster keys, of which there is one at least.
+/// Derives the key ring for backups that were sealed under these cluster keys. There must be at least one key.
 fn key_ring(keys: &[ClusterKey]) -> Result<KeyRing, CryptoError> {
     let mut keys = keys.iter().map(|key| BackupKey::from_secret(&key.backup_secret()));
     let sealing = keys.next().unwrap_or(Err(CryptoError))?;
     Ok(KeyRing { sealing, earlier: keys.collect::<Result<_, _>>()? })
 }
 
-/// Removes a folder into which a database may still write.
+/// Removes a directory that a database may still be writing to.
 pub(crate) fn remove_folder(folder: &Path) {
     let is_gone = |_: &u32| fs::remove_dir_all(folder).is_ok() || !folder.exists();
     let _ = (0..REMOVALS).find(is_gone);
@@ -133,17 +133,17 @@ fn confirmed(args: &RestoreArgs) -> Result<bool, Failure> {
         return Ok(false);
     }
     let mut err = io::stderr().lock();
-    let asked = write!(err, "\nMake a new cluster of this? [y/N] ").and_then(|()| err.flush());
+    let asked = write!(err, "\nCreate a new cluster from this backup? [y/N] ").and_then(|()| err.flush());
     asked.map_err(Failure::io("standard error"))?;
     let mut line = String::new();
     io::stdin().lock().read_line(&mut line).map_err(Failure::io("standard input"))?;
     Ok(matches!(line.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
 }
 
-/// Shows what a restore would do, and does it if the operator says so.
+/// Shows what a restore would do, and performs it if the operator confirms.
 ///
 /// # Errors
-/// See [`Failure`]. The data folder is as it was then.
+/// When the backup cannot be read or restored. The data directory is then unchanged.
 pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failure> {
     let bundle = read_bundle(&args.bundle)?;
     let cluster_keys = cluster_keys(&bundle);
@@ -178,7 +178,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
     let mut withdrawals = states.compare(withdrawals_since)?;
     for author in &args.leave_out {
         let left = withdrawals.without_author(author)?;
-        writeln!(out, "left out: what {author} did after that moment ({left} revocations)").map_err(stdout())?;
+        writeln!(out, "left out: the changes by {author} after the restore point ({left} revocations)").map_err(stdout())?;
     }
     let changes = build::Changes {
         plan: states.compare(|past, last| RestorePlan::new(past, last, withdrawals))?,
@@ -194,7 +194,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
     let found = report.is_wanted().then(|| states.contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = reading.elapsed().as_secs_f64();
     if !confirmed(args)? {
-        writeln!(out, "\nNothing was changed. To go on, say --yes").map_err(stdout())?;
+        writeln!(out, "\nNothing was changed. To continue, pass --yes").map_err(stdout())?;
         return Ok(ExitCode::FAILURE);
     }
     // Created before the restore: the new bundle is given out only once, so its file must be writable.

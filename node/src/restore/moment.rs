@@ -1,39 +1,39 @@
-//! The moment to which a cluster is restored.
+//! The point to which a cluster is restored.
 
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use time::macros::format_description;
 
-/// Where the restored state ends.
+/// The point at which the restored state ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Moment {
     /// After this log entry.
     Index(u64),
-    /// At this cluster time, in ms since 1970, what happened in it included.
+    /// At this cluster time, inclusive, in ms since the Unix epoch.
     Time(u64),
 }
 
-/// Milliseconds since 1970 in UTC, to the second.
+/// Formats milliseconds since the Unix epoch as a UTC time, to the second.
 pub(super) fn utc(ms: u64) -> String {
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second]Z");
     let at = i64::try_from(ms / 1000).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
     at.and_then(|at| at.format(format).ok()).unwrap_or_else(|| format!("{ms} ms after 1970"))
 }
 
-/// Reads a log index, or a time with its offset. Without one it would be another moment on each machine.
+/// Parses a log index, or a time with its UTC offset. Without an offset, the time would differ from machine to machine.
 pub(super) fn moment(text: &str) -> Result<Moment, String> {
     let text = text.trim();
     if let Ok(index) = text.parse() {
         return Ok(Moment::Index(index));
     }
-    // As people and programs write it: a space for the `T`, none or one before the offset, letters of any case.
+    // Accept common variants: a space instead of the `T`, an optional space before the offset, and any letter case.
     let mut plain = text.to_ascii_uppercase().replacen(" UTC", "Z", 1).replacen(' ', "T", 1).replace(' ', "");
     let after_day = plain.get(10..).unwrap_or_default();
     if !after_day.contains(['Z', '+', '-']) {
         let example = "such as \"2026-12-18 10:00:04+01:00\", or with Z for UTC";
-        return Err(format!("its time zone is missing: a time {example}, or the index of a log entry"));
+        return Err(format!("the time zone is missing: expected a time {example}, or the index of a log entry"));
     }
-    // Without seconds, and an offset without its colon or minutes.
+    // Accept a time without seconds, and an offset without its colon or minutes.
     if let Some(place) = after_day.find(['Z', '+', '-']).map(|place| place + 10) {
         let (moment, offset) = plain.split_at(place);
         let moment = if moment.matches(':').count() == 1 { format!("{moment}:00") } else { moment.to_owned() };
@@ -46,11 +46,11 @@ pub(super) fn moment(text: &str) -> Result<Moment, String> {
     }
     let at = OffsetDateTime::parse(&plain, &Rfc3339);
     let ms = at.ok().and_then(|at| u64::try_from(at.unix_timestamp_nanos() / 1_000_000).ok());
-    // To the second means: everything that happened in it.
+    // A time in whole seconds includes everything that happened during that second.
     let whole = !plain.contains('.');
     let ms = ms.map(|ms| if whole { ms + 999 } else { ms });
     ms.map(Moment::Time)
-        .ok_or_else(|| "a time such as 2026-12-18T10:00:04Z, or the index of a log entry, is needed".to_owned())
+        .ok_or_else(|| "expected a time such as 2026-12-18T10:00:04Z, or the index of a log entry".to_owned())
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Fetching and opening the parts of a backup, ahead of whoever writes what is in them.
+//! Fetches and decrypts the parts of a backup ahead of the code that writes their contents.
 
 use std::io::Read as _;
 use std::sync::Arc;
@@ -9,10 +9,11 @@ use woad_backup::{Backup, KeyRing, Part, PartError, Target, open_part};
 
 use super::Failure;
 
-/// Parts that are opened while one is written. Each has 64 MiB at most.
+/// The number of parts that are decrypted while another is written. Each has at most 64 MiB.
 const AHEAD: usize = 2;
 
-/// The parts in their order, each with its plain bytes. The first that is not as the manifest says ends it.
+/// Returns the parts in order, each with its plaintext. The first part that does not match the manifest yields an
+/// error.
 pub(super) fn open_ahead(
     target: &Target,
     backup: &Backup,

@@ -1,4 +1,4 @@
-//! Which backup and which pieces of the log lead to a moment.
+//! Selects the backup and the log segments that lead to a restore point.
 
 use std::io::{self, Write};
 
@@ -6,82 +6,82 @@ use woad_backup::{Backup, Catalogue, Hole, KeyRing, Life, Segment, SignedError};
 
 use super::moment::{Moment, utc};
 
-/// Why there is no way to that moment.
+/// The reason why a restore point cannot be reached.
 #[derive(Debug, thiserror::Error)]
 pub enum NoPlan {
-    /// Nothing is there of this cluster.
-    #[error("there are no backups of cluster {wanted} here; there are some of: {known}. --cluster chooses one")]
+    /// The target has no backups of this cluster.
+    #[error("there are no backups of cluster {wanted} here, only of: {known}. Use --cluster to choose one")]
     OtherCluster {
-        /// Whose were wanted.
+        /// The requested cluster.
         wanted: String,
-        /// Whose there are.
+        /// The clusters that have backups at the target.
         known: String,
     },
-    /// There is nothing at all.
+    /// The target has no backups at all.
     #[error("there are no backups here")]
     Nothing,
-    /// There is nothing complete.
+    /// The target has no complete backup.
     #[error("{0} has no manifest: it was not finished, or the manifest is lost. There is no other backup here")]
     Unfinished(String),
-    /// A backup that is needed can't be used.
-    #[error("{backup}: {why}. To go by what else is there: --without {backup}")]
+    /// A required backup cannot be used.
+    #[error("{backup}: {why}. To restore from the remaining data: --without {backup}")]
     Damaged {
-        /// Which.
+        /// The name of the backup.
         backup: String,
-        /// What is wrong with it.
+        /// The description of the damage.
         why: String,
     },
-    /// Nothing has the name that was to be left out.
-    #[error("--without: there is no backup or piece of the log {0:?} here; `woadctl backup list` shows the backups")]
+    /// No backup or log segment has the name that was to be excluded.
+    #[error("--without: there is no backup or log segment {0:?} here; `woadctl backup list` shows the backups")]
     Unknown(String),
-    /// Some of the log is gone.
+    /// Part of the log is missing.
     #[error(
-        "the log after entry {after_index} is missing, up to {before_index}, where it goes on. To restore what was before: \
-         --until {after_index}"
+        "the log is missing after entry {after_index} and resumes at entry {before_index}. To restore the \
+         state before the gap: --until {after_index}"
     )]
     LostLog {
-        /// The last entry before the hole.
+        /// The last entry before the gap.
         after_index: u64,
-        /// The first entry after it.
+        /// The first entry after the gap.
         before_index: u64,
     },
-    /// Every backup is newer.
-    #[error("the oldest backup is of {0}, which is later")]
+    /// Every backup is newer than the restore point.
+    #[error("the oldest backup is from {0}, which is after the restore point")]
     TooEarly(String),
-    /// The log ends before.
-    #[error("nothing was saved after {last} (log entry {index}): that is the last moment that can be restored")]
+    /// The saved log ends before the restore point.
+    #[error("nothing was saved after {last} (log entry {index}): that is the latest point that can be restored")]
     TooLate {
-        /// The last moment.
+        /// The latest time that can be restored.
         last: String,
-        /// Its entry.
+        /// The index of the log entry at that time.
         index: u64,
     },
-    /// The log has a hole there.
+    /// The restore point is in a gap in the saved log.
     #[error(
-        "this moment lies in a hole: nothing was saved between {after} (log entry {after_index}) and {before} (log entry \
-         {before_index})"
+        "the restore point is in a gap: nothing was saved between {after} (log entry {after_index}) and \
+         {before} (log entry {before_index})"
     )]
     Hole {
-        /// The last moment before it.
+        /// The last time before the gap.
         after: String,
-        /// Its entry.
+        /// The index of the last entry before the gap.
         after_index: u64,
-        /// The first moment after it.
+        /// The first time after the gap.
         before: String,
-        /// Its entry.
+        /// The index of the first entry after the gap.
         before_index: u64,
     },
-    /// None of the keys has signed it.
-    #[error("{backup} {error}. The newest recovery bundle of its cluster opens it")]
+    /// The backup was not signed with any of the available keys.
+    #[error("{backup} {error}. Use the latest recovery bundle of its cluster")]
     Key {
-        /// Which.
+        /// The name of the backup.
         backup: String,
-        /// Why.
+        /// The verification error.
         error: woad_backup::SignedError,
     },
 }
 
-/// The backups of one cluster: of the one that is named, or that of the bundle.
+/// Returns the backups of the given cluster, or by default those of the bundle's cluster.
 pub(super) fn life<'a>(catalogue: &'a Catalogue, named: Option<&str>, bundle: &str) -> Result<&'a Life, NoPlan> {
     let wanted = named.map_or_else(|| bundle.to_owned(), |id| id.trim().to_ascii_lowercase());
     let known: Vec<&str> = catalogue.lives.iter().map(|life| life.cluster.as_str()).collect();
@@ -92,7 +92,7 @@ pub(super) fn life<'a>(catalogue: &'a Catalogue, named: Option<&str>, bundle: &s
     }
 }
 
-/// Goes on as if these backups and pieces of the log were not there.
+/// Removes the given backups and log segments from the catalogue.
 pub(super) fn leave_out(catalogue: &mut Catalogue, names: &[String]) -> Result<(), NoPlan> {
     for name in names {
         let mut found = false;
@@ -117,7 +117,7 @@ pub(super) fn leave_out(catalogue: &mut Catalogue, names: &[String]) -> Result<(
 pub(super) struct Leg<'a> {
     pub(super) backup: &'a Backup,
     pub(super) log: Vec<&'a Segment>,
-    /// Where the log ends although later entries were saved.
+    /// The gap at which the log ends, if later entries were saved.
     pub(super) hole: Option<Hole>,
 }
 
@@ -133,16 +133,16 @@ impl<'a> Leg<'a> {
     }
 }
 
-/// The way to the moment, and to the last state that is known.
+/// The paths to the restore point and to the last known state.
 #[derive(Clone, Debug)]
 pub(super) struct Plan<'a> {
     pub(super) point: Leg<'a>,
     pub(super) until: Option<Moment>,
-    /// A newer backup; `None`: the log that leads to the moment leads to the last state, too.
+    /// The path from a newer backup. `None` if the log that leads to the restore point also leads to the last state.
     pub(super) last: Option<Leg<'a>>,
 }
 
-/// Why there is no complete backup at all.
+/// Returns the error that explains why there is no complete backup.
 fn nothing(life: &Life) -> NoPlan {
     match (life.damaged.last(), life.incomplete.last()) {
         (Some(damaged), _) => NoPlan::Damaged { backup: damaged.name.clone(), why: damaged.why.clone() },
@@ -151,7 +151,7 @@ fn nothing(life: &Life) -> NoPlan {
     }
 }
 
-/// Finds the newest backup from which the log leads to the moment.
+/// Finds the latest backup from which the log leads to the restore point.
 pub(super) fn plan<'a>(life: &'a Life, until: Option<Moment>, keys: &KeyRing) -> Result<Plan<'a>, NoPlan> {
     let newest = life.backups.last().ok_or_else(|| nothing(life))?;
     let before = |index: u64, time_ms: u64| match until {
@@ -161,7 +161,7 @@ pub(super) fn plan<'a>(life: &'a Life, until: Option<Moment>, keys: &KeyRing) ->
     };
     let about = |backup: &'a Backup| &backup.manifest.about;
     let backup = life.backups.iter().rev().find(|backup| before(about(backup).index, about(backup).time_ms));
-    // An older one would do only as far as the log since then is still there: that is for the operator to decide.
+    // An older backup would work only if the log since then still exists, so the operator must decide.
     let after = backup.map(|backup| about(backup).index);
     let needed = life.damaged.iter().rev().find(|damaged| {
         let is_next = after.is_none_or(|after| damaged.index > after) && before(damaged.index, damaged.time_ms);
@@ -179,7 +179,7 @@ pub(super) fn plan<'a>(life: &'a Life, until: Option<Moment>, keys: &KeyRing) ->
     let reached = match until {
         None => point.hole.is_none(),
         Some(Moment::Index(wanted)) => wanted <= index,
-        // A segment's name tells whole seconds.
+        // A segment's name has a resolution of whole seconds.
         Some(Moment::Time(wanted)) => wanted / 1000 <= time / 1000,
     };
     if !reached {
@@ -208,12 +208,13 @@ pub(super) fn plan<'a>(life: &'a Life, until: Option<Moment>, keys: &KeyRing) ->
 }
 
 impl Plan<'_> {
-    /// Whether the saved log ends within the second that was asked for: its names tell whole seconds only.
+    /// Returns whether the saved log ends within the requested second. Segment names have a resolution of whole
+    /// seconds.
     fn ends_within_the_last_second(&self) -> bool {
         matches!(self.until, Some(Moment::Time(wanted)) if wanted / 1000 == self.point.end().1 / 1000)
     }
 
-    /// Says what is going to be read.
+    /// Writes a summary of what will be read.
     pub(super) fn tell(&self, out: &mut impl Write) -> io::Result<()> {
         let about = &self.point.backup.manifest.about;
         writeln!(out, "cluster   {}", about.cluster)?;
@@ -228,14 +229,14 @@ impl Plan<'_> {
             let at = utc(time);
             writeln!(
                 out,
-                "last      log entry {index}, of {at}: what may have come after it in the same second was not saved"
+                "last      log entry {index}, at {at}: any later entries in the same second were not saved"
             )?;
         }
         Ok(())
     }
 }
 
-/// The highest log index that each cluster has saved, also in a damaged backup.
+/// Returns the highest log index that each cluster has saved, including in damaged backups.
 pub(super) fn saved_indexes(catalogue: &Catalogue) -> Vec<u64> {
     let highest = |life: &Life| {
         let backups = life.backups.iter().map(|backup| backup.manifest.about.index);

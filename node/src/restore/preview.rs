@@ -9,12 +9,12 @@ use woad_identity::restore::{RestorePlan, Restriction, summary};
 use super::RestoreArgs;
 use super::moment::utc;
 
-/// Reverted restrictions that are printed for each table, unless `--list-all` is given.
+/// The number of reverted restrictions that are printed for each table, unless `--list-all` is given.
 const MAX_LISTED: usize = 20;
-/// Columns of a line of names.
+/// The maximum width of a line of names.
 const WIDTH: usize = 110;
 
-/// Writes a label and a list of names, wrapped; nothing if the list is empty.
+/// Writes a label and a wrapped list of names. Writes nothing if the list is empty.
 pub(super) fn write_names(label: &str, names: &[&str], out: &mut impl Write) -> io::Result<()> {
     let Some((first, rest)) = names.split_first() else { return Ok(()) };
     let mut line = format!("{label}: {first}");
@@ -36,8 +36,9 @@ pub(super) fn write_level(level: Level, out: &mut impl Write) -> io::Result<()> 
     }
     writeln!(
         out,
-        "\nThe restore raises the cluster level from {} to {}, as woadctl upgrade finalise does: earlier releases of Woad \
-         can't join or run the new cluster. To keep that option, restore with the woad program of the earlier release.",
+        "\nThe restore raises the cluster level from {} to {}, as woadctl upgrade finalise does: earlier \
+         releases of Woad can't join or run the new cluster. To keep that option, restore with the woad binary \
+         of the earlier release.",
         level.0,
         Level::SUPPORTED.0
     )
@@ -87,12 +88,12 @@ pub(super) fn write_plan(
     args: &RestoreArgs,
     out: &mut impl Write,
 ) -> io::Result<()> {
-    writeln!(out, "\nThe new cluster begins with the state of {} (log entry {index}).", utc(time.0))?;
+    writeln!(out, "\nThe new cluster starts with the state as of {} (log entry {index}).", utc(time.0))?;
     if !plan.withdrawals.is_empty() {
         writeln!(out, "Later revocations are repeated (--leave-out AUTHOR excludes those of one author):")?;
         write!(out, "{}", summary(&plan.withdrawals))?;
     } else if plan.reverted.is_empty() {
-        writeln!(out, "No later change is known that narrowed access.")?;
+        writeln!(out, "No later change is known to have narrowed access.")?;
     }
     if !plan.reverted.is_empty() {
         write_reverted(&plan.reverted, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
@@ -107,15 +108,17 @@ pub(super) fn write_plan(
     write_names("Taken from the last known state", &plan.kept_latest, out)?;
     write_names("Ended", &plan.ended, out)?;
     let tokens = if args.end_tokens {
-        "All tokens end. People sign in again."
+        "All tokens are revoked. Users must sign in again."
     } else {
-        "Tokens given up to that moment go on, later ones end, and people sign in again. What happened after the last \
-         thing that was saved is not known: if something was revoked then, end all tokens with --end-tokens."
+        "Tokens issued up to the restore point stay valid, later ones are revoked, and users must sign in \
+         again. Changes after the last saved log entry are unknown: if anything was revoked then, revoke all \
+         tokens with --end-tokens."
     };
     writeln!(out, "{tokens}")?;
     writeln!(
         out,
-        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one."
+        "Signing keys are kept, so tokens of the old cluster are accepted: stop all its remaining nodes before \
+         you start this one."
     )
 }
 

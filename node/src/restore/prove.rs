@@ -1,4 +1,4 @@
-//! Whether the log really leads from one backup to the next.
+//! Verifies that replaying the log from one backup produces the state of the next.
 
 use std::time::Instant;
 
@@ -13,20 +13,20 @@ use super::moment::Moment;
 use super::plan::Leg;
 use crate::store::Options;
 
-/// A state that was built in two ways, and is the same.
+/// The evidence that a state is identical when built in two ways.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Proven {
     /// The older backup.
     pub(super) from: String,
-    /// Pieces of the log between the two.
+    /// The number of log segments between the two backups.
     pub(super) segments: usize,
     /// The digest of the state.
     pub(super) digest: String,
-    /// How long it took.
+    /// The time that the verification took.
     pub(super) seconds: f64,
 }
 
-/// The newest older backup from which the log leads to this one.
+/// Finds the latest older backup from which the log leads to `to`.
 fn way<'a>(life: &'a Life, to: &Backup) -> Option<Leg<'a>> {
     let end = to.manifest.about.index;
     let older = life.backups.iter().rev().filter(|backup| backup.manifest.about.index < end);
@@ -38,11 +38,11 @@ fn way<'a>(life: &'a Life, to: &Backup) -> Option<Leg<'a>> {
     })
 }
 
-/// Builds the state of a backup out of an older one and the log, in a folder that is removed again, and compares it with
-/// the digest in the backup's manifest. `None`: no older one leads there.
+/// Rebuilds the state of a backup from an older backup and the log, in a temporary directory, and compares it with the
+/// digest in the backup's manifest. Returns `None` if no older backup leads to it.
 ///
 /// # Errors
-/// [`Failure::Differs`]; and when something can't be read.
+/// [`Failure::Differs`] when the states differ, and other errors when something cannot be read.
 pub(super) async fn prove(
     options: Options,
     target: &Target,

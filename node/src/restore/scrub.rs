@@ -1,8 +1,9 @@
-//! `woad restore --scrub`: a copy for tests, in which nobody can be recognised and nothing opens anything.
+//! `woad restore --scrub`: creates a test copy in which no user can be recognised and no credential or key of the
+//! original works.
 //!
-//! It is made in two lives. In the first one, which nobody sees, transactions rewrite the records. Its state is then copied
-//! record by record into the second, with only what may go along: the files of a database go on holding what was replaced or
-//! deleted in it for a long time, and old keys would go on opening what they sealed.
+//! The copy is created in two incarnations. In the first, which is never exposed, transactions rewrite the records. Its
+//! state is then copied record by record into the second, keeping only what may be retained. This is necessary because
+//! database files hold replaced and deleted data for a long time, and old keys would still decrypt what they sealed.
 
 use std::cell::Cell;
 use std::fs::File;
@@ -34,25 +35,25 @@ use super::{Failure, remove_folder};
 use crate::config::Config;
 use crate::store::{Member, NO_PEERS, Options, opener};
 
-/// The folder within the data folder in which a restore builds.
+/// The directory within the data directory in which a restore builds its state.
 const FOLDER: &str = "restore";
-/// That of the first life in it.
+/// The subdirectory of the first incarnation.
 const FIRST_LIFE: &str = "first-life";
-/// Names under which a complete copy waits for the node's next start, which puts it in place.
+/// The names under which a complete copy waits for the node's next start, which moves it into place.
 const COMPLETE: [&str; 2] = ["ready", "placing"];
-/// Bytes of a password's file at most.
+/// The maximum size of the password file.
 const MAX_PASSWORD: u64 = 4096;
-/// Questions to a node that does not lead yet; each waits for some seconds.
+/// The number of attempts to read from a node that is not the leader yet. Each waits for a few seconds.
 const QUESTIONS: u32 = 12;
 
-/// Where the two lives are made.
+/// A scrubbed restore in progress, with the locations of its two incarnations.
 pub(super) struct TwoLives {
     first: Options,
     second: Restoring,
 }
 
 impl TwoLives {
-    /// Takes the data folder.
+    /// Takes over the data directory.
     pub(super) fn begin(config: &Config) -> Result<Self, Failure> {
         let second = Restoring::begin(Options::from(config).into())?;
         let folder = config.node.data_dir.join(FOLDER);
@@ -67,12 +68,12 @@ impl TwoLives {
         Ok(Self { first, second })
     }
 
-    /// The folder in which the states are built.
+    /// Begins the restore into the first incarnation's directory, where the states are built.
     pub(super) fn restoring(&self) -> Result<Restoring, Failure> {
         Ok(Restoring::begin(self.first.clone().into())?)
     }
 
-    /// Makes the copy. Everybody gets the password, if there is one.
+    /// Creates the test copy. Every user gets the password, if one is given.
     pub(super) async fn make(
         self,
         states: States,
@@ -84,20 +85,20 @@ impl TwoLives {
     ) -> Result<Restored, Failure> {
         let (first, newest, scrubbed) = rewrite(states, restoring, bundle)?;
         let Scrubbed { people, groups, clients } = scrubbed;
-        let told = writeln!(out, "\nrewritten: {people} people, {groups} groups, {clients} clients");
+        let told = writeln!(out, "\nrewritten: {people} users, {groups} groups, {clients} clients");
         told.map_err(Failure::io("standard output"))?;
         let member = opener().start(self.first.clone()).await.map_err(|error| Failure::Scrub(error.to_string()))?;
         let copied = copy(&*member, self.second.load(StateOf::Point)?, newest).await;
         member.shutdown().await;
         let state = tokio::task::block_in_place(|| copied?.finish().map_err(Failure::from))?;
         state.unseal(std::slice::from_ref(&first.cluster_key))?;
-        // Old keys are none of the copy's business: it has no backups from before.
+        // The copy needs no earlier keys, because it has no earlier backups.
         let bundle = RecoveryBundle { earlier: Vec::new(), ..first };
         tokio::task::block_in_place(|| begin(self.second, state, &bundle, (backup, scrubbed), password))
     }
 }
 
-/// Ends this process on a signal. What it was building goes before: everybody's data are in it.
+/// Exits this process on a signal. The partial restore is removed first, because it holds all users' data.
 fn leave_nothing(folder: PathBuf) {
     tokio::spawn(async move {
         let listen = |kind| signal(kind).ok();
@@ -110,20 +111,20 @@ fn leave_nothing(folder: PathBuf) {
         if !COMPLETE.iter().any(|name| folder.join(name).exists()) {
             remove_folder(&folder);
         }
-        // Work that blocks can't be stopped otherwise.
+        // Blocking work cannot be stopped in any other way.
         std::process::exit(1);
     });
 }
 
-/// Rewrites the records, as the first life's transactions. Returns its bundle, the number of its newest data key, and what was
-/// rewritten.
+/// Rewrites the records in transactions of the first incarnation. Returns its bundle, the number of its latest data
+/// key, and the counts of rewritten records.
 fn rewrite(
     states: States,
     restoring: Restoring,
     bundle: &RecoveryBundle,
 ) -> Result<(RecoveryBundle, u32, Scrubbed), Failure> {
     let States { point, last } = states;
-    // The next one is made with the new life.
+    // The next data key is generated with the new incarnation.
     let newest = last.view(keyring::next_number)?;
     let scrubbed = Cell::new(Scrubbed::default());
     let made = last.view(|known| {
@@ -137,7 +138,7 @@ fn rewrite(
     Ok((made??.bundle, newest, scrubbed.get()))
 }
 
-/// Copies what may go along from the running first life.
+/// Copies the records that may be retained from the running first incarnation.
 async fn copy(member: &dyn Member, mut to: Loading, newest: u32) -> Result<Loading, Failure> {
     let source = member.backup().ok_or_else(|| Failure::Scrub("this store can't be copied".to_owned()))?;
     let mut state = None;
@@ -147,8 +148,8 @@ async fn copy(member: &dyn Member, mut to: Loading, newest: u32) -> Result<Loadi
                 state = Some(copied);
                 break;
             }
-            // It has to be elected first.
-            Err(error) => tracing::debug!(%error, "the first life does not lead yet"),
+            // The node must first be elected leader.
+            Err(error) => tracing::debug!(%error, "the first incarnation has no leader yet"),
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
@@ -170,7 +171,7 @@ fn copy_state(mut state: StateCopy, to: &mut Loading, newest: u32) -> Result<(),
             let whole = rest;
             let key = part(&mut rest).map_err(failed())?;
             part(&mut rest).map_err(failed())?;
-            // Outcomes of requests hold nothing but random ids.
+            // Request outcomes contain only random IDs.
             if piece.section != "state" || goes(key) {
                 kept.extend_from_slice(whole.get(..whole.len() - rest.len()).unwrap_or_default());
             }
@@ -180,7 +181,7 @@ fn copy_state(mut state: StateCopy, to: &mut Loading, newest: u32) -> Result<(),
     Ok(())
 }
 
-/// The next part of a copy: its length in 8 bytes, then itself.
+/// Reads the next field of a state copy: an 8-byte length, then that many bytes.
 fn part<'a>(rest: &mut &'a [u8]) -> io::Result<&'a [u8]> {
     let mut length = [0; 8];
     rest.read_exact(&mut length)?;
@@ -190,7 +191,7 @@ fn part<'a>(rest: &mut &'a [u8]) -> io::Result<&'a [u8]> {
     Ok(part)
 }
 
-/// Makes the second life, with keys of its own.
+/// Creates the second incarnation, with its own keys.
 fn begin(
     restoring: Restoring,
     state: Rebuild,
@@ -213,7 +214,7 @@ fn begin(
     Ok(restoring.finish(state, &last, bundle, &steps)?)
 }
 
-/// The hash of the password in a file, less a line's end.
+/// Hashes the password in a file, without a trailing newline.
 pub(super) fn hashed(path: Option<&PathBuf>) -> Result<Option<PasswordHash>, Failure> {
     path.map(|path| read_password(path)).transpose()
 }
@@ -221,24 +222,25 @@ pub(super) fn hashed(path: Option<&PathBuf>) -> Result<Option<PasswordHash>, Fai
 fn read_password(path: &Path) -> Result<PasswordHash, Failure> {
     let file = File::open(path).and_then(|file| woad_text_file::read(file, MAX_PASSWORD));
     let bytes = file.map_err(Failure::io(path.display()))?;
-    let text = std::str::from_utf8(&bytes).map_err(|_| Failure::Scrub(format!("{}: is no text", path.display())))?;
+    let text = std::str::from_utf8(&bytes).map_err(|_| Failure::Scrub(format!("{}: is not text", path.display())))?;
     let mut salt = [0; 16];
     SystemEnv.fill_random(&mut salt);
     let hashed = password::hash(HashParams::default(), salt, text.trim_end_matches(['\r', '\n']));
     hashed.map_err(|error| Failure::Scrub(format!("{}: {error}", path.display())))
 }
 
-/// Says what a copy for tests will be like.
+/// Writes a description of the test copy.
 pub(super) fn tell(summary: &ScrubSummary, has_password: bool, out: &mut impl Write) -> io::Result<()> {
     let sign_in = if has_password {
-        "Everybody signs in with the password for tests."
+        "All users can sign in with the test password."
     } else {
-        "Nobody has a password: woadctl user set-password gives one."
+        "Users have no password: set one with woadctl user set-password."
     };
     writeln!(
         out,
-        "\nThe copy for tests has the same users in the same groups, renamed to person-1, person-2 and so on. Names of groups, \
-         roles and scopes stay. So do record IDs, by which anyone with access to the original cluster can identify users."
+        "\nThe test copy has the same users in the same groups, renamed to person-1, person-2 and so on. Names \
+         of groups, roles and scopes are kept. So are record IDs, by which anyone with access to the original \
+         cluster can identify users."
     )?;
     write_names("Unchanged", &summary.kept, out)?;
     write_names("Without personal data, free text, secrets and keys", &summary.rewritten, out)?;
@@ -246,6 +248,6 @@ pub(super) fn tell(summary: &ScrubSummary, has_password: bool, out: &mut impl Wr
     write_names("Not in the copy", &[&["audit log"], &summary.omitted[..]].concat(), out)?;
     writeln!(
         out,
-        "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no schedule of backups."
+        "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no backup schedule."
     )
 }

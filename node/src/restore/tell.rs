@@ -10,18 +10,18 @@ use raft_store::recovery::restore::Restored;
 use super::copy::CopyArgs;
 use crate::config::{Config, Severity};
 
-/// Names the configuration and certificates that no backup holds and this machine lacks.
+/// Lists the problems with this machine's configuration and certificates, which no backup contains.
 pub(super) fn missing_files(config: &Config, out: &mut impl Write) -> io::Result<()> {
     let findings = config.check().findings;
     let missing: Vec<_> = findings.iter().filter(|finding| finding.severity != Severity::Info).collect();
     if missing.is_empty() {
         return Ok(());
     }
-    writeln!(out, "\nNo backup holds the configuration and the certificates of listeners. To see to here:")?;
+    writeln!(out, "\nBackups do not contain the configuration or the listeners' certificates. Fix these on this machine:")?;
     missing.iter().try_for_each(|finding| writeln!(out, "  {finding}"))
 }
 
-/// Hands out the new recovery bundle, and says how to go on.
+/// Outputs the new recovery bundle and explains the next steps.
 pub(super) fn restored(
     restored: &Restored,
     file: Option<&mut File>,
@@ -31,36 +31,37 @@ pub(super) fn restored(
     let bundle = &restored.bundle;
     writeln!(out, "\nRestored: this machine is node {} of the new cluster {}.", restored.node, bundle.cluster)?;
     if let Some(aside) = &restored.aside {
-        writeln!(out, "What was in the data folder is in {}.", aside.display())?;
+        writeln!(out, "The previous contents of the data directory are in {}.", aside.display())?;
     }
     let text = bundle.to_text().map_err(io::Error::other)?;
     match file.map(|file| writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all())) {
         Some(Ok(())) => {
             let opens = if copy.scrub {
-                "opens none of the old cluster's backups"
+                "does not open the old cluster's backups"
             } else {
-                "opens the old cluster's backups as well"
+                "also opens the old cluster's backups"
             };
-            writeln!(out, "Its recovery bundle is in the file. It {opens}.")?;
+            writeln!(out, "The new recovery bundle was written to the file. It {opens}.")?;
         }
-        // It can't be made again.
+        // The bundle cannot be generated again, so print it.
         Some(Err(error)) => {
-            writeln!(out, "The file took no recovery bundle ({error}). Here it is:\n{}", text.as_str())?;
+            writeln!(out, "The recovery bundle could not be written to the file ({error}). Here it is:\n{}", text.as_str())?;
         }
-        None => writeln!(out, "Its recovery bundle, shown this once:\n{}", text.as_str())?,
+        None => writeln!(out, "The new recovery bundle, shown only once:\n{}", text.as_str())?,
     }
     if copy.scrub {
-        return writeln!(out, "Start the node. It has no schedule of backups.");
+        return writeln!(out, "Start the node. It has no backup schedule.");
     }
     let backups = if copy.no_schedule {
-        "It has no schedule of backups."
+        "It has no backup schedule."
     } else {
-        "Its backups go where those of the old cluster went, beside them."
+        "Its backups are stored alongside those of the old cluster, at the same target."
     };
-    writeln!(out, "Start the node, then let others join by token (woadctl token create join). {backups}")
+    writeln!(out, "Start the node, then add other nodes with join tokens (woadctl token create join). {backups}")
 }
 
-/// Gives the files to whom the data folder belongs: the service can't read what belongs to root.
+/// Transfers the restored files to the owner of the data directory, because the service cannot read files that belong
+/// to root.
 pub(super) fn give_to_owner(data: &Path, key: Option<&Path>) -> io::Result<()> {
     let owner = fs::metadata(data)?;
     let root = rustix::process::geteuid().is_root();

@@ -1,4 +1,4 @@
-//! What this node answers when others ask it something.
+//! Responds to queries from other nodes.
 
 use std::sync::{Arc, Weak};
 
@@ -13,10 +13,10 @@ use crate::status::Status;
 use crate::support::{self, Support};
 use crate::{figures, log, rates};
 
-/// Those who know the answers.
+/// The components that provide the responses to other nodes' queries.
 pub(super) struct Answers {
     pub(super) node: u64,
-    /// Weak, because the status holds the member that holds this.
+    /// A weak reference, because the status owns the member, which owns this handler.
     pub(super) status: Weak<Status>,
     pub(super) services: Services,
     pub(super) metrics: Arc<Metrics>,
@@ -27,7 +27,8 @@ pub(super) struct Answers {
 }
 
 impl Answers {
-    /// `None`: this node has nothing to say, or is of an older version than the one that asks.
+    /// Responds to a query. Returns `None` if this node has nothing to report, or runs an older version that does not
+    /// know the query.
     pub(super) fn answer(&self, question: &str) -> Option<String> {
         match Question::parse(question)? {
             Question::FailedRequest(reference) => Some(log::explain(reference)?.to_string()),

@@ -1,4 +1,4 @@
-//! Handles by which others tell a running node to stop, to reload or to restart.
+//! Handles with which a running node is told to stop, reload or restart.
 
 use std::io;
 use std::sync::Arc;
@@ -9,25 +9,25 @@ use tokio_util::sync::CancellationToken;
 
 use crate::program::Program;
 
-/// Handles on a running node.
+/// The handles that control a running node.
 #[derive(Clone, Debug, Default)]
 pub struct Controls {
-    /// Cancelled: stop in order.
+    /// Cancel this to stop the node gracefully.
     pub stop: CancellationToken,
-    /// Notified: read the certificate again.
+    /// Notify this to reload the certificate.
     pub reload: Arc<Notify>,
-    /// Notified by the node: all its listeners are open.
+    /// Notified by the node once all its listeners are open.
     pub serving: Arc<Notify>,
-    /// The program that it may be told to become. `None`: it can't be restarted from afar.
+    /// The binary that the node may be told to restart into. `None`: the node cannot be restarted remotely.
     pub program: Option<Arc<Program>>,
 }
 
 impl Controls {
-    /// Lets signals move them: SIGTERM and SIGINT stop, a second one exits at once, SIGHUP reloads. To be called within
-    /// a runtime.
+    /// Connects signals to the handles: SIGTERM and SIGINT stop the node, a second one exits immediately, and SIGHUP
+    /// reloads. Must be called within a runtime.
     ///
     /// # Errors
-    /// When the system refuses to tell of signals.
+    /// When the signal handlers cannot be installed.
     pub fn on_signals(&self) -> io::Result<()> {
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
@@ -48,7 +48,7 @@ impl Controls {
 
 fn ask(stop: &CancellationToken, name: &'static str) {
     if stop.is_cancelled() {
-        tracing::error!(signal = name, "told to stop twice; exiting at once");
+        tracing::error!(signal = name, "received a second stop signal; exiting immediately");
         std::process::exit(1);
     }
     tracing::info!(signal = name, "stopping");

@@ -1,15 +1,16 @@
-//! Ends the process when the store can serve no more.
+//! Exits the process when the store can no longer serve.
 
 use std::time::Duration;
 
 use super::listeners::Shared;
 use super::{Controls, RunError};
 
-/// A stop takes less than 3 s. One that hangs, since the disk does, is ended from outside the runtime.
+/// A shutdown takes less than 3 s. One that hangs because the disk does is aborted from outside the runtime after this
+/// time.
 const ABORT: Duration = Duration::from_secs(10);
 
-/// Returns when the node was told to stop, or its store has failed. A node that the others refuse stays, unready, to be
-/// asked what is wrong.
+/// Returns when the node is told to stop or its store has failed. A node that the other members reject keeps running,
+/// unready, so that operators can ask it what is wrong.
 pub(super) async fn until_stopped(part: &Shared, controls: &Controls) -> Result<(), RunError> {
     let member = part.status.opened().await;
     let fault = tokio::select! {
@@ -24,14 +25,14 @@ pub(super) async fn until_stopped(part: &Shared, controls: &Controls) -> Result<
     Err(RunError::Failed(fault))
 }
 
-/// Sees to it that the process ends.
+/// Ensures that the process exits even if the shutdown hangs.
 fn abort_later() {
     let watch = std::thread::Builder::new().name("abort".to_owned()).spawn(|| {
         std::thread::sleep(ABORT);
-        tracing::error!("the stop hangs; the process is aborted");
+        tracing::error!("the shutdown is hanging; aborting the process");
         std::process::abort();
     });
     if let Err(error) = watch {
-        tracing::error!(%error, "nothing watches over the stop");
+        tracing::error!(%error, "cannot spawn the shutdown watchdog thread");
     }
 }

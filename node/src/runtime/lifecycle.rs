@@ -1,4 +1,4 @@
-//! How a node comes to have a store.
+//! Initialises, joins or opens a node's store.
 
 use std::sync::{Arc, OnceLock};
 
@@ -22,7 +22,7 @@ use crate::status::Status;
 use crate::store::{Member, Opener, Options};
 use crate::support::Support;
 
-/// Opens the one store of a process, whoever asks first.
+/// Opens the process's only store, for the first caller that requests it.
 pub struct Lifecycle(Arc<Inner>);
 
 struct Inner {
@@ -31,34 +31,34 @@ struct Inner {
     options: Options,
     parts: Parts,
     services: OnceLock<Services>,
-    /// Set with the services; `None` in it: the store can't be copied.
+    /// Set together with the services. An inner `None` means that the store does not support backups.
     backups: OnceLock<Option<Arc<Backups>>>,
     foreign_callers: Arc<ForeignCallers>,
 }
 
-/// What protocols need beside the store.
+/// The dependencies that protocols need in addition to the store.
 pub struct Parts {
-    /// All that this process counts.
+    /// All metrics of this process.
     pub metrics: Arc<Metrics>,
-    /// What protocols count.
+    /// The metrics of the protocols.
     pub http: woad_http::Metrics,
-    /// Where passwords are hashed.
+    /// The thread pool that hashes passwords.
     pub passwords: PasswordPool,
-    /// Limits wrong credentials.
+    /// Throttles failed authentications.
     pub throttle: Arc<Throttle>,
-    /// Whose certificates count.
+    /// The validation of client certificates.
     pub certificates: Option<Arc<ClientCertificates>>,
-    /// Fetches what clients publish.
+    /// The client for outgoing requests, such as those for clients' published keys.
     pub outgoing: Arc<Outgoing>,
-    /// What this process was started from.
+    /// The binary that this process was started from.
     pub program: Option<Arc<Program>>,
-    /// What a support bundle tells of this node.
+    /// This node's part of a support bundle.
     pub support: Arc<Support>,
 }
 
 impl Inner {
     fn opened(&self, member: Arc<dyn Member>) {
-        // The phase admits one opening at a time, and none after the first that succeeds.
+        // The phase permits only one opening at a time, and none after the first that succeeds.
         let parts = &self.parts;
         let backups = member.backup().map(|source| Arc::new(Backups::new(source, &self.options)));
         let news = News { status: Arc::downgrade(&self.status), backups: backups.clone() };
@@ -85,7 +85,7 @@ impl Inner {
         self.status.set_member(member);
     }
 
-    /// Makes the cluster. Runs to its end even if nobody waits for it any more.
+    /// Creates the cluster. Runs to completion even if the caller stops waiting.
     async fn init(&self) -> Result<Zeroizing<String>, InitError> {
         match self.opener.init(self.options.clone()).await {
             Ok((member, bundle)) => {
@@ -93,15 +93,15 @@ impl Inner {
                 Ok(bundle)
             }
             Err(error) => {
-                tracing::error!(%error, "cluster not made");
-                // Refused only when the node was told to stop meanwhile.
+                tracing::error!(%error, "failed to create the cluster");
+                // Fails only if the node was told to stop in the meantime.
                 let _ = self.status.phases.enter(Phase::Uninitialised);
                 Err(InitError::Failed(error.to_string()))
             }
         }
     }
 
-    /// Joins a cluster. Runs to its end even if nobody waits for it any more.
+    /// Joins a cluster. Runs to completion even if the caller stops waiting.
     async fn join(&self, token: SecretText) -> Result<(), InitError> {
         match self.opener.join(self.options.clone(), token).await {
             Ok(member) => {
@@ -109,15 +109,15 @@ impl Inner {
                 Ok(())
             }
             Err(error) => {
-                tracing::error!(%error, "no cluster joined");
-                // Refused only when the node was told to stop meanwhile.
+                tracing::error!(%error, "failed to join the cluster");
+                // Fails only if the node was told to stop in the meantime.
                 let _ = self.status.phases.enter(Phase::Uninitialised);
                 Err(InitError::Failed(error.to_string()))
             }
         }
     }
 
-    /// Begins to make or to join a cluster, if that is still to be done.
+    /// Enters the starting phase to create or join a cluster, unless that has already happened.
     fn begin(&self) -> Result<(), InitError> {
         self.status.phases.enter(Phase::Starting).map_err(|refused: InvalidTransition| match refused.from {
             Phase::Draining | Phase::Stopped => InitError::Failed(refused.to_string()),
@@ -127,7 +127,7 @@ impl Inner {
 }
 
 impl Lifecycle {
-    /// Nothing is opened yet.
+    /// Creates the lifecycle without opening the store.
     #[must_use]
     pub fn new(status: Arc<Status>, opener: Arc<dyn Opener>, options: Options, parts: Parts) -> Self {
         Self(Arc::new(Inner {
@@ -141,28 +141,28 @@ impl Lifecycle {
         }))
     }
 
-    /// What protocols stand on, once there is a store.
+    /// Returns the services that protocols use, once there is a store.
     #[must_use]
     pub fn services(&self) -> Option<&Services> {
         self.0.services.get()
     }
 
-    /// What makes backups, once there is a store that can be copied.
+    /// Returns the backup service, once there is a store that supports backups.
     #[must_use]
     pub fn backups(&self) -> Option<Arc<Backups>> {
         self.0.backups.get().cloned().flatten()
     }
 
-    /// Nodes of another cluster that call this one.
+    /// Returns the tracker of nodes of another cluster that connect to this one.
     #[must_use]
     pub fn foreign_callers(&self) -> Arc<ForeignCallers> {
         Arc::clone(&self.0.foreign_callers)
     }
 
-    /// Opens what the data folder holds. A member is in [`Phase::Starting`] from the start of its process.
+    /// Opens the store in the data directory. A member is in [`Phase::Starting`] from the start of its process.
     ///
     /// # Errors
-    /// When it can't be opened.
+    /// When the store cannot be opened.
     pub async fn start(&self) -> Result<(), RunError> {
         let member = self.0.opener.start(self.0.options.clone()).await?;
         self.0.opened(member);
@@ -172,7 +172,7 @@ impl Lifecycle {
     /// Joins a cluster.
     ///
     /// # Errors
-    /// When it does not take this node.
+    /// When the cluster does not admit this node.
     pub async fn join(&self, token: SecretText) -> Result<(), RunError> {
         self.0.status.phases.enter(Phase::Starting)?;
         let member = self.0.opener.join(self.0.options.clone(), token).await?;

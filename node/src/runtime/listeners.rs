@@ -1,4 +1,4 @@
-//! The listeners of a node and what they serve.
+//! The listeners of a node and the routes that they serve.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -33,12 +33,12 @@ use crate::status::Status;
 use crate::tls::{self, CertificateFiles, Reloader};
 use crate::voms::Authorities;
 
-/// The same for the operations listener, which goes last: enough to finish a scrape.
+/// The drain time of the operations listener, which closes last. It is enough to finish a scrape.
 pub const OPERATIONS_DRAIN: Duration = Duration::from_millis(100);
-/// Connections of each operations listener: a few monitors and a few operators.
+/// The maximum number of connections per operations listener: enough for a few monitors and operators.
 pub const OPERATIONS_CONNECTIONS: usize = 64;
 
-/// Connections that the kernel holds for a listener until they are accepted, which is at once.
+/// The number of connections that the kernel queues for a listener. They are accepted immediately.
 const BACKLOG: u32 = 1024;
 
 /// The dependencies that all listeners share.
@@ -49,9 +49,9 @@ pub(super) struct Shared {
     pub(super) metrics: Arc<Metrics>,
     pub(super) plan: Plan,
     pub(super) load: Arc<Load>,
-    /// Whose client certificates count.
+    /// The CAs that are trusted for client certificates.
     pub(super) authorities: Arc<Authorities>,
-    /// What messages are sent with.
+    /// The dispatcher for outbox messages.
     pub(super) post: Arc<Post>,
 }
 
@@ -61,33 +61,33 @@ impl Shared {
     }
 }
 
-/// Listeners that are being served.
+/// The tasks that serve a set of listeners.
 pub(super) struct Listeners {
     tasks: JoinSet<()>,
     socket: Option<socket::Socket>,
 }
 
 impl Listeners {
-    /// Returns when all have ended.
+    /// Returns when all listeners have finished.
     pub(super) async fn finished(mut self) {
         while self.tasks.join_next().await.is_some() {}
         drop(self.socket);
     }
 }
 
-/// The https listeners.
+/// The HTTPS listeners.
 pub(super) struct Https {
     listeners: Listeners,
     stop: CancellationToken,
     watches: Vec<AbortHandle>,
-    /// Where all connections of users get their places.
+    /// The limiter that all user connections share.
     pub(super) door: Arc<Door>,
-    /// `None`: they speak plain HTTP.
+    /// The served certificate, or `None` if the listeners serve plain HTTP.
     pub(super) certificate: Option<Arc<Reloader>>,
 }
 
 impl Https {
-    /// Stops accepting, and returns when requests have ended or their time is over.
+    /// Stops accepting connections, and returns when requests have finished or timed out.
     pub(super) async fn drain(self) {
         self.stop.cancel();
         self.watches.iter().for_each(AbortHandle::abort);
@@ -115,14 +115,14 @@ pub(super) fn operations(config: &Config, shared: &Shared, stop: &CancellationTo
     tasks.spawn(serve(Socket::Unix(listener), None, router.clone(), stop.clone().cancelled_owned(), limits()));
     if let Some(address) = config.operations.listen {
         let listener = bind("operations.listen", address)?;
-        // It has a door of its own: other users of this machine can't take the socket's places.
+        // It has its own limiter, so that other local users cannot exhaust the socket's connection slots.
         tasks.spawn(serve(Socket::Tcp(listener), None, router, stop.clone().cancelled_owned(), limits()));
     }
     tracing::info!(socket = %path.display(), "operations listener open");
     Ok(Listeners { tasks, socket: Some(socket) })
 }
 
-/// Opens the https listeners.
+/// Opens the HTTPS listeners.
 pub(super) fn https(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> Result<Https, RunError> {
     let certificate = certificate(config, shared, reload)?;
     let provide = |server: Arc<ServerConfig>| Arc::new(move || Arc::clone(&server)) as TlsProvider;
@@ -132,7 +132,7 @@ pub(super) fn https(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> R
     for address in &config.https.listen {
         sockets.push((*address, bind("https.listen", *address)?, tls.clone()));
     }
-    // The configuration was checked: there is a certificate.
+    // The configuration was validated, so there is a certificate.
     for address in config.certificates.listen.iter().filter(|_| asking.is_some()) {
         sockets.push((*address, bind("certificates.listen", *address)?, asking.clone()));
     }
@@ -151,7 +151,7 @@ pub(super) fn https(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> R
         proxies: proxies.clone().map(Arc::new),
         proxy_protocol,
     };
-    // Where TLS ends here, a certificate comes by the handshake alone.
+    // On listeners that request client certificates themselves, a certificate is accepted only from the handshake.
     let forwarding = proxies.map(|proxies| Arc::new(proxies.with_certificates(config.certificates.forwarded)));
     let stop = CancellationToken::new();
     let mut tasks = JoinSet::new();
@@ -169,7 +169,7 @@ pub(super) fn https(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> R
         tracing::info!(%address, tls = encrypted, "https listener open");
     }
     let mut watches = Vec::from_iter(certificate.clone().map(|reloader| tokio::spawn(reloader.watch()).abort_handle()));
-    // VOMS is served where there is a certificate to serve it with.
+    // VOMS is served only if there is a certificate to serve it with.
     let serves_voms = certificate.is_some() || config.voms.certificate.is_some();
     if serves_voms || config.certificates.sign_people_in() {
         watches.push(tokio::spawn(Arc::clone(&shared.authorities).watch()).abort_handle());
@@ -177,7 +177,7 @@ pub(super) fn https(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> R
     Ok(Https { listeners: Listeners { tasks, socket: None }, stop, watches, door, certificate })
 }
 
-/// One door for all https listeners.
+/// Creates the connection limiter that all HTTPS listeners share.
 fn https_door(plan: &Plan, exempt: Vec<Network>, shared: &Shared) -> Arc<Door> {
     let caps = Caps { total: plan.connections, per_source: plan.connections_per_source, fresh: plan.connections };
     Door::new(caps, exempt, shared.metrics.https.clone())
@@ -192,7 +192,7 @@ fn certificate(config: &Config, shared: &Shared, reload: &Arc<Notify>) -> Result
     Ok(Some(Reloader::open(files, shared.metrics.tls.clone(), Arc::clone(reload))?))
 }
 
-/// Refuses what does not come from a proxy that ends TLS in front of this node: it went over the network in the clear.
+/// Rejects requests that do not come from a TLS-terminating proxy, because they crossed the network unencrypted.
 fn only_from(router: Router, proxies: Vec<TrustedProxy>) -> Router {
     let proxies: Arc<[TrustedProxy]> = proxies.into();
     router.layer(from_fn(move |request: Request, next: Next| {
@@ -218,7 +218,7 @@ fn bind(key: &'static str, address: SocketAddr) -> Result<TcpListener, RunError>
     let listen = || {
         let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
         socket.set_reuseaddr(true)?;
-        // Connections inherit it.
+        // Accepted connections inherit this setting.
         socket.set_send_buffer_size(u32::try_from(SEND_BUFFER_BYTES).unwrap_or(u32::MAX))?;
         socket.bind(address)?;
         socket.listen(BACKLOG)
@@ -230,7 +230,7 @@ fn bind(key: &'static str, address: SocketAddr) -> Result<TcpListener, RunError>
     listen().map_err(failed)
 }
 
-/// Makes the data folder, for this user alone, if it is missing.
+/// Creates the data directory if it is missing, accessible only to the current user.
 fn private_folder(path: &std::path::Path) -> std::io::Result<()> {
     use std::os::unix::fs::DirBuilderExt as _;
     match std::fs::DirBuilder::new().mode(0o700).create(path) {

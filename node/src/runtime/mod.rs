@@ -1,4 +1,4 @@
-//! Runs a node from start to stop.
+//! Runs a node from startup to shutdown.
 
 mod answers;
 mod controls;
@@ -41,51 +41,51 @@ use crate::support::Support;
 use crate::tls::ReloadError;
 use crate::voms::Authorities;
 
-/// Why a node did not start, or did not stop in order.
+/// An error that prevents a node from starting or from stopping gracefully.
 #[derive(Debug, thiserror::Error)]
 pub enum RunError {
-    /// A listener can't be opened.
+    /// A listener cannot be opened.
     #[error("{key}: {source}")]
     Listen {
         /// The configuration key.
         key: &'static str,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// The operations socket can't be opened.
+    /// The operations socket cannot be opened.
     #[error("operations.socket: {0}")]
     Socket(#[from] SocketError),
-    /// The certificate can't be used.
+    /// The certificate cannot be used.
     #[error(transparent)]
     Certificate(#[from] ReloadError),
-    /// TLS can't be set up.
+    /// TLS cannot be set up.
     #[error("TLS: {0}")]
     Tls(#[from] rustls::Error),
-    /// A file named in the configuration can't be read.
+    /// A file that the configuration refers to cannot be read.
     #[error("{key}: {why}")]
     File {
         /// The configuration key.
         key: &'static str,
-        /// Why.
+        /// The description of the problem.
         why: String,
     },
-    /// See [`OpenError`].
+    /// The store could not be created, joined or opened.
     #[error(transparent)]
     Open(#[from] OpenError),
-    /// See [`FilesError`].
+    /// The process cannot get enough file descriptors.
     #[error(transparent)]
     Files(#[from] FilesError),
-    /// A metric's name is taken.
+    /// A metric name is already registered.
     #[error("metrics: {0}")]
     Metrics(#[from] prometheus::Error),
-    /// See [`InvalidTransition`].
+    /// The node attempted an invalid phase transition.
     #[error(transparent)]
     Phase(#[from] InvalidTransition),
-    /// The system gives no threads.
-    #[error("no threads for backups: {0}")]
+    /// The threads for backups cannot be spawned.
+    #[error("cannot spawn the backup threads: {0}")]
     Threads(#[source] io::Error),
-    /// The store serves no more, for good.
-    #[error("this node serves no more: {0}")]
+    /// The store has failed permanently.
+    #[error("this node has stopped serving: {0}")]
     Failed(#[source] raft_store::Fault),
     /// The store did not stop in time.
     #[error("the store did not stop in time")]
@@ -95,13 +95,13 @@ pub enum RunError {
 /// Runs a node until it is told to stop.
 ///
 /// # Errors
-/// See [`RunError`].
+/// When the node cannot start, its store fails, or it does not stop in time.
 pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) -> Result<(), RunError> {
     let options = Options::from(&config);
     let presence = opener.presence(&options)?;
     let metrics = Arc::new(Metrics::new()?);
     let status = Arc::new(Status::default());
-    // Before the operations listener opens: a member must never answer that it belongs to no cluster.
+    // Before the operations listener opens, because a member must never report that it belongs to no cluster.
     if presence == Presence::Member {
         status.phases.enter(Phase::Starting)?;
     }
@@ -111,7 +111,7 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     let authorities = Authorities::of(config.certificates.authorities.clone());
     let allowed: Vec<Network> = config.outgoing.allow.iter().map(|allowed| allowed.0).collect();
     let plan = Plan::of(&config.limits, resources::raise_files()?, resources::memory_limit());
-    tracing::info!(?plan, "limits of this machine");
+    tracing::info!(?plan, "resource limits of this machine");
     let outgoing = Outgoing::new(allowed, config.outgoing.authorities.clone());
     let outgoing = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
     let mail = config.mail.server(config.outgoing.authorities.clone());
@@ -134,7 +134,7 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     let pressure = tokio::spawn(pressure);
     let part = listeners::Shared { status, lifecycle, http, metrics, plan, load, authorities, post };
 
-    // Operations first: it tells how the rest is getting on, and the last to go.
+    // The operations listener opens first and closes last, because it reports on everything else.
     let operations_stop = CancellationToken::new();
     let operations = listeners::operations(&config, &part, &operations_stop)?;
     let outcome = serve(&config, presence, &part, &controls).await;
@@ -144,7 +144,7 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     outcome
 }
 
-/// The handling of client certificates, if people can present one to this node.
+/// Sets up the handling of client certificates, if users can present one to this node.
 fn client_certificates(
     config: &Config,
     authorities: &Arc<Authorities>,
@@ -157,7 +157,7 @@ fn client_certificates(
 }
 
 fn passwords(config: &Config, metrics: &woad_http::Metrics) -> PasswordPool {
-    // The configuration was checked: there is one thread at least.
+    // The configuration was validated, so there is at least one thread.
     let threads = usize::try_from(config.limits.password_threads).ok().and_then(NonZeroUsize::new);
     let queue = usize::try_from(config.limits.password_queue).unwrap_or(usize::MAX);
     PasswordPool::new(threads.unwrap_or(NonZeroUsize::MIN), queue, metrics.clone())
@@ -194,33 +194,33 @@ struct Serving {
     voms: Option<voms::Voms>,
     jobs: Jobs,
     refusals: Option<Recording>,
-    /// The schedule of backups.
+    /// The backup scheduler.
     backups: Option<Keeper>,
 }
 
-/// The jobs, which work only while this node leads.
+/// The background jobs, which work only while this node is the leader.
 struct Jobs {
     stop: CancellationToken,
     task: JoinHandle<()>,
-    /// Asks the other nodes how many requests came to them.
+    /// The task that polls the other nodes for their request counts.
     rates: Option<AbortHandle>,
 }
 
 impl Jobs {
-    /// Returns when the step under way has ended.
+    /// Stops the jobs, and returns when the steps in progress have finished.
     async fn finished(self) {
         self.stop.cancel();
         if let Some(rates) = self.rates {
             rates.abort();
         }
         if self.task.await.is_err() {
-            tracing::error!("the jobs ended by a panic");
+            tracing::error!("the job runner panicked");
         }
     }
 }
 
 impl Serving {
-    /// Accepts nothing new, and returns when what was under way has ended or its time is over.
+    /// Stops accepting new work, and returns when the work in progress has finished or timed out.
     async fn drain(self) {
         drop(self.backups);
         let voms = async {
@@ -235,14 +235,14 @@ impl Serving {
     }
 }
 
-/// Opens the store and then https.
+/// Opens the store and then the HTTPS listeners.
 async fn start(
     config: &Config,
     presence: Presence,
     part: &listeners::Shared,
     controls: &Controls,
 ) -> Result<Serving, RunError> {
-    // A member needs no token, whatever became of the file.
+    // A member needs no join token, so it does not matter what happened to the token file.
     let token = if presence == Presence::Fresh { token(config)? } else { None };
     let waits = (presence == Presence::Member || token.is_some()).then(MoreTime::ask);
     match (presence, token) {
@@ -250,7 +250,7 @@ async fn start(
         (Presence::Fresh, Some(token)) => part.lifecycle.join(token).await?,
         (Presence::Fresh, None) => {
             tracing::warn!(socket = %config.socket().display(), "waiting for `woadctl cluster init` or a join token");
-            supervisor::ready("waits for `woadctl cluster init` or a join token");
+            supervisor::ready("waiting for `woadctl cluster init` or a join token");
         }
     }
     let member = part.status.opened().await;

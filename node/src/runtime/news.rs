@@ -1,4 +1,4 @@
-//! What pages may tell of the cluster.
+//! The summary of the cluster's health that pages may show.
 
 use std::sync::{Arc, Weak};
 
@@ -9,9 +9,9 @@ use woad_http::{ClusterNews, Fares};
 use crate::backup::Backups;
 use crate::status::Status;
 
-/// Those who know it.
+/// Provides the cluster's health summary from the node's status and backups.
 pub(super) struct News {
-    /// Weak, because the status holds the member whose services hold this.
+    /// A weak reference, because the status owns the member, whose services own this provider.
     pub(super) status: Weak<Status>,
     pub(super) backups: Option<Arc<Backups>>,
 }

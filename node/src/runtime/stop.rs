@@ -1,4 +1,4 @@
-//! Stopping in order, in less than three seconds.
+//! Graceful shutdown, in less than three seconds.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,14 +11,15 @@ use crate::phase::Phase;
 use crate::status::Status;
 use crate::store::Member;
 
-/// How long handing over leadership may take. It takes some milliseconds or does not work.
+/// The time allowed for transferring leadership. A transfer either takes a few milliseconds or fails.
 const TRANSFER: Duration = Duration::from_millis(500);
-/// How long the store may take to stop, at least: a few last flushes.
+/// The minimum time that the store gets to stop: enough for a few final flushes.
 const SHUTDOWN: Duration = Duration::from_millis(1200);
-/// How long all steps may take together. The store also gets the time that the steps before it did not use.
+/// The time allowed for all steps together. The store also gets the time that the earlier steps did not use.
 const ALL_STEPS: Duration = Duration::from_millis(2700);
 
-/// Unready, then nothing new, then what is under way, then leadership, then the store.
+/// Becomes unready, stops accepting work, drains the work in progress, transfers leadership, and closes the store, in
+/// that order.
 pub(super) async fn stop(status: &Status, serving: Option<Serving>) -> Result<(), RunError> {
     let began = Instant::now();
     status.phases.enter(Phase::Draining)?;
@@ -39,7 +40,7 @@ async fn close(member: &Arc<dyn Member>, began: Instant) -> Result<(), RunError>
     timeout(left, member.shutdown()).await.map_err(|_| RunError::StoreHangs)
 }
 
-/// Without it the others would wait for an election.
+/// Transfers leadership, so that the other nodes need not wait for an election.
 async fn hand_over(member: &Arc<dyn Member>) {
     let control = member.control();
     let seen = control.status();
@@ -49,8 +50,8 @@ async fn hand_over(member: &Arc<dyn Member>) {
     }
     let request = Request { id: "stop".to_owned(), within: TRANSFER };
     match timeout(TRANSFER, control.transfer(&request, None)).await {
-        Ok(Ok(to)) => tracing::info!(node = to.0, "leadership handed over"),
-        Ok(Err(error)) => tracing::warn!(%error, "leadership not handed over"),
-        Err(_) => tracing::warn!("leadership not handed over in time"),
+        Ok(Ok(to)) => tracing::info!(node = to.0, "leadership transferred"),
+        Ok(Err(error)) => tracing::warn!(%error, "failed to transfer leadership"),
+        Err(_) => tracing::warn!("the leadership transfer timed out"),
     }
 }

@@ -15,23 +15,23 @@ use raft_store_core::{NodeId, Store, Timestamp};
 use super::{Bundle, Member, OpenError, Opener, Opening, Options, Presence};
 use crate::config::SecretText;
 
-/// The only node of a cluster in memory.
+/// The only node of an in-memory cluster.
 const ONLY: NodeId = NodeId(1);
 
-/// Opens one store in memory.
+/// Opens a single in-memory store.
 pub struct MemoryOpener {
     presence: Presence,
     member: Arc<MemoryMember>,
 }
 
 impl MemoryOpener {
-    /// An opener that reports `presence` for every data folder.
+    /// Creates an opener that reports `presence` for every data directory.
     #[must_use]
     pub fn new(presence: Presence) -> Self {
         Self { presence, member: Arc::new(MemoryMember::default()) }
     }
 
-    /// The store that it opens.
+    /// Returns the member that this opener opens.
     #[must_use]
     pub fn member(&self) -> Arc<MemoryMember> {
         Arc::clone(&self.member)
@@ -49,7 +49,7 @@ impl Opener for MemoryOpener {
     }
 
     fn join(&self, _: Options, _: SecretText) -> Opening<Arc<dyn Member>> {
-        Box::pin(async { Err(OpenError::Join("a store in memory joins nothing".into())) })
+        Box::pin(async { Err(OpenError::Join("an in-memory store cannot join a cluster".into())) })
     }
 
     fn start(&self, _: Options) -> Opening<Arc<dyn Member>> {
@@ -58,7 +58,7 @@ impl Opener for MemoryOpener {
     }
 }
 
-/// A store in memory that says it is a cluster of one.
+/// An in-memory store that presents itself as a single-node cluster.
 pub struct MemoryMember {
     store: Arc<MemoryStore>,
     health: Mutex<Health>,
@@ -143,7 +143,7 @@ impl ClusterControl for MemoryControl {
         _: Duration,
         _: Newcomer,
     ) -> BoxFuture<'a, Result<JoinToken, ClusterError>> {
-        Box::pin(async { Err(ClusterError::Unsafe("a store in memory has no members".to_owned())) })
+        Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no members".to_owned())) })
     }
 
     fn remove<'a>(
@@ -156,11 +156,11 @@ impl ClusterControl for MemoryControl {
     }
 
     fn rotate_key<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
-        Box::pin(async { Err(ClusterError::Unsafe("a store in memory has no keys".to_owned())) })
+        Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no keys".to_owned())) })
     }
 
     fn rotate_authority<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Bundle, ClusterError>> {
-        Box::pin(async { Err(ClusterError::Unsafe("a store in memory has no authority".to_owned())) })
+        Box::pin(async { Err(ClusterError::Unsafe("an in-memory store has no CA".to_owned())) })
     }
 
     fn finish_rotation<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>> {

@@ -1,4 +1,5 @@
-//! TLS of the https listeners: rustls on aws-lc-rs, with a certificate that is replaced while connections go on.
+//! TLS for the HTTPS listeners: rustls on aws-lc-rs, with a certificate that can be replaced without interrupting
+//! connections.
 
 pub mod pem;
 mod reload;
@@ -12,17 +13,17 @@ use woad_grid_certificates::{ProvenKey, crypto_provider};
 
 pub use reload::{CertificateFiles, ReloadError, Reloader};
 
-/// The one crypto provider of this process.
+/// Returns the crypto provider of this process.
 #[must_use]
 pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::aws_lc_rs::default_provider())
 }
 
-/// Server side of the https listeners: TLS 1.2 and 1.3, HTTP/2 before HTTP/1.1, the certificate that `reloader` holds
-/// at the time of each handshake.
+/// Builds the TLS configuration of the HTTPS listeners: TLS 1.2 and 1.3, HTTP/2 preferred over HTTP/1.1, and the
+/// certificate that `reloader` holds at the time of each handshake.
 ///
 /// # Errors
-/// When the provider lacks what these versions need.
+/// When the provider does not support these TLS versions.
 pub fn server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13, &TLS12])?
@@ -32,11 +33,11 @@ pub fn server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rust
     Ok(Arc::new(config))
 }
 
-/// The same, but clients are asked for a certificate. They may do without: whether one is needed, and whether it counts, is
-/// for the request to say.
+/// Builds a configuration like [`server_config`] that also requests a client certificate. The certificate is optional:
+/// each request decides whether one is required and whether it is trusted.
 ///
 /// # Errors
-/// As [`server_config`].
+/// As for [`server_config`].
 pub fn asking_server_config(reloader: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let provider = Arc::new(crypto_provider());
     let clients = ProvenKey::optional(&provider);

@@ -1,4 +1,4 @@
-//! A certificate and its key from PEM.
+//! Parses a certificate chain and its key from PEM.
 
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -10,22 +10,22 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 use zeroize::Zeroizing;
 
 const SECONDS_A_DAY: i64 = 86_400;
-/// Deeper chains exist in no public CA; a bundle of all roots was named instead of a chain.
+/// No public CA has longer chains. More certificates indicate a bundle of roots instead of a chain.
 const MAX_CHAIN: usize = 16;
-/// The mark of a key that is encrypted with a password.
+/// The marker of a key that is encrypted with a password.
 const ENCRYPTED: &[u8] = b"ENCRYPTED";
 
-/// A chain with its key, which fit each other.
+/// A certificate chain with its matching key.
 #[derive(Clone, Debug)]
 pub struct Loaded {
-    /// For rustls.
+    /// The chain and key, for rustls.
     pub key: Arc<CertifiedKey>,
-    /// When the server's own certificate ends, in seconds since the Unix epoch.
+    /// The expiry time of the server's own certificate, in seconds since the Unix epoch.
     pub not_after: i64,
 }
 
 impl Loaded {
-    /// Whole days until the certificate ends; negative once it has.
+    /// Returns the whole days until the certificate expires. Negative once it has expired.
     #[must_use]
     pub fn days_left(&self, now: SystemTime) -> i64 {
         let now = now.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
@@ -33,34 +33,34 @@ impl Loaded {
     }
 }
 
-/// Why a certificate can't be served. Never quotes the key.
+/// The reason why a certificate cannot be served. Never includes the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PemError {
-    /// The certificate file holds none.
-    #[error("holds no PEM certificate")]
+    /// The certificate file contains no certificate.
+    #[error("contains no PEM certificate")]
     NoCertificate,
-    /// The certificate file holds one that is damaged.
-    #[error("holds a certificate that can't be parsed")]
+    /// The certificate file contains a malformed certificate.
+    #[error("contains a certificate that can't be parsed")]
     BadCertificate,
-    /// The certificate file holds too many.
-    #[error("holds more than 16 certificates")]
+    /// The certificate file contains too many certificates.
+    #[error("contains more than 16 certificates")]
     LongChain,
-    /// The key file holds none.
-    #[error("holds no PEM private key")]
+    /// The key file contains no private key.
+    #[error("contains no PEM private key")]
     NoKey,
-    /// The key can't be read without a password, and there is nobody to ask for it.
+    /// The key is encrypted with a password, which the node cannot prompt for.
     #[error("is encrypted; write it without a password (openssl pkey -in KEY -out NEW), mode 0600")]
     EncryptedKey,
-    /// The key is of a kind that can't be used.
-    #[error("holds a private key that can't be used")]
+    /// The type of the key is not supported.
+    #[error("contains a private key that can't be used")]
     BadKey,
-    /// The two don't belong together.
+    /// The key does not match the certificate.
     #[error("is not the key of the certificate")]
     Mismatch,
 }
 
 impl PemError {
-    /// The configuration key that names the file at fault.
+    /// Returns the configuration key of the offending file.
     #[must_use]
     pub const fn key(self) -> &'static str {
         match self {
@@ -70,11 +70,11 @@ impl PemError {
     }
 }
 
-/// Parses a chain and its key and checks that they fit each other. Expiry is not checked: serving an expired
-/// certificate tells a client more than serving none.
+/// Parses a chain and its key and checks that they match. Expiry is not checked, because an expired certificate tells a
+/// client more than no certificate.
 ///
 /// # Errors
-/// See [`PemError`].
+/// When the chain or the key is missing or unusable, or they do not match.
 pub fn certified_key(chain: &[u8], key: &[u8]) -> Result<Loaded, PemError> {
     let (chain, key) = (unindented(chain), unindented(key));
     let chain: Vec<CertificateDer<'static>> =
@@ -89,7 +89,7 @@ pub fn certified_key(chain: &[u8], key: &[u8]) -> Result<Loaded, PemError> {
     }
     let not_after = not_after.ok_or(PemError::NoCertificate)?;
     let key = PrivateKeyDer::from_pem_slice(&key).map_err(|_| {
-        // PKCS #8 says so in its label, the form before it in a line below.
+        // PKCS #8 marks encryption in its label, and the older format in a header line.
         let encrypted = key.windows(ENCRYPTED.len()).any(|part| part == ENCRYPTED);
         if encrypted { PemError::EncryptedKey } else { PemError::NoKey }
     })?;
@@ -100,7 +100,8 @@ pub fn certified_key(chain: &[u8], key: &[u8]) -> Result<Loaded, PemError> {
     }
 }
 
-/// PEM as its parser wants it: a section that is indented, as a part of a YAML file is, would be passed over in silence.
+/// Strips indentation from PEM. The parser would silently skip an indented section, such as one copied from a YAML
+/// file.
 fn unindented(pem: &[u8]) -> Zeroizing<Vec<u8>> {
     let mut out = Zeroizing::new(Vec::with_capacity(pem.len() + 1));
     for line in pem.split(|byte| *byte == b'\n') {

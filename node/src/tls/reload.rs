@@ -1,4 +1,4 @@
-//! The certificate that is served, read again when its files change.
+//! The served certificate, which is reloaded when its files change.
 
 use std::fs;
 use std::io;
@@ -17,35 +17,35 @@ use super::pem::{self, Loaded, PemError};
 use crate::config::read_bounded;
 use crate::metrics::TlsMetrics;
 
-/// How often the files are looked at: soon enough for a renewal script, cheap enough to forget.
+/// The interval between checks of the files: short enough for a renewal script, at negligible cost.
 const POLL: Duration = Duration::from_secs(1);
 
-/// Where the certificate and its key are.
+/// The paths of a certificate and its key.
 #[derive(Clone, Debug)]
 pub struct CertificateFiles {
-    /// PEM chain.
+    /// The certificate chain, in PEM.
     pub certificate: PathBuf,
-    /// PEM private key.
+    /// The private key, in PEM.
     pub key: PathBuf,
 }
 
-/// Why the files can't be used.
+/// An error in loading the certificate files.
 #[derive(Debug, thiserror::Error)]
 pub enum ReloadError {
-    /// One of them can't be read.
+    /// A file cannot be read.
     #[error("{}: {source}", path.display())]
     Read {
-        /// Which.
+        /// The path of the file.
         path: PathBuf,
-        /// Why.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// See [`PemError`].
+    /// The certificate or the key is invalid.
     #[error("{} {}", .0.key(), .0)]
     Pem(#[from] PemError),
 }
 
-/// Tells versions of a file apart, also when it was renamed into place or its time was kept.
+/// Identifies a version of a file, even if it was renamed into place or its modification time was preserved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Version {
     inode: u64,
@@ -54,7 +54,8 @@ struct Version {
     changed: (i64, i64),
 }
 
-/// Holds the served certificate. A change that can't be used is logged once and counted, and the old one stays.
+/// Holds the served certificate. An unusable change is logged once and counted, and the previous certificate stays in
+/// use.
 #[derive(Debug)]
 pub struct Reloader {
     files: CertificateFiles,
@@ -65,10 +66,10 @@ pub struct Reloader {
 }
 
 impl Reloader {
-    /// Reads the files for the first time. `now` makes them be read again without waiting for the next turn (SIGHUP).
+    /// Reads the files for the first time. Notifying `now` reloads them without waiting for the next check (SIGHUP).
     ///
     /// # Errors
-    /// When they can't be used.
+    /// When the files cannot be read or are invalid.
     pub fn open(files: CertificateFiles, metrics: TlsMetrics, now: Arc<Notify>) -> Result<Arc<Self>, ReloadError> {
         let seen = versions(&files);
         let loaded = read(&files)?;
@@ -76,13 +77,13 @@ impl Reloader {
         Ok(Arc::new(Self { files, served: ArcSwap::new(loaded.key), seen: Mutex::new(seen), now, metrics }))
     }
 
-    /// Looks at the files each second, and when told to, for ever.
+    /// Checks the files every second, and whenever a reload is signalled. Runs indefinitely.
     pub async fn watch(self: Arc<Self>) {
         loop {
-            // `Err` is the turn of the clock; being told reads the files even if they look unchanged.
+            // `Err` means that the interval elapsed. A signal reloads the files even if they appear unchanged.
             let told = tokio::time::timeout(POLL, self.now.notified()).await.is_ok();
             let this = Arc::clone(&self);
-            // Files may lie on a slow network folder: never on a thread that serves.
+            // The files may be on a slow network file system, so never read them on a thread that serves requests.
             if tokio::task::spawn_blocking(move || this.look(told)).await.is_err() {
                 return;
             }
@@ -105,7 +106,7 @@ impl Reloader {
             }
             Err(error) => {
                 self.metrics.reloads.with_label_values(&["failed"]).inc();
-                tracing::error!(%error, "certificate not reloaded; the one before stays in use");
+                tracing::error!(%error, "failed to reload the certificate; the previous one stays in use");
             }
         }
     }

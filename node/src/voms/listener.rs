@@ -1,7 +1,7 @@
-//! Connections of VOMS clients: one request each, and the server closes.
+//! Connections of VOMS clients. Each carries one request, after which the server closes it.
 //!
-//! An HTTP library can't serve them: the C++ client sends a byte before its request, asks by HTTP/1.0 and accepts only answers
-//! by HTTP/1.1, and falls back to a protocol without HTTP.
+//! An HTTP library cannot serve them: the C++ client sends an extra byte before its request, sends HTTP/1.0 requests
+//! but accepts only HTTP/1.1 responses, and falls back to a protocol without HTTP.
 
 use std::io;
 use std::net::SocketAddr;
@@ -21,17 +21,17 @@ use woad_http::{Peer, RequestContext};
 use woad_identity::VoName;
 use woad_voms::{Authority, Client, Incoming, Refusal, Request};
 
-/// From the connection to the end of the handshake.
+/// The time from accepting a connection to the end of the handshake.
 const HANDSHAKE: Duration = Duration::from_secs(10);
-/// For the whole request.
+/// The time for receiving the whole request.
 const REQUEST: Duration = Duration::from_secs(10);
-/// For the client to take the answer.
+/// The time for the client to receive the response.
 const ANSWER: Duration = Duration::from_secs(20);
-/// How long the client may take to close after the answer. Closing before it has read everything would lose the answer.
+/// The time for the client to close after the response. Closing before it has read everything would lose the response.
 const LINGER: Duration = Duration::from_secs(2);
-/// When the system can't give another connection.
+/// The delay after the system fails to accept a connection.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
-/// Requests that are still under way when the listener ends.
+/// The time for requests in progress to finish when the listener stops.
 const DRAIN: Duration = Duration::from_secs(1);
 const BUFFER: usize = 4 * 1024;
 
@@ -39,16 +39,16 @@ const BUFFER: usize = 4 * 1024;
 pub(super) struct Listener {
     /// The VO that it serves.
     pub(super) vo: VoName,
-    /// Where clients connect.
+    /// The socket that clients connect to.
     pub(super) socket: TcpListener,
-    /// Gives the configuration of the next handshake: it must ask for client certificates.
+    /// Provides the TLS configuration for each handshake. It must request client certificates.
     pub(super) tls: TlsProvider,
-    /// Where connections get their places.
+    /// The connection limiter.
     pub(super) door: Arc<Door>,
 }
 
 impl Listener {
-    /// Answers until it is told to stop, then lets requests under way end.
+    /// Serves connections until `stop` is cancelled, then lets requests in progress finish.
     pub(super) async fn serve(self, authority: Arc<Authority>, stop: CancellationToken) {
         let mut tasks = JoinSet::new();
         loop {
@@ -66,14 +66,14 @@ impl Listener {
                         tokio::select! {
                             () = place.must_go() => {}
                             ended = answer(stream, peer, &vo, &tls, &authority, &place) => if let Err(error) = ended {
-                                tracing::debug!(%error, %peer, "a VOMS client is gone");
+                                tracing::debug!(%error, %peer, "a VOMS client disconnected");
                             }
                         }
                     });
                 }
                 Err(error) => {
                     self.door.metrics().system_refused();
-                    tracing::debug!(%error, "connections can't be accepted");
+                    tracing::debug!(%error, "cannot accept a connection");
                     sleep(ACCEPT_PAUSE).await;
                 }
             }
@@ -93,7 +93,7 @@ async fn answer(
     authority: &Authority,
     place: &Place,
 ) -> io::Result<()> {
-    // Without it the answer's last piece waits for the client's acknowledgement.
+    // Without this, the last segment of the response waits for the client's acknowledgement.
     stream.set_nodelay(true)?;
     let mut stream = match timeout(HANDSHAKE, TlsAcceptor::from(tls()).accept(stream)).await? {
         Ok(stream) => stream,
@@ -101,7 +101,7 @@ async fn answer(
             let refused = error.get_ref().and_then(|error| error.downcast_ref()).and_then(refused_handshake);
             if let Some(refused) = refused {
                 authority.metrics().certificate_refused(refused.reason());
-                tracing::info!(target: "woad::refused", %vo, %peer, "client certificate refused: {refused}");
+                tracing::info!(target: "woad::refused", %vo, %peer, "client certificate rejected: {refused}");
             }
             return Err(error);
         }
@@ -116,12 +116,12 @@ async fn answer(
         stream.shutdown().await
     })
     .await??;
-    // Only its end is of interest.
+    // Only the end of the stream matters.
     let _ = timeout(LINGER, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await;
     Ok(())
 }
 
-/// Reads until there is a request, or something that will never be one.
+/// Reads until the data is a complete request, or can never become one.
 async fn read(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) -> io::Result<Result<Request, Refusal>> {
     let (mut incoming, mut buffer) = (Incoming::new(), [0; BUFFER]);
     let end = Instant::now() + REQUEST;

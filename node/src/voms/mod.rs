@@ -1,4 +1,5 @@
-//! Listeners for VOMS clients: one for each VO of the cluster, opened and closed as VOs are made, changed and deleted.
+//! Listeners for VOMS clients: one for each VO of the cluster, opened and closed as VOs are created, changed and
+//! deleted.
 
 mod listener;
 mod trust;
@@ -29,28 +30,28 @@ use crate::tls::Reloader;
 use listener::Listener;
 pub use trust::Authorities;
 
-/// How often the list of VOs is looked at. It is read from this node's own state.
+/// The interval between checks of the list of VOs, which is read from this node's local state.
 const LOOK: Duration = Duration::from_millis(500);
-/// How long after a failure a port is tried again.
+/// The delay before a port is tried again after a failure.
 const TRY_AGAIN: Duration = Duration::from_secs(5);
 
 /// The dependencies of the listeners.
 pub struct Parts {
-    /// The replicated state.
+    /// The services, including the replicated store.
     pub services: Services,
-    /// What `[voms]` says.
+    /// The `[voms]` configuration.
     pub config: config::Voms,
     /// The server's certificate.
     pub certificate: Arc<Reloader>,
-    /// Whose client certificates count.
+    /// The CAs that are trusted for client certificates.
     pub authorities: Arc<Authorities>,
-    /// Where connections get their places.
+    /// The connection limiter.
     pub door: Arc<Door>,
-    /// What is counted.
+    /// The VOMS metrics.
     pub metrics: Metrics,
 }
 
-/// The listeners of this node.
+/// The VOMS listeners of this node.
 pub struct Listeners {
     stop: CancellationToken,
     task: JoinHandle<()>,
@@ -63,10 +64,10 @@ struct Open {
 }
 
 impl Listeners {
-    /// Opens a listener for each VO, and goes on doing so.
+    /// Opens a listener for each VO, and keeps the listeners in line with the list of VOs.
     ///
     /// # Errors
-    /// When TLS can't be set up.
+    /// When TLS cannot be set up.
     pub fn start(parts: Parts) -> Result<Self, rustls::Error> {
         let tls = server_config(&parts.certificate)?;
         let stop = CancellationToken::new();
@@ -74,16 +75,17 @@ impl Listeners {
         Ok(Self { stop, task })
     }
 
-    /// Accepts nothing new, and returns when requests have ended or their time is over.
+    /// Stops accepting connections, and returns when requests have finished or timed out.
     pub async fn drain(self) {
         self.stop.cancel();
         if self.task.await.is_err() {
-            tracing::error!("the VOMS listeners ended by a panic");
+            tracing::error!("the VOMS listener task panicked");
         }
     }
 }
 
-/// Asks clients for a certificate and lets everybody in who has the key of one, or none: the answer says what is wrong.
+/// Builds a TLS configuration that requests a client certificate. It admits any client that proves possession of its
+/// certificate's key or presents no certificate, so that the response can explain what is wrong.
 fn server_config(certificate: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustls::Error> {
     let provider = Arc::new(crypto_provider());
     let clients = ProvenKey::optional(&provider);
@@ -92,13 +94,13 @@ fn server_config(certificate: &Arc<Reloader>) -> Result<Arc<ServerConfig>, rustl
         .with_client_cert_verifier(clients)
         .with_cert_resolver(Arc::clone(certificate) as _);
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
-    // Each client makes one connection: nobody would resume a session.
+    // Each client makes a single connection, so sessions would never be resumed.
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     Ok(Arc::new(config))
 }
 
-/// Compares what is open with what should be, until it is told to stop.
+/// Reconciles the open listeners with the list of VOs, until `stop` is cancelled.
 async fn follow(parts: Parts, tls: TlsProvider, stop: CancellationToken) {
     let authorities = Arc::clone(&parts.authorities);
     let authority =
@@ -131,13 +133,13 @@ async fn follow(parts: Parts, tls: TlsProvider, stop: CancellationToken) {
                             open.insert(vo, Open { address, stop });
                         }
                         Err(error) => {
-                            tracing::error!(%vo, %address, %error, "no VOMS listener; trying again");
+                            tracing::error!(%vo, %address, %error, "cannot open a VOMS listener; will retry");
                             pause = TRY_AGAIN;
                         }
                     }
                 }
             }
-            Err(error) => tracing::warn!(%error, "the list of VOs can't be read"),
+            Err(error) => tracing::warn!(%error, "cannot read the list of VOs"),
         }
         tokio::select! {
             () = stop.cancelled() => break,
@@ -151,7 +153,7 @@ async fn follow(parts: Parts, tls: TlsProvider, stop: CancellationToken) {
     while tasks.join_next().await.is_some() {}
 }
 
-/// Where each VO is to be served on this node.
+/// Returns the address at which this node should serve each VO.
 async fn wanted(parts: &Parts) -> io::Result<BTreeMap<VoName, SocketAddr>> {
     let request = Request::new("voms-listeners");
     let vos = parts.services.store.view(&request, Freshness::Local, |view| voms::list(view)).await;

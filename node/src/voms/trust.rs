@@ -1,4 +1,4 @@
-//! The installed certificate authorities, as their folder is now.
+//! The installed certificate authorities, kept up to date with their directory.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use arc_swap::ArcSwapOption;
 use rustls::pki_types::UnixTime;
 use woad_grid_certificates::{EndedLists, Trust};
 
-/// How often the folder is looked at: only its files' times, unless one has changed.
+/// The interval between checks of the directory. Only the files' timestamps are read, unless one has changed.
 const LOOK: Duration = Duration::from_secs(5);
 
-/// Reads the folder of authorities, and again when it changes. It may come later than this node.
+/// Loads the CA directory, and reloads it when it changes. The directory may be created after this node starts.
 #[derive(Debug)]
 pub struct Authorities {
     folder: PathBuf,
@@ -19,29 +19,29 @@ pub struct Authorities {
 }
 
 impl Authorities {
-    /// The authorities in this folder. Nothing is read yet.
+    /// Creates the loader for a directory, without reading it yet.
     #[must_use]
     pub fn of(folder: PathBuf) -> Arc<Self> {
         Arc::new(Self { folder, trust: ArcSwapOption::empty() })
     }
 
-    /// The newest; `None`: the folder was never there.
+    /// Returns the most recently loaded CAs, or `None` if the directory has never existed.
     #[must_use]
     pub fn newest(&self) -> Option<Arc<Trust>> {
         self.trust.load_full()
     }
 
-    /// Keeps them new, for ever.
+    /// Keeps the CAs up to date. Runs indefinitely.
     pub async fn watch(self: Arc<Self>) {
         let mut told = false;
         loop {
             let this = Arc::clone(&self);
-            // Files may lie on a slow network folder: never on a thread that serves.
+            // The files may be on a slow network file system, so never read them on a thread that serves requests.
             match tokio::task::spawn_blocking(move || this.look()).await {
                 Ok(Ok(())) => told = false,
                 Ok(Err(error)) => {
                     if !told {
-                        tracing::warn!(folder = %self.folder.display(), %error, "no certificate authorities");
+                        tracing::warn!(folder = %self.folder.display(), %error, "cannot load the certificate authorities");
                     }
                     told = true;
                 }
@@ -57,7 +57,7 @@ impl Authorities {
         } else {
             let trust = Trust::open(&self.folder, EndedLists::default(), UnixTime::now())?;
             let authorities = trust.authorities();
-            tracing::info!(folder = %self.folder.display(), count = authorities.len(), "certificate authorities read");
+            tracing::info!(folder = %self.folder.display(), count = authorities.len(), "certificate authorities loaded");
             let findings = authorities.findings().to_vec();
             self.trust.store(Some(Arc::new(trust)));
             findings

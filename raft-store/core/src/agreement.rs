@@ -1,51 +1,52 @@
-//! Replicas hashed against each other: what their answers come to (store.md 23).
+//! Compares the state hashes that replicas report in an agreement round (store.md 23).
 
 use crate::ids::{NodeId, Timestamp};
 
-/// Between two rounds, ms of cluster time: the longest that damage goes unseen.
+/// Interval between rounds, in ms of cluster time. This is the longest that corruption goes undetected.
 pub const EVERY_MS: u64 = 3_600_000;
-/// After this long, ms of cluster time, a round's missing answers are no longer waited for.
+/// How long a round waits for missing hashes, in ms of cluster time.
 pub const LASTS_MS: u64 = 1_800_000;
-/// A round that was asked for so lately is joined by who asks again, ms of cluster time.
+/// A new request joins a round that started less than this long ago, in ms of cluster time.
 pub const JOINED_MS: u64 = 30_000;
 
-/// A node's hash of its state at a round's index.
+/// The result of hashing a node's state at a round's log index.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding {
-    /// SHA-256 over all of it.
+    /// The SHA-256 digest of the whole state.
     Digest([u8; 32]),
-    /// It could not be read, in the storage's words.
+    /// The state could not be read. Holds the storage error message.
     Unreadable(String),
 }
 
-/// A node that was asked.
+/// A node that takes part in a round.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Asked {
-    /// Which.
+    /// The node's ID.
     pub node: NodeId,
-    /// Whether it voted when the round began: only voters make a majority.
+    /// Whether the node was a voter when the round started. Only voters count towards the majority.
     pub voter: bool,
-    /// Its answer, if it has given one.
+    /// The node's hash, if it has reported one.
     pub finding: Option<Finding>,
-    /// How long it read, in ms; 0 before it has answered.
+    /// How long hashing took, in ms; 0 until the node has reported.
     pub took_ms: u64,
 }
 
-/// The result of a round.
+/// The outcome of a round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
-    /// Answers are missing, and those that came do not contradict each other.
+    /// Some hashes are missing, and those received do not contradict each other.
     Pending,
-    /// A majority of voters has one value and nobody has another. Who has not answered was not compared.
+    /// A majority of voters has the same digest and no node has a different one. Nodes that have not reported were not
+    /// compared.
     Agreed,
-    /// A majority of voters has one value; some nodes have another, or could not read theirs.
+    /// A majority of voters has the same digest, but some nodes have a different one or could not read their state.
     Minority,
-    /// Values differ and no majority can come to any. Nobody knows who is right.
+    /// The digests differ and none can reach a majority, so the correct state is unknown.
     NoMajority,
 }
 
 impl Agreement {
-    /// As it is shown.
+    /// Returns the display name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -57,23 +58,23 @@ impl Agreement {
     }
 }
 
-/// The verdict on one node's answer.
+/// How one replica's hash compares with the majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// It has not answered.
+    /// The node has not reported a hash.
     Silent,
-    /// It has the majority's value.
+    /// The node has the majority's digest.
     Agrees,
-    /// It has another value than a majority of voters: its state is wrong.
+    /// The node's digest differs from that of a majority of voters: its state is wrong.
     Differs,
-    /// It could not read its state.
+    /// The node could not read its state.
     Damaged,
-    /// There was no majority to compare it with.
+    /// There was no majority to compare the digest with.
     Unjudged,
 }
 
 impl Standing {
-    /// As it is shown.
+    /// Returns the display name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -86,7 +87,7 @@ impl Standing {
     }
 }
 
-/// The value of more than half of the voters, those counted that have not answered.
+/// Returns the digest reported by more than half of all voters. Voters that have not reported count towards the total.
 #[must_use]
 pub fn majority(asked: &[Asked]) -> Option<[u8; 32]> {
     let voters = asked.iter().filter(|node| node.voter).count();
@@ -104,7 +105,7 @@ fn voters_values(asked: &[Asked]) -> Vec<[u8; 32]> {
         .collect()
 }
 
-/// The result of a round. `over`: no further answer is waited for.
+/// Computes the outcome of a round. `over` means that missing hashes are no longer awaited.
 #[must_use]
 pub fn judge(asked: &[Asked], over: bool) -> Agreement {
     let standings = || asked.iter().map(|node| standing(node, asked));
@@ -127,7 +128,7 @@ pub fn judge(asked: &[Asked], over: bool) -> Agreement {
     if !reachable && (differ || (unreadable && silent == 0)) { Agreement::NoMajority } else { Agreement::Pending }
 }
 
-/// The verdict on one node's answer among all of its round.
+/// Compares one node's hash with those of all participants in its round.
 #[must_use]
 pub fn standing(node: &Asked, asked: &[Asked]) -> Standing {
     match (&node.finding, majority(asked)) {
@@ -139,29 +140,29 @@ pub fn standing(node: &Asked, asked: &[Asked]) -> Standing {
     }
 }
 
-/// A round as the state knows it.
+/// An agreement round as recorded in the replicated state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Round {
-    /// The index at which all hash.
+    /// The log index at which all participants hash their state.
     pub index: u64,
-    /// When it began, cluster time.
+    /// When the round started, in cluster time.
     pub began: Timestamp,
-    /// Why.
+    /// The reason the round was started.
     pub reason: String,
-    /// Everyone who was asked.
+    /// All nodes that were asked for a hash.
     pub asked: Vec<Asked>,
-    /// What it comes to.
+    /// The outcome so far.
     pub agreement: Agreement,
 }
 
-/// The last rounds, as this node knows them.
+/// The latest agreement rounds, as known to this node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AgreementStatus {
-    /// The newest round.
+    /// The latest round.
     pub round: Option<Round>,
-    /// The index and cluster time of the newest round that ended in agreement; zero: none.
+    /// The log index and cluster time of the latest round that ended in agreement; zero if there is none.
     pub verified: (u64, Timestamp),
-    /// Why this node has left service, if it has.
+    /// The reason this node is quarantined, if it is.
     pub left: Option<String>,
 }
 

@@ -1,5 +1,5 @@
-//! Apply: the small deterministic function that every replica runs on each log entry. It checks that what the
-//! transaction read is unchanged, then writes (store.md 6–8).
+//! Apply: the small deterministic function that every replica runs on each log entry. It checks that everything the
+//! transaction read is unchanged, then writes its mutations (store.md 6–8).
 
 use prost::Message;
 
@@ -14,18 +14,18 @@ pub use crate::position::{POSITION, Position};
 use crate::read::Abort;
 use crate::wire::{self, guard, mutation};
 
-/// How an entry ended. The numbers in `encode` are stored on disk.
+/// The verdict on a log entry. The numbers in `encode` are stored on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Its mutations are written.
+    /// The entry's mutations were written.
     Committed,
     /// The value at this key had changed.
     Conflict(Vec<u8>),
-    /// Its stamp was after its deadline.
+    /// The entry's timestamp was after its deadline.
     Late,
     /// The cluster level differed from that of the transaction's view.
     LevelChanged,
-    /// A time guard did not hold at its stamp.
+    /// A time guard did not hold at the entry's timestamp.
     TimeGuard,
 }
 
@@ -55,39 +55,39 @@ impl Verdict {
 /// The result of applying one entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// The attempt.
+    /// The attempt that the entry belongs to.
     pub attempt: AttemptId,
-    /// How it ended.
+    /// The verdict on the attempt.
     pub verdict: Verdict,
     /// The log index at which the attempt was decided: for a duplicate, that of the earlier entry.
     pub index: Revision,
-    /// The stamp of the entry at `index`.
+    /// The timestamp of the entry at `index`.
     pub stamp: Timestamp,
     /// Whether an earlier entry had already decided this attempt.
     pub duplicate: bool,
 }
 
-/// Why apply cannot go on. The node stops: skipping an entry would make replicas differ.
+/// An error that prevents apply from continuing. The node stops, because skipping an entry would make replicas diverge.
 #[derive(Debug, thiserror::Error)]
 pub enum Fatal {
     /// Storage failed.
     #[error(transparent)]
     Kv(#[from] KvError),
-    /// Stored bytes are not what they should be.
+    /// Stored data is corrupt.
     #[error(transparent)]
     Abort(#[from] Abort),
-    /// The entry does not decode, or has a guard or mutation of a newer version.
-    #[error("entry {0} is not understood by this version")]
+    /// The entry cannot be decoded, or has a guard or mutation from a newer version.
+    #[error("log entry {0} is not supported by this version")]
     Unknown(Revision),
-    /// The entry raises the level above what this binary supports.
-    #[error("cluster level {0} is above this version's {supported}", supported = Level::SUPPORTED)]
+    /// The entry raises the cluster level above what this binary supports.
+    #[error("cluster level {0} is above the highest level that this version supports, {supported}", supported = Level::SUPPORTED)]
     Level(Level),
 }
 
-/// Applies one entry at `index` on top of `kv` and moves `position` on.
+/// Applies one entry at `index` on top of `kv` and advances `position`.
 ///
-/// The checks come in this order: remembered outcome, deadline, level, guards. Deadlines and time guards are compared
-/// with the cluster clock, not with the entry's own stamp: a stamp can only move that clock forward.
+/// The checks run in this order: recorded outcome, deadline, cluster level, guards. Deadlines and time guards are
+/// compared with the cluster clock, not with the entry's own timestamp, which can only move that clock forward.
 ///
 /// # Errors
 /// [`Fatal`]: the node stops.
@@ -157,8 +157,8 @@ fn changed(kv: &dyn ReadKv, at: &wire::At) -> Result<bool, KvError> {
     Ok(value.as_deref().and_then(layout::revision_of) != Some(Revision(at.revision)))
 }
 
-/// The key of a guard that does not hold in this state: a conflict that can be seen before the entry is appended. Time
-/// guards are ignored. A state older than the entry's view gives false conflicts.
+/// Returns the key of a guard that does not hold in this state, so that a conflict is detected before the entry is
+/// appended. Time guards are ignored. A state older than the entry's view yields false conflicts.
 ///
 /// # Errors
 /// [`Fatal::Unknown`] for guards of a newer version.
@@ -249,8 +249,8 @@ fn chain(kv: &mut Overlay<'_>, index: Revision, stamp: Timestamp, event: &wire::
     Ok(())
 }
 
-/// Removes the oldest events of a chain and moves its base. Pruning the same events a second time does nothing, so two
-/// leaders may prune at once.
+/// Removes the oldest events of a chain and advances its base. Pruning the same events again does nothing, so two
+/// leaders can prune concurrently.
 fn prune(kv: &mut Overlay<'_>, gone: &wire::AuditPrune) -> Result<(), Fatal> {
     let base_key = audit::base_key(&gone.chain);
     let base = kv.get(Keyspace::State, &base_key)?.map_or(Ok(Base::WHOLE), |bytes| Base::parse(&bytes))?;
@@ -269,8 +269,8 @@ fn prune(kv: &mut Overlay<'_>, gone: &wire::AuditPrune) -> Result<(), Fatal> {
     Ok(())
 }
 
-/// Decodes an entry from the log. `None`: the bytes are not an entry of any version. Every replica skips such an entry
-/// and goes on.
+/// Decodes an entry from the log. Returns `None` if the bytes are not an entry of any version; every replica skips such
+/// an entry and continues.
 #[must_use]
 pub fn decode(bytes: &[u8]) -> Option<wire::Entry> {
     wire::Entry::decode(bytes).ok().filter(|entry| entry.attempt.len() == 16)

@@ -1,8 +1,9 @@
-//! Audit chains: head' = SHA-256(head ‖ index ‖ digest of the event), extended at apply (store.md 24).
+//! Audit hash chains, extended during apply: head' = SHA-256(head ‖ index ‖ event digest) (store.md 24).
 //!
-//! An event's digest is over its stamp and its body's own digest, so that a body can be erased and the rest still
-//! holds. Each event is stored with the head after it: the first that was tampered with can be named. What lies before
-//! the *base* was pruned; the base is the head after the last pruned event, with a checkpoint that its signer vouches by.
+//! An event's digest covers its timestamp and the digest of its body, so the body can be erased without breaking the
+//! chain. Each event is stored with the head that follows it, which identifies the first event that was tampered with.
+//! Events before the *base* have been pruned. The base is the head after the last pruned event, together with a signed
+//! checkpoint that attests to it.
 
 use sha2::{Digest, Sha256};
 
@@ -10,17 +11,17 @@ use crate::ids::{Revision, Timestamp};
 use crate::layout::Kind;
 use crate::read::Abort;
 
-/// Which chain an event belongs to: one a realm, and one for the cluster.
+/// The audit chain that an event belongs to. Each realm has one, and so does the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Chain {
-    /// The cluster's own.
+    /// The cluster's chain.
     Cluster,
-    /// A realm's, by its id. Must not be empty.
+    /// The chain of the realm with this ID, which must not be empty.
     Realm(String),
 }
 
 impl Chain {
-    /// The name on the wire; empty for the cluster.
+    /// Returns the chain's name in log entries; empty for the cluster.
     #[must_use]
     pub fn name(&self) -> &str {
         match self {
@@ -30,24 +31,24 @@ impl Chain {
     }
 }
 
-/// What happened, encoded by who says it. The chain holds its digest, so that the body can be erased.
+/// The body of an audit event, encoded by the caller. The chain holds its digest, so that the body can be erased.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event(pub Vec<u8>);
 
-/// The end of a chain.
+/// The head of an audit chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Head {
-    /// Events so far.
+    /// The number of events so far.
     pub count: u64,
     /// The chain's digest.
     pub digest: [u8; 32],
 }
 
 impl Head {
-    /// A chain without events.
+    /// The head of a chain without events.
     pub const EMPTY: Self = Self { count: 0, digest: [0; 32] };
 
-    /// The head after one more event.
+    /// Returns the head after appending one event.
     #[must_use]
     pub fn extend(self, index: Revision, event: [u8; 32]) -> Self {
         let mut hash = Sha256::new();
@@ -66,7 +67,7 @@ impl Head {
     /// Parses a stored head.
     ///
     /// # Errors
-    /// When it is not one.
+    /// When the bytes are not a stored head.
     pub fn parse(bytes: &[u8]) -> Result<Self, Abort> {
         let (count, digest) = bytes.split_first_chunk::<8>().ok_or_else(|| Abort::corrupt("audit head"))?;
         let digest = digest.try_into().map_err(|_| Abort::corrupt("audit head"))?;
@@ -74,16 +75,16 @@ impl Head {
     }
 }
 
-/// Events that one mutation prunes at most: apply removes each by its key.
+/// Maximum number of events that one mutation prunes. Apply deletes each of them by key.
 pub const MAX_PRUNED: u64 = 256;
 
-/// Digest of an event's body.
+/// Computes the digest of an event's body.
 #[must_use]
 pub fn body_digest(body: &[u8]) -> [u8; 32] {
     Sha256::digest(body).into()
 }
 
-/// Digest of an event: of its stamp and its body's digest.
+/// Computes the digest of an event from its timestamp and the digest of its body.
 #[must_use]
 pub fn digest(stamp: Timestamp, body: [u8; 32]) -> [u8; 32] {
     let mut hash = Sha256::new();
@@ -100,25 +101,25 @@ fn chain_prefix(chain: &str, part: u8) -> Vec<u8> {
     writer.into_bytes()
 }
 
-/// Where a chain's head lies.
+/// Returns the key of a chain's head.
 #[must_use]
 pub fn head_key(chain: &str) -> Vec<u8> {
     chain_prefix(chain, 0)
 }
 
-/// Where the head lies at which a pruned chain begins.
+/// Returns the key of a pruned chain's base.
 #[must_use]
 pub fn base_key(chain: &str) -> Vec<u8> {
     chain_prefix(chain, 2)
 }
 
-/// Before every event of a chain.
+/// Returns the key prefix of all events of a chain.
 #[must_use]
 pub fn events_prefix(chain: &str) -> Vec<u8> {
     chain_prefix(chain, 1)
 }
 
-/// Where the event with this number (from 1) lies.
+/// Returns the key of the event with this number. Numbers start at 1.
 #[must_use]
 pub fn event_key(chain: &str, number: u64) -> Vec<u8> {
     let mut key = events_prefix(chain);
@@ -126,7 +127,7 @@ pub fn event_key(chain: &str, number: u64) -> Vec<u8> {
     key
 }
 
-/// Where a chain begins, and what vouches for what was before.
+/// The start of a chain, with the checkpoint that attests to the pruned events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Base {
     /// The head after the last pruned event; [`Head::EMPTY`] when nothing was pruned.
@@ -148,35 +149,35 @@ impl Base {
     /// Parses a stored base.
     ///
     /// # Errors
-    /// When it is not one.
+    /// When the bytes are not a stored base.
     pub fn parse(bytes: &[u8]) -> Result<Self, Abort> {
         let (head, checkpoint) = bytes.split_at_checked(40).ok_or_else(|| Abort::corrupt("audit base"))?;
         Ok(Self { head: Head::parse(head)?, checkpoint: checkpoint.to_vec() })
     }
 }
 
-/// A stored event, taken apart.
+/// A parsed stored event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEvent {
-    /// Place in the chain, from 1.
+    /// The event's position in the chain, starting at 1.
     pub number: u64,
-    /// The entry that carried it.
+    /// The index of the log entry that carried the event.
     pub index: Revision,
-    /// That entry's stamp.
+    /// The timestamp of that entry.
     pub stamp: Timestamp,
-    /// Digest of its body as it was.
+    /// The digest of the original body.
     pub body_digest: [u8; 32],
-    /// The chain's digest after it.
+    /// The chain's digest after this event.
     pub head: [u8; 32],
-    /// What it says; empty when erased.
+    /// The event's body; empty if erased.
     pub body: Vec<u8>,
 }
 
-/// Bytes of a stored event before its body.
+/// Size of a stored event's header, which precedes the body, in bytes.
 const EVENT_HEADER: usize = 8 + 8 + 32 + 32;
 
 impl StoredEvent {
-    /// As it is stored. The body may be cut off without breaking the chain.
+    /// Encodes the event for storage. The body can be cut off without breaking the chain.
     #[must_use]
     pub fn to_value(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(EVENT_HEADER + self.body.len());
@@ -191,7 +192,7 @@ impl StoredEvent {
     /// Parses a stored event.
     ///
     /// # Errors
-    /// When it is not one.
+    /// When the bytes are not a stored event.
     pub fn parse(number: u64, value: &[u8]) -> Result<Self, Abort> {
         let bad = || Abort::corrupt("audit event");
         let (index, rest) = value.split_first_chunk::<8>().ok_or_else(bad)?;
@@ -208,14 +209,14 @@ impl StoredEvent {
         })
     }
 
-    /// A stored event's value without its body.
+    /// Strips the body from a stored event's value.
     pub(crate) fn erased(mut value: Vec<u8>) -> Vec<u8> {
         value.truncate(EVENT_HEADER);
         value
     }
 
-    /// The head after it, if it follows `before` and nothing of it was changed; a body that is there must be the one
-    /// it was written with.
+    /// Returns the head after this event if the event follows `before` and is unmodified. A body that is present must
+    /// be the original one.
     #[must_use]
     pub fn follows(&self, before: Head) -> Option<Head> {
         let body = self.body.is_empty() || body_digest(&self.body) == self.body_digest;

@@ -1,8 +1,8 @@
-//! Which records were written recently, for caches that a replica keeps in memory beside the state.
+//! Tracks recently written records, for the in-memory caches that a replica keeps alongside the state.
 //!
-//! A cache is not notified of changes. It asks a view which keys of a table were written since the revision that it
-//! has, and reads those records from that view, so it is exactly as new as the view. Apply only notes keys, and only
-//! those of tables that a cache has asked about.
+//! A cache is not notified of changes. It asks a view which keys of a table were written since the cache's revision,
+//! and reads those records from that view, so it is exactly as fresh as the view. Apply only records keys, and only for
+//! tables that a cache has queried.
 
 use std::collections::VecDeque;
 
@@ -13,12 +13,12 @@ use crate::kv::{Batch, Keyspace, Write};
 use crate::layout::{self, Kind};
 use crate::position::Position;
 
-/// Most keys remembered for one table, about 6 MiB. A reader that has missed more changes must read the whole table
-/// again.
+/// Maximum number of keys tracked per table, about 6 MiB. A reader that has missed more changes must reread the whole
+/// table.
 const MOST: usize = 1 << 16;
 
-/// The written keys of each table that a reader has asked about. Each table can have only one reader: when it asks
-/// again, the keys up to its revision are forgotten.
+/// The written keys of each table that a reader has queried. Each table can have only one reader, because a query
+/// discards the keys up to the reader's revision.
 #[derive(Debug, Default)]
 pub struct ChangedKeys(Mutex<Tables>);
 
@@ -38,10 +38,11 @@ struct Table {
 }
 
 impl ChangedKeys {
-    /// Must be called for every batch before it is written, so that a view that includes the batch also knows its keys.
+    /// Records a batch's keys. Must be called for every batch before it is written, so that a view that includes the
+    /// batch also knows its keys.
     pub fn note(&self, batch: &Batch) {
         let mut tables = self.0.lock();
-        // After a batch without a position the state's revision is unknown, and `between` answers `None` from then on.
+        // After a batch without a position, the state's revision is unknown, and `between` returns `None` from then on.
         let revision = Position::after(batch).unwrap_or(Revision(u64::MAX));
         tables.last = tables.last.max(revision);
         if revision.0 == u64::MAX {
@@ -67,8 +68,8 @@ impl ChangedKeys {
         }
     }
 
-    /// The typed keys of the table's records that were written after `since` and up to `until`, sorted and without
-    /// duplicates. `None`: unknown; the caller must read the whole table, and can then ask about later changes.
+    /// Returns the typed keys of the table's records written after `since` and up to `until`, sorted and deduplicated.
+    /// Returns `None` if they are unknown: the caller must read the whole table, and can then query later changes.
     #[must_use]
     pub fn between(&self, table: TableId, since: Revision, until: Revision) -> Option<Vec<Box<[u8]>>> {
         let mut tables = self.0.lock();
@@ -99,7 +100,7 @@ impl Table {
         self.keys.push_back((revision, key.into()));
     }
 
-    /// Forgets the keys written up to and including `until`.
+    /// Discards the keys written up to and including `until`.
     fn forget(&mut self, until: Revision) {
         self.from = self.from.max(until);
         while self.keys.front().is_some_and(|(revision, _)| *revision <= until) {

@@ -1,4 +1,5 @@
-//! What a leader asks of an entry before it appends: in the log, a malformed one would stop every node (store.md 21).
+//! Validates an entry on the leader before it is appended. Once in the log, a malformed entry would stop every node
+//! (store.md 21).
 
 use prost::Message;
 
@@ -8,27 +9,28 @@ use crate::layout::{self, Kind};
 use crate::limits::{MAX_ENTRY_BYTES, MAX_GUARDS, MAX_MUTATIONS};
 use crate::wire::{Entry, guard, mutation};
 
-/// Why an entry must not be appended.
+/// The reason an entry must not be appended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Malformed {
-    /// The attempt's id is not 16 bytes.
-    #[error("attempt id of a wrong length")]
+    /// The attempt ID is not 16 bytes long.
+    #[error("attempt ID has the wrong length")]
     Attempt,
-    /// It breaks a limit of [`crate::limits`].
+    /// The entry exceeds a limit in [`crate::limits`].
     #[error("entry too large")]
     TooLarge,
-    /// A guard is of an unknown kind, or names a key that no guard may name.
+    /// A guard is of an unknown kind, or refers to a key that cannot be guarded.
     #[error("malformed guard")]
     Guard,
-    /// A mutation is of an unknown kind, names a key that it may not write, or a level above this binary's.
+    /// A mutation is of an unknown kind, writes a key that it must not write, or sets a level above the one this binary
+    /// supports.
     #[error("malformed mutation")]
     Mutation,
-    /// A record of a table that this binary does not know.
+    /// A record belongs to a table that this binary does not know.
     #[error("unknown table {0}")]
     Table(TableId),
 }
 
-/// Checks the form of an entry. `known` says which tables there are.
+/// Validates the structure of an entry. `known` returns whether a table exists.
 ///
 /// # Errors
 /// [`Malformed`]: it must be refused, and nothing happened.

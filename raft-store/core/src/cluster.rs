@@ -1,4 +1,5 @@
-//! What an operator may ask of the cluster itself. The replicated store answers; `api/protocols/admin` gives it a wire.
+//! Cluster administration: status types and operations. The replicated store implements them, and `api/protocols/admin`
+//! exposes them over HTTP.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -11,23 +12,23 @@ use crate::health::ClusterHealth;
 use crate::ids::{NodeId, Revision, Timestamp};
 use crate::store::{BoxFuture, Request, StoreError};
 
-/// How much room the disk of a node has (store.md 17).
+/// The free-space state of a node's disk (store.md 17).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DiskSpace {
-    /// Above both watermarks.
+    /// Free space is above both watermarks.
     #[default]
     Ample,
-    /// Past the soft watermark: what makes records is refused.
+    /// Free space is below the soft watermark: writes that create records are rejected.
     Low,
-    /// Past the hard watermark: the node is unready, does not lead, and has released its reserve.
+    /// Free space is below the hard watermark: the node is not ready, does not lead, and has released its reserve.
     Exhausted,
 }
 
 impl DiskSpace {
-    /// All of them, from good to bad.
+    /// All states, from best to worst.
     pub const ALL: [Self; 3] = [Self::Ample, Self::Low, Self::Exhausted];
 
-    /// In a word.
+    /// Returns the state's one-word name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -38,155 +39,155 @@ impl DiskSpace {
     }
 }
 
-/// A member as one node sees it.
+/// The status of a cluster member, as seen by one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which operators see by name")]
 pub struct Member {
-    /// Its id.
+    /// The member's node ID.
     pub id: NodeId,
-    /// Where its peer listener is.
+    /// The address of the member's peer listener.
     pub peer_address: String,
-    /// Whether it votes: not a learner, nor one that a change under way makes a voter until that is through.
+    /// Whether the member is a voter. False for a learner, and for a node whose promotion is not committed yet.
     pub voter: bool,
-    /// Whether it is a read replica: it has all data and answers every request, and is never to vote.
+    /// Whether the member is a read replica, which has all data and serves every request but never votes.
     pub reader: bool,
-    /// The member whose place it was let in to take.
+    /// The member that this one was admitted to replace.
     pub replaces: Option<NodeId>,
-    /// Whether it is believed to lead.
+    /// Whether the member is believed to be the leader.
     pub leader: bool,
-    /// The last log index known to be replicated to it; only the leader knows.
+    /// The last log index known to be replicated to the member. Known only on the leader.
     pub matched: Option<u64>,
-    /// How long ago it last answered the leader, in ms; only the leader knows.
+    /// Time since the member last responded to the leader, in ms. Known only on the leader.
     pub last_ack_ms: Option<u64>,
-    /// How many calls of this node it has left unanswered since it last answered one, a call a second. One that answers none
-    /// may still be heard, by its own calls.
+    /// The number of consecutive calls from this node, one per second, that the member has not responded to. A member
+    /// that responds to none can still be heard from through its own calls.
     pub missed_calls: u32,
-    /// How much room its disk has, as it said itself; `None`: not heard lately.
+    /// The disk state that the member reported; `None` if it has not been heard from recently.
     pub disk: Option<DiskSpace>,
-    /// The highest cluster level that it understands, as it said itself; `None`: not heard lately.
+    /// The highest cluster level that the member reported to support; `None` if it has not been heard from recently.
     pub supports: Option<u32>,
-    /// Its software version, likewise.
+    /// The software version that the member reported; `None` if it has not been heard from recently.
     pub version: Option<String>,
-    /// Whether this node refuses it, since it once had more than it has: it must join again.
+    /// Whether this node rejects the member because it has lost data that it once had. It must rejoin the cluster.
     pub behind: bool,
 }
 
-/// How far the cluster's level can rise (store.md 20).
+/// How far the cluster level can be raised (store.md 20).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct UpgradePlan {
-    /// Where it is.
+    /// The current cluster level.
     pub level: u32,
-    /// The highest that every member understands; as `level` while there is a hindrance.
+    /// The highest level that every member supports; equal to `level` while there is a blocker.
     pub possible: u32,
-    /// The highest that the answering node understands.
+    /// The highest level that the responding node supports.
     pub newest: u32,
-    /// Why it can't be `newest`: what to do, one sentence a node.
+    /// The reasons the level cannot be raised to `newest`, with the remedy: one sentence per node.
     pub hindrances: Vec<String>,
 }
 
-/// What one node knows of certificates and keys.
+/// One node's view of certificates and keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TrustStatus {
-    /// When its peer certificate expires, ms since the Unix epoch.
+    /// When the node's peer certificate expires, in ms since the Unix epoch.
     pub certificate_expires: Timestamp,
-    /// The number of this life of the state. It grows by a recovery from a lost quorum, and by a restore.
+    /// The incarnation of the state. It increases with each recovery from a lost quorum and with each restore.
     pub incarnation: u64,
-    /// Rotations under way.
+    /// Rotations in progress.
     pub rotations: Vec<RotationStatus>,
 }
 
-/// A rotation of cluster key or authority that is under way.
+/// A rotation of the cluster key or the CA that is in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RotationStatus {
-    /// Of what.
+    /// The name of the key or CA being rotated.
     pub what: String,
-    /// What every node is to do now.
+    /// The step that every node must complete now.
     pub stage: String,
-    /// Cluster time at which it began.
+    /// When the rotation started, in cluster time.
     pub since: Timestamp,
-    /// The nodes that have not done it.
+    /// The nodes that have not completed the step.
     pub waiting_for: Vec<NodeId>,
 }
 
-/// The cluster as one node sees it.
+/// The status of the cluster, as seen by one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterStatus {
-    /// The cluster's id.
+    /// The cluster ID.
     pub cluster_id: String,
-    /// The node that answers.
+    /// The responding node.
     pub node: NodeId,
-    /// Its Raft state: `leader`, `follower`, `candidate`, `learner`.
+    /// The node's Raft state: `leader`, `follower`, `candidate` or `learner`.
     pub state: String,
-    /// Its term.
+    /// The node's current term.
     pub term: u64,
-    /// Who leads, if that is known.
+    /// The leader, if known.
     pub leader: Option<NodeId>,
-    /// Last index in its log.
+    /// The last index in the node's log.
     pub last_log: u64,
-    /// Last index it applied.
+    /// The last applied index.
     pub applied: u64,
-    /// Last index its log was purged to.
+    /// The index up to which the log has been purged.
     pub purged: u64,
-    /// Index of its last snapshot.
+    /// The index of the latest snapshot.
     pub snapshot: u64,
     /// Cluster level.
     pub level: u32,
     /// Cluster time.
     pub clock: Timestamp,
-    /// Whether it lacks the cluster key.
+    /// Whether the node lacks the cluster key.
     pub sealed: bool,
-    /// Whether an operator confirmed that the recovery bundle is in safe custody.
+    /// Whether an operator has confirmed that the recovery bundle is stored safely.
     pub custody_confirmed: bool,
     /// Certificates and keys.
     pub trust: TrustStatus,
     /// Software version.
     pub version: String,
-    /// How much room its disk has.
+    /// The free-space state of the node's disk.
     pub disk: DiskSpace,
-    /// Free bytes there, the reserve not counted.
+    /// Free bytes on the disk, excluding the reserve.
     pub disk_free: u64,
-    /// Why it serves no more, if it does not.
+    /// The fatal error that took the node out of service, if any.
     pub fault: Option<String>,
-    /// Everyone.
+    /// All members.
     pub members: Vec<Member>,
-    /// The verdict on the whole cluster.
+    /// The health of the whole cluster.
     pub health: ClusterHealth,
 }
 
-/// What a node that joins is to be.
+/// The role of a joining node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Newcomer {
-    /// A read replica, which never votes.
+    /// Whether the node joins as a read replica, which never votes.
     pub reader: bool,
-    /// The member whose place it takes. That one stays a member until it is removed.
+    /// The member that the node replaces. That member stays in the cluster until it is removed.
     pub replaces: Option<NodeId>,
 }
 
-/// A token by which one node may join, shown once.
+/// A newly issued token that lets one node join. It is shown only once.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinToken {
-    /// What the new node is started with.
+    /// The token to start the new node with.
     pub token: String,
-    /// When it ceases to work, cluster time.
+    /// When the token expires, in cluster time.
     pub expires: Timestamp,
 }
 
-/// Why an operation on the cluster was refused.
+/// An error from a cluster operation.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClusterError {
     /// There is no such member.
     #[error("node {0} is not a member")]
     NoSuchMember(NodeId),
-    /// It would leave no quorum, or none that is caught up.
+    /// The operation would leave no quorum, or no quorum that is caught up.
     #[error("{0}")]
     Unsafe(String),
-    /// Fewer voters would be left than tolerate as many failures as now. The operator may want it all the same.
+    /// The remaining voters would tolerate fewer failures than the current ones. The operator can override this.
     #[error("{0}")]
     TolerateLess(String),
-    /// Another change of membership is under way.
-    #[error("another membership change is under way")]
+    /// Another membership change is in progress.
+    #[error("another membership change is in progress")]
     Busy,
-    /// See [`StoreError`].
+    /// The store returned a [`StoreError`].
     #[error(transparent)]
     Store(#[from] StoreError),
 }
@@ -194,114 +195,120 @@ pub enum ClusterError {
 /// The [`RefusedPeer::kind`] of nodes that belong to another cluster.
 pub const OTHER_CLUSTER: &str = "other_cluster";
 
-/// Peers that were refused alike.
+/// Peers that were rejected for the same reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RefusedPeer {
-    /// What was wrong.
+    /// The reason for the rejection.
     pub kind: &'static str,
-    /// The other end, where it is known.
+    /// The peer's IP address, if known.
     pub from: Option<IpAddr>,
-    /// How often.
+    /// The number of rejections.
     pub count: u64,
 }
 
-/// Answers questions that other members' programs ask this one; `None`: nothing is known.
+/// Handles application-level queries from other members. Returns `None` if it has no information.
 pub type Answerer = dyn Fn(&str) -> Option<String> + Send + Sync;
 
-/// Operations on the cluster. Every one may be asked of any member; the leader carries it out.
+/// Operations on the cluster. Each can be called on any member; the leader carries it out.
 pub trait ClusterControl: Send + Sync {
-    /// The cluster as this node sees it. Never waits for others.
+    /// Returns the cluster status as seen by this node. Never waits for other nodes.
     fn status(&self) -> ClusterStatus;
-    /// Makes a single-use join token. Returns after it is on a quorum's disks.
+    /// Creates a single-use join token. Returns once the token is durable on a quorum.
     fn create_join_token<'a>(
         &'a self,
         cx: &'a Request,
         valid: Duration,
         newcomer: Newcomer,
     ) -> BoxFuture<'a, Result<JoinToken, ClusterError>>;
-    /// Makes a read replica a voter, which it becomes once it has caught up. Says whether it votes already.
+    /// Promotes a read replica to a voter, which takes effect once it has caught up. Returns whether it is already a
+    /// voter.
     fn promote<'a>(&'a self, _: &'a Request, node: NodeId) -> BoxFuture<'a, Result<bool, ClusterError>> {
         Box::pin(async move { Err(ClusterError::NoSuchMember(node)) })
     }
-    /// Makes a voter a read replica. Returns after it votes no more. `anyway`: also when the voters that are left tolerate
-    /// fewer failures than now.
+    /// Demotes a voter to a read replica. Returns once it no longer votes. The flag forces the demotion even if the
+    /// remaining voters tolerate fewer failures.
     fn demote<'a>(&'a self, _: &'a Request, node: NodeId, _: bool) -> BoxFuture<'a, Result<(), ClusterError>> {
         Box::pin(async move { Err(ClusterError::NoSuchMember(node)) })
     }
-    /// Removes a member. Returns after the new membership is committed. Unless its data and keys are known to be
-    /// destroyed, rotations of cluster key and authority begin with it, and the new recovery bundle is answered.
+    /// Removes a member. Returns once the new membership is committed. Unless the member's data and keys are known to
+    /// be destroyed, this also starts rotations of the cluster key and the CA, and returns the new recovery bundle.
     fn remove<'a>(
         &'a self,
         cx: &'a Request,
         node: NodeId,
         destroyed: bool,
     ) -> BoxFuture<'a, Result<Option<Zeroizing<String>>, ClusterError>>;
-    /// Begins a rotation of the cluster key. Answers the new recovery bundle, once; the rotation goes on by itself.
+    /// Starts a rotation of the cluster key and returns the new recovery bundle, which is available only this once. The
+    /// rotation continues in the background.
     fn rotate_key<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
-    /// Begins a rotation of the authority. Answers the new recovery bundle, once; the rotation goes on by itself.
+    /// Starts a rotation of the CA and returns the new recovery bundle, which is available only this once. The rotation
+    /// continues in the background.
     fn rotate_authority<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Zeroizing<String>, ClusterError>>;
-    /// Lets rotations wait no longer for nodes that don't answer; they can't come back as they are. Says which.
+    /// Stops rotations from waiting for unresponsive nodes, and returns those nodes. They cannot return with their
+    /// current state.
     fn finish_rotation<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<Vec<NodeId>, ClusterError>>;
-    /// Notes that the recovery bundle is in safe custody. Says whether that is news.
+    /// Records that the recovery bundle is stored safely. Returns `false` if that was already recorded.
     fn confirm_custody<'a>(&'a self, cx: &'a Request) -> BoxFuture<'a, Result<bool, ClusterError>>;
-    /// How far the cluster's level can rise. Never waits for others.
+    /// Returns how far the cluster level can be raised. Never waits for other nodes.
     fn upgrade_plan(&self) -> UpgradePlan {
         UpgradePlan::default()
     }
-    /// Raises the cluster's level as far as every member understands it, for good. Says where it is then.
+    /// Irreversibly raises the cluster level to the highest that every member supports. Returns the resulting level.
     fn raise_level<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<u32, ClusterError>> {
-        Box::pin(async { Err(ClusterError::Unsafe("there is no cluster whose level could rise".to_owned())) })
+        Box::pin(async { Err(ClusterError::Unsafe("cannot raise the cluster level: there is no cluster".to_owned())) })
     }
-    /// Hands leadership to a voter (`None`: the most caught-up one). Returns after it leads.
+    /// Transfers leadership to a voter (`None`: the most up-to-date one). Returns once that voter is the leader.
     fn transfer<'a>(&'a self, cx: &'a Request, to: Option<NodeId>) -> BoxFuture<'a, Result<NodeId, ClusterError>>;
-    /// What this node knows of the replicas' agreement. Never waits for others.
+    /// Returns this node's view of the agreement between replicas. Never waits for other nodes.
     fn agreement(&self) -> AgreementStatus {
         AgreementStatus::default()
     }
-    /// Who was refused at this node's peer port since this was last asked.
+    /// Returns the peers rejected at this node's peer port since the last call.
     fn take_refused_peers(&self) -> Vec<RefusedPeer> {
         Vec::new()
     }
-    /// Sets what answers questions from other members. Only the first call counts.
+    /// Sets the handler for queries from other members. Only the first call has an effect.
     fn answer_with(&self, _: Arc<Answerer>) {}
-    /// Asks every member, this node included, and returns the answers of those that know something. Waits a second at
-    /// most.
+    /// Queries every member, including this node, and returns the responses of those that have information. Waits at
+    /// most one second.
     fn ask<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Vec<(NodeId, String)>> {
         Box::pin(async { Vec::new() })
     }
-    /// Asks every replica to hash its state, and says at which index. Does not wait for their answers.
+    /// Asks every replica to hash its state, and returns the log index at which they do so. Does not wait for the
+    /// hashes.
     fn verify<'a>(&'a self, _: &'a Request) -> BoxFuture<'a, Result<Revision, ClusterError>> {
         Box::pin(async { Err(ClusterError::Unsafe("there are no replicas to compare".to_owned())) })
     }
 }
 
-/// What a node knows of its own fitness to serve, gathered without waiting and without touching the disk.
+/// A node's own fitness to serve, collected without waiting and without disk access.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which readiness shows by name")]
 pub struct Health {
-    /// Whether it is a member of a cluster.
+    /// Whether the node is a member of a cluster.
     pub initialised: bool,
-    /// Whether it has applied everything that was committed when it started.
+    /// Whether the node has applied everything that was committed when it started.
     pub recovered: bool,
-    /// Who leads, if that is known.
+    /// The leader, if known.
     pub leader: Option<u64>,
-    /// The time since this node sent its last successful `ReadIndex`; `None`: there was none since the start. A quorum
-    /// acknowledged the leader after that sending, however late its responses arrived.
+    /// Time since this node sent its last successful `ReadIndex`; `None` if there has been none since startup. A quorum
+    /// acknowledged the leader after that request was sent, however late the responses arrived.
     pub quorum_age: Option<Duration>,
-    /// Committed entries that it has not applied yet.
+    /// The number of committed entries that are not applied yet.
     pub apply_lag: u64,
-    /// Whether it lacks the cluster key.
+    /// Whether the node lacks the cluster key.
     pub sealed: bool,
-    /// Its clock against the voters' median, in ms; `None` while too few have told theirs.
+    /// The offset of the node's clock from the voters' median, in ms; `None` while too few voters have reported their
+    /// time.
     pub clock_offset_ms: Option<i64>,
-    /// Whether storage works and Raft runs; it never comes back within this process.
+    /// Whether storage works and Raft is running. Once false, it stays false until the process restarts.
     pub storage_ok: bool,
-    /// Whether the oldest flush under way is older than one second.
+    /// Whether the oldest sync in progress is older than one second.
     pub fsync_stalled: bool,
-    /// Why it has left service for good: its state differs from a majority's, or cannot be read.
+    /// The reason the node is permanently quarantined: its state differs from the majority's, or cannot be read.
     pub quarantined: Option<String>,
-    /// How much room its disk has.
+    /// The free-space state of the node's disk.
     pub disk: DiskSpace,
-    /// Why it serves no more, if it does not. It never comes back within this process.
+    /// The fatal error that took the node out of service, if any. The node does not recover until the process restarts.
     pub fault: Option<String>,
 }

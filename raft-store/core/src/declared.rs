@@ -1,4 +1,4 @@
-//! Descriptions of tables for a store that does not know their types.
+//! Type-erased table descriptors, for a store that does not know the tables' types.
 
 use crate::ids::{Level, TableId};
 use crate::key::Key;
@@ -6,22 +6,22 @@ use crate::read::Abort;
 use crate::row::Row;
 use crate::table::{IndexSet, Table};
 
-/// Physical index keys of a record, from its typed key bytes and fields.
+/// Computes a record's physical index keys from its typed key bytes and encoded fields.
 pub type EntriesOf = fn(&[u8], &[u8]) -> Result<Vec<Vec<u8>>, Abort>;
 
-/// A table that a store is opened with. A leader refuses writes to all others.
+/// Describes a table that a store is opened with. The leader rejects writes to all other tables.
 #[derive(Clone, Copy, Debug)]
 pub struct Declared {
-    /// Its number.
+    /// The table ID.
     pub id: TableId,
     /// Whether new records are accepted while the disk is nearly full.
     pub writable_when_disk_full: bool,
-    /// How the sweep finds the index entries of a record that has expired.
+    /// Lets the sweep find the index entries of an expired record.
     pub entries: EntriesOf,
 }
 
 impl Declared {
-    /// Declares the table `T`.
+    /// Returns the descriptor of table `T`.
     #[must_use]
     pub const fn of<T: Table>() -> Self {
         Self { id: T::ID, writable_when_disk_full: T::WRITABLE_WHEN_DISK_FULL, entries: entries_of::<T> }

@@ -1,5 +1,5 @@
-//! Late indexes: those added to a table that already has records. A job enters these records; until it is done, reading
-//! the index fails.
+//! Backfills late indexes, which are added to a table that already has records. A job indexes the existing records;
+//! reading the index fails until it has finished.
 
 use prost::Message;
 
@@ -12,19 +12,19 @@ use crate::row::Row as _;
 use crate::table::{self, Index, IndexEntry, IndexSet, Set, Table, Through};
 use crate::tx::Tx;
 
-/// How far each late index is filled, by index id. Key 0 holds the level at which the cluster began.
+/// The backfill progress of each late index, by index ID. Key 0 holds the level at which the cluster was created.
 pub struct Fills;
 
-/// The progress of one late index, or (at key 0) the level at which the cluster began.
+/// The backfill progress of one late index or, at key 0, the level at which the cluster was created.
 #[derive(Clone, PartialEq, Message)]
 pub struct Fill {
-    /// The typed key of the last record that was entered.
+    /// The typed key of the last record that was indexed.
     #[prost(bytes = "vec", tag = "1")]
     after: Vec<u8>,
-    /// Whether all records were entered.
+    /// Whether all records have been indexed.
     #[prost(bool, tag = "2")]
     done: bool,
-    /// The level at which the cluster began.
+    /// The level at which the cluster was created.
     #[prost(uint32, tag = "3")]
     began: u32,
 }
@@ -40,13 +40,12 @@ impl Table for Fills {
 }
 
 const BEGINNING: u16 = 0;
-/// Records entered by one transaction.
+/// Maximum number of records indexed by one transaction.
 const STEP: usize = 128;
-/// Index entries after which a transaction ends, even before `STEP` records.
+/// A transaction ends after this many index entries, even before it reaches [`STEP`] records.
 const ENTRIES: usize = 256;
 
-/// Raises a new cluster to the newest level, and records that level: indexes up to it have been complete from the
-/// start.
+/// Raises a new cluster to the latest level and records that level. Indexes up to that level need no backfill.
 ///
 /// # Errors
 /// An [`Abort`], to be passed on with `?`.
@@ -57,7 +56,7 @@ pub fn begin_cluster(tx: &mut Tx<'_>) -> Result<(), Abort> {
     Ok(())
 }
 
-/// Fails unless the index holds every record. Sets that are read through an index need this as well.
+/// Fails unless the index covers every record. Sets that are read through an index also need this check.
 pub(crate) fn readable<T: Table>(read: &impl Read, index: IndexId, name: &'static str) -> Result<(), Abort> {
     let since = T::Indexes::since(index).unwrap_or(T::SINCE);
     if since <= T::SINCE {
@@ -73,7 +72,7 @@ pub(crate) fn readable<T: Table>(read: &impl Read, index: IndexId, name: &'stati
     Err(Cause::Filling(name).into())
 }
 
-/// As [`readable`], for a declared set and the index through which it is read, if any.
+/// Like [`readable`], for a declared set and the index through which it is read, if any.
 pub(crate) fn set_readable<S: Set>(read: &impl Read) -> Result<(), Abort> {
     let name = <S::Of as Table>::NAME;
     if read.level() < S::SINCE {
@@ -85,13 +84,13 @@ pub(crate) fn set_readable<S: Set>(read: &impl Read) -> Result<(), Abort> {
     }
 }
 
-/// Gives the index entries of a record, from its typed key and its encoded fields.
+/// Computes a record's index entries from its typed key and encoded fields.
 type EntriesOf = fn(&[u8], &[u8]) -> Result<Vec<IndexEntry>, Abort>;
 
-/// The description of a late index, for the job that fills it.
+/// Describes a late index to the job that backfills it.
 #[derive(Clone, Copy)]
 pub struct Fillable {
-    /// For the log.
+    /// The index name, for log messages.
     pub name: &'static str,
     index: IndexId,
     since: Level,
@@ -116,7 +115,7 @@ fn entries_of<I: Index>(key: &[u8], fields: &[u8]) -> Result<Vec<IndexEntry>, Ab
     Ok(entries)
 }
 
-/// Whether a late index holds every record.
+/// Returns whether a late index covers every record.
 ///
 /// # Errors
 /// An [`Abort`], to be passed on with `?`.
@@ -128,16 +127,16 @@ pub fn is_filled(read: &impl Read, late: &Fillable) -> Result<bool, Abort> {
 /// The result of a [`step`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Filled {
-    /// Nothing can be done now, or the index is already filled: the transaction must not commit.
+    /// Nothing can be done now, or the backfill is already complete. The transaction must not commit.
     Before,
-    /// Some records were entered; there may be more.
+    /// Some records were indexed; there may be more.
     Some,
-    /// The last records were entered.
+    /// The last records were indexed.
     All,
 }
 
-/// Enters the next existing records into a late index. Transactions that write records meanwhile enter them themselves.
-/// If one of them changes a record that this transaction enters, this transaction conflicts.
+/// Adds the next batch of existing records to a late index. Concurrent transactions index the records that they write
+/// themselves. If one of them changes a record in this batch, this transaction conflicts.
 ///
 /// # Errors
 /// An [`Abort`], to be passed on with `?`.

@@ -1,6 +1,6 @@
-//! Finds log entries that a nearly full disk refuses (docs/store.md, rule 17): those that create records. Entries that
-//! end, change or remove records pass, so that revocation, deletion, the sweep and membership changes go on, using the
-//! disk reserve.
+//! Identifies the log entries that are rejected on a nearly full disk (docs/store.md, rule 17): those that create
+//! records. Entries that revoke, update or delete records are accepted, so that revocation, deletion, the sweep and
+//! membership changes continue, using the disk reserve.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +8,8 @@ use crate::ids::TableId;
 use crate::layout;
 use crate::wire::{Entry, guard, mutation};
 
-/// Whether the entry creates a record in a table that is not `writable` on a nearly full disk. A put to a key at which
-/// the transaction has read a record counts as a replacement.
+/// Returns whether the entry creates a record in a table that is not `writable` on a nearly full disk. A put to a key
+/// at which the transaction has read a record counts as a replacement.
 #[must_use]
 pub fn grows(entry: &Entry, writable: impl Fn(TableId) -> bool) -> bool {
     let puts = entry.mutations.iter().filter_map(|change| match &change.kind {

@@ -1,66 +1,68 @@
-//! How the whole cluster is, judged alike at every node.
+//! Evaluates the health of the whole cluster, in the same way on every node.
 //!
-//! Once a second each member tells the others how it is and who leaves its calls unanswered, and passes on what it has
-//! heard from them. So a fault that only two members can see is known to all that are reached.
+//! Once a second, each member reports its own state and which members do not respond to its calls, and forwards the
+//! reports that it has received. A failure that only two members can observe is therefore known to every reachable
+//! member.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::cluster::DiskSpace;
 
-/// A member that nobody has heard for longer counts as silent.
+/// A member counts as silent when no node has heard from it for this long.
 pub const SILENT_AFTER: Duration = Duration::from_secs(3);
-/// Calls in a row, one a second, that a member leaves unanswered before that is a finding.
+/// The number of consecutive unanswered calls, one per second, after which a finding is reported.
 pub const MISSED_CALLS: u32 = 3;
-/// How far a clock may be off the voters' median, in ms. A node further off is not ready.
+/// Maximum offset of a clock from the voters' median, in ms. A node with a larger offset is not ready.
 pub const CLOCK_OFF_MS: i64 = 5_000;
 
 /// A member's report on itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemberReport {
-    /// How old the report is.
+    /// The age of the report.
     pub age: Duration,
-    /// Whether a quorum has answered it lately.
+    /// Whether a quorum has responded to the member recently.
     pub has_quorum: bool,
-    /// Who leads, if it knows.
+    /// The leader, if the member knows it.
     pub leader: Option<u64>,
-    /// How much room its disk has.
+    /// The free-space state of the member's disk.
     pub disk: DiskSpace,
-    /// Its clock against the voters' median, in ms.
+    /// The offset of the member's clock from the voters' median, in ms.
     pub clock_offset_ms: i64,
-    /// Why it does not serve although it runs, if so.
+    /// The reason the member is running but not serving, if any.
     pub fault: Option<String>,
-    /// The members that do not answer its calls, with the number of calls in a row, one a second.
+    /// The members that do not respond to this member's calls, each with the number of consecutive missed calls, one
+    /// per second.
     pub unanswered: BTreeMap<u64, u32>,
 }
 
-/// A member as the membership has it.
+/// A member as listed in the Raft membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Membership {
-    /// Its id.
+    /// The member's node ID.
     pub id: u64,
-    /// Whether it votes.
+    /// Whether the member is a voter.
     pub voter: bool,
-    /// Whether it is a voter whose promotion is not committed yet.
+    /// Whether the member is a voter whose promotion is not committed yet.
     pub is_promotion_pending: bool,
-    /// Where its peer listener is.
+    /// The address of the member's peer listener.
     pub address: String,
 }
 
-/// How a cluster is.
+/// The overall condition of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Condition {
-    /// Everything is as it should be.
+    /// There are no findings.
     #[default]
     Healthy,
-    /// It serves, but something needs an operator.
+    /// The cluster is serving, but something needs an operator's attention.
     Degraded,
     /// Nothing can be written.
     NoQuorum,
 }
 
 impl Condition {
-    /// Its name in answers.
+    /// Returns the name used in API responses.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -71,36 +73,37 @@ impl Condition {
     }
 }
 
-/// Something that needs an operator.
+/// A problem that needs an operator's attention.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// Its name for programs.
+    /// The machine-readable code.
     pub code: &'static str,
-    /// The member that it is about; `None`: the cluster.
+    /// The affected member; `None` for the whole cluster.
     pub node: Option<u64>,
-    /// What is wrong.
+    /// A description of the problem.
     pub what: String,
-    /// What to do about it.
+    /// How to fix the problem.
     pub remedy: String,
-    /// For how long it has been so, in seconds, if that is known.
+    /// How long the problem has lasted, in seconds, if known.
     pub seconds: Option<u64>,
 }
 
-/// The verdict on a cluster, with its reasons.
+/// The health of a cluster, with the findings behind it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClusterHealth {
-    /// How it is.
+    /// The overall condition.
     pub condition: Condition,
-    /// The verdict in a line.
+    /// A one-line summary.
     pub summary: String,
-    /// What is wrong, worst first.
+    /// The problems found, most severe first.
     pub findings: Vec<Finding>,
-    /// The members whose promotion is not committed yet. They count towards the quorum that is needed, but not among the
-    /// voters of a healthy cluster.
+    /// The members whose promotion is not committed yet. They count towards the required quorum, but not as voters of a
+    /// healthy cluster.
     pub pending_promotions: Vec<u64>,
 }
 
-/// Judges a cluster by what its members say. `reports` holds the newest report of each member that was heard.
+/// Evaluates a cluster's health from its members' reports. `reports` holds the latest report of each member that has
+/// been heard from.
 #[must_use]
 pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> ClusterHealth {
     let heard = |id: u64| reports.get(&id).filter(|report| report.age < SILENT_AFTER);
@@ -131,7 +134,7 @@ pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> C
         return ClusterHealth { findings, ..health }.with_summary(Condition::NoQuorum, summary);
     }
     if findings.is_empty() {
-        // An older report may be from before the last election.
+        // An older report may predate the last election.
         let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
         let leader = newest.and_then(|report| report.leader);
         let leads = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
@@ -143,7 +146,7 @@ pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> C
 }
 
 impl ClusterHealth {
-    /// The same cluster with more that needs an operator.
+    /// Adds further findings and updates the condition and summary.
     #[must_use]
     pub fn with(mut self, findings: Vec<Finding>) -> Self {
         self.findings.extend(findings);
@@ -170,12 +173,12 @@ impl ClusterHealth {
 
 fn no_quorum(reached: usize, needed: usize) -> Finding {
     let remedy = if reached < needed {
-        "start the silent nodes, or mend the network between them; if they are lost for good, see \"A lost quorum\" in \
-         docs/runbook.md"
+        "start the silent nodes, or fix the network between them; if they are permanently lost, see \"A lost \
+         quorum\" in docs/runbook.md"
     } else {
-        "wait some seconds for an election; if none ends, look for network faults between the nodes"
+        "wait a few seconds for an election; if no leader is elected, check the network between the nodes"
     };
-    let what = format!("a quorum needs {needed} voters that reach each other; writes and sign-ins are refused");
+    let what = format!("a quorum needs {needed} voters that can reach each other; writes and sign-ins are rejected");
     Finding { code: "no-quorum", node: None, what, remedy: remedy.to_owned(), seconds: None }
 }
 
@@ -186,12 +189,13 @@ fn silent(id: u64, reports: &BTreeMap<u64, MemberReport>) -> Finding {
         None => format!("node {id} is silent"),
     };
     let remedy = format!(
-        "start it, or look at its network; if it is lost for good, put a new node in its place: woadctl cluster replace {id}"
+        "start it, or check its network; if it is permanently lost, replace it with a new node: woadctl \
+         cluster replace {id}"
     );
     Finding { code: "silent", node: Some(id), what, remedy, seconds }
 }
 
-/// The faults that a member reports of itself.
+/// Returns the problems that a member reports about itself.
 fn unwell(id: u64, report: &MemberReport) -> Vec<Finding> {
     let finding = |code, what: String, remedy: &str| {
         let (node, remedy) = (Some(id), remedy.to_owned());
@@ -208,14 +212,15 @@ fn unwell(id: u64, report: &MemberReport) -> Vec<Finding> {
         out.push(finding(
             "cut-off",
             format!("node {id} is cut off: no quorum answers it"),
-            "look at the network between it and the others, in both directions",
+            "check the network between it and the other nodes, in both directions",
         ));
     }
     match report.disk {
         DiskSpace::Ample => {}
         DiskSpace::Low => out.push(finding(
             "disk-low",
-            format!("the disk of node {id} is nearly full: on the leader, or on most nodes, new records are refused"),
+            format!("the disk of node {id} is nearly full: if this affects the leader or a majority of nodes, new \
+                records are rejected"),
             "free some space there, or give it a larger disk",
         )),
         DiskSpace::Exhausted => out.push(finding(
@@ -228,12 +233,12 @@ fn unwell(id: u64, report: &MemberReport) -> Vec<Finding> {
         let seconds = report.clock_offset_ms.unsigned_abs() / 1000;
         let side = if report.clock_offset_ms > 0 { "ahead of" } else { "behind" };
         let what = format!("the clock of node {id} is {seconds} s {side} the others'");
-        out.push(finding("clock", what, "set it right, and see to NTP there"));
+        out.push(finding("clock", what, "correct the clock, and check NTP on that node"));
     }
     out
 }
 
-/// Members that are up and yet don't answer this one.
+/// Returns a finding for each member that is up but does not respond to this one.
 fn one_way<'a>(
     id: u64,
     report: &MemberReport,

@@ -18,42 +18,42 @@ macro_rules! number {
 
 number!(
     /// The log index at which a record was last written. A restored cluster starts its log above incarnation × 2⁴⁴, so
-    /// revisions of different lives never meet.
+    /// revisions of different incarnations never overlap.
     Revision,
     u64
 );
 number!(
-    /// Cluster time in milliseconds since the Unix epoch, stamped by the leader; never a node's own wall clock.
+    /// Cluster time in milliseconds since the Unix epoch, assigned by the leader. Never a node's own wall clock.
     Timestamp,
     u64
 );
 number!(
-    /// A member of the cluster. Never reused.
+    /// The ID of a cluster member. Never reused.
     NodeId,
     u64
 );
 number!(
-    /// A table; never reused.
+    /// The ID of a table. Never reused.
     TableId,
     u16
 );
 number!(
-    /// An index; never reused, unique over all tables.
+    /// The ID of an index. Never reused, and unique across all tables.
     IndexId,
     u16
 );
 number!(
-    /// A declared set; never reused, unique over all tables.
+    /// The ID of a declared set. Never reused, and unique across all tables.
     SetId,
     u16
 );
 number!(
-    /// A not-before marker kind; never reused.
+    /// The ID of a kind of not-before marker. Never reused.
     MarkerId,
     u16
 );
 number!(
-    /// The replicated cluster level: which features may be written.
+    /// The replicated cluster level, which determines the features whose data may be written.
     Level,
     u32
 );
@@ -65,8 +65,8 @@ impl Revision {
     /// commit will be. A comparison of two revisions therefore gives the same result inside the transaction as after it.
     pub const UNCOMMITTED: Self = Self(u64::MAX);
 
-    /// Whether this is the revision of a commit. Only a committed revision identifies a row's content, so a cache that is
-    /// keyed by revision must not keep anything else.
+    /// Returns whether this is the revision of a commit. Only a committed revision identifies a row's content, so a
+    /// cache that is keyed by revision must not store any other.
     #[must_use]
     pub const fn is_committed(self) -> bool {
         self.0 != Self::UNCOMMITTED.0
@@ -76,56 +76,57 @@ impl Revision {
 impl Level {
     /// The level of the first release.
     pub const FIRST: Self = Self(1);
-    /// Indexes that come to tables with records: see [`crate::fill`].
+    /// Indexes added to tables that already have records; see [`crate::fill`].
     pub const LATE_INDEXES: Self = Self(2);
-    /// Cluster settings, earlier cluster keys, and what a restore leaves behind.
+    /// Cluster settings, previous cluster keys, and the records that a restore leaves.
     pub const BACKUPS: Self = Self(2);
-    /// Members that read and never vote, and members that replace others.
+    /// Read replicas, which never vote, and members that replace other members.
     pub const READERS: Self = Self(2);
-    /// Virtual organisations and the keys that sign for them.
+    /// Virtual organisations and their signing keys.
     pub const VOMS: Self = Self(2);
-    /// Sessions that began with a certificate.
+    /// Sessions that were authenticated with a certificate.
     pub const CERTIFICATE_SESSIONS: Self = Self(2);
-    /// Roles with a range and an end, sign-ins of several steps, and messages that outlive the leader that sends them.
+    /// Roles with a range and an expiry, multi-step sign-ins, and messages that survive a change of leader.
     pub const PEOPLE: Self = Self(3);
     /// Every stored format that is new in release 0.4.
     pub const RELEASE_0_4: Self = Self(4);
-    /// The highest level this binary understands. A new cluster begins at it; others are raised by their operators, once every
-    /// member understands it.
+    /// The highest level that this binary supports. A new cluster starts at this level. An existing cluster is raised
+    /// to it by an operator, once every member supports it.
     pub const SUPPORTED: Self = Self::RELEASE_0_4;
 
-    /// What a cluster can do from this level on, for its operators.
+    /// Describes the features that this level enables, for operators.
     #[must_use]
     pub const fn brings(self) -> &'static str {
         match self.0 {
-            1 => "everything of the first release",
+            1 => "all features of the first release",
             2 => {
-                "cluster settings with their history, scheduled backups, read replicas, VOMS, sign-in with certificates, indexes over records that are there already"
+                "cluster settings with their history, scheduled backups, read replicas, VOMS, sign-in with \
+                 certificates, indexes on existing records"
             }
             3 => {
-                "roles with a range and an end, sign-ins of several steps, messages that outlive the leader that sends them"
+                "roles with a range and an expiry, multi-step sign-ins, messages that survive a change of leader"
             }
             4 => "outbox budgets by realm and destination, access reviews that can be cancelled and held",
-            _ => "something that this version does not know",
+            _ => "features unknown to this version",
         }
     }
 }
 
 impl Timestamp {
-    /// This instant plus `ms` milliseconds, saturating.
+    /// Returns this timestamp plus `ms` milliseconds, saturating.
     #[must_use]
     pub const fn plus_ms(self, ms: u64) -> Self {
         Self(self.0.saturating_add(ms))
     }
 
-    /// Whole seconds since the Unix epoch.
+    /// Returns whole seconds since the Unix epoch.
     #[must_use]
     pub const fn seconds(self) -> u64 {
         self.0 / 1000
     }
 }
 
-/// Names one attempt: fixed bytes that may be sent again until its outcome is known.
+/// The ID of an attempt: a fixed byte sequence that can be resent until its outcome is known.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct AttemptId(pub [u8; 16]);
 

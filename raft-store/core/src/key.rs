@@ -1,11 +1,11 @@
 //! Order-preserving key encoding.
 //!
-//! The bytes of a tuple are the bytes of its parts in turn, and every part ends itself, so the encoding of a
-//! tuple's first parts is a true prefix of the encoding of the whole.
+//! A tuple is encoded as the concatenation of its parts, and every part is self-delimiting. The encoding of a tuple's
+//! leading parts is therefore a prefix of the encoding of the whole tuple.
 
 use crate::read::Abort;
 
-/// Ends a string; sorts before every escaped or ordinary byte.
+/// Terminates a string. Sorts before every escaped or ordinary byte.
 const END: u8 = 0x01;
 /// Follows a literal NUL inside a string.
 const ESCAPED: u8 = 0xff;
@@ -15,12 +15,12 @@ const ESCAPED: u8 = 0xff;
 pub struct KeyWriter(Vec<u8>);
 
 impl KeyWriter {
-    /// Bytes of a fixed width, as they are.
+    /// Appends fixed-width bytes unchanged.
     pub fn fixed(&mut self, bytes: &[u8]) {
         self.0.extend_from_slice(bytes);
     }
 
-    /// Bytes of any length, escaped and terminated.
+    /// Appends variable-length bytes, escaped and terminated.
     pub fn variable(&mut self, bytes: &[u8]) {
         for byte in bytes {
             self.0.push(*byte);
@@ -31,37 +31,37 @@ impl KeyWriter {
         self.0.extend_from_slice(&[0, END]);
     }
 
-    /// The finished key.
+    /// Returns the encoded key.
     #[must_use]
     pub fn into_bytes(self) -> Vec<u8> {
         self.0
     }
 }
 
-/// Takes a key apart again.
+/// Reads the parts of an encoded key.
 pub struct KeyReader<'a>(&'a [u8]);
 
 impl<'a> KeyReader<'a> {
-    /// Reads `bytes` from the start.
+    /// Creates a reader at the start of `bytes`.
     #[must_use]
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
 
-    /// The next `N` bytes.
+    /// Reads the next `N` bytes.
     ///
     /// # Errors
-    /// When fewer are left.
+    /// When fewer than `N` bytes are left.
     pub fn fixed<const N: usize>(&mut self) -> Result<[u8; N], Abort> {
         let (head, rest) = self.0.split_first_chunk::<N>().ok_or_else(|| Abort::corrupt("short key"))?;
         self.0 = rest;
         Ok(*head)
     }
 
-    /// The next escaped byte string.
+    /// Reads the next escaped byte string.
     ///
     /// # Errors
-    /// When it has no end.
+    /// When the string is not terminated.
     pub fn variable(&mut self) -> Result<Vec<u8>, Abort> {
         let mut out = Vec::new();
         loop {
@@ -83,38 +83,38 @@ impl<'a> KeyReader<'a> {
         }
     }
 
-    /// Whether every byte was read.
+    /// Returns whether all bytes have been read.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// A typed key. `write` and `read` are inverse, and the byte order is the key's order.
+/// A typed key. `write` and `read` are inverses, and the encoded bytes sort in the same order as the keys.
 pub trait Key: Sized + Clone {
     /// Appends this key's bytes.
     fn write(&self, to: &mut KeyWriter);
-    /// Reads it back.
+    /// Reads a key of this type.
     ///
     /// # Errors
     /// When the bytes are not a key of this type.
     fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort>;
 
-    /// The bytes of this key alone.
+    /// Encodes this key on its own.
     fn to_bytes(&self) -> Vec<u8> {
         let mut writer = KeyWriter::default();
         self.write(&mut writer);
         writer.into_bytes()
     }
 
-    /// The key that `bytes` are, wholly.
+    /// Decodes a key that takes up all of `bytes`.
     ///
     /// # Errors
-    /// When they are not, or bytes are left over.
+    /// When the bytes are not a key of this type, or bytes are left over.
     fn from_bytes(bytes: &[u8]) -> Result<Self, Abort> {
         let mut reader = KeyReader::new(bytes);
         let key = Self::read(&mut reader)?;
-        if reader.is_empty() { Ok(key) } else { Err(Abort::corrupt("key has a tail")) }
+        if reader.is_empty() { Ok(key) } else { Err(Abort::corrupt("key has trailing bytes")) }
     }
 }
 
@@ -175,7 +175,7 @@ macro_rules! tuples {
 }
 tuples!((), (A), (A, B), (A, B, C), (A, B, C, D));
 
-/// Makes a newtype over a [`Key`] a key as well.
+/// Implements [`Key`] for newtypes that wrap a key.
 #[macro_export]
 macro_rules! key_newtype {
     ($($name:ty),* $(,)?) => {$(

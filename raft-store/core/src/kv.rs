@@ -1,17 +1,17 @@
-//! The ordered byte maps that state lives in.
+//! The ordered key-value maps that hold the state.
 
 use crate::ids::{Revision, TableId};
 
-/// Which of the two maps a key belongs to.
+/// The map that a key belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Keyspace {
     /// Records, indexes, epochs, markers, expiry index, audit and the apply position.
     State,
-    /// One record for each log entry: the attempt's id and outcome.
+    /// One record per log entry: the attempt's ID and outcome.
     Outcomes,
 }
 
-/// A read or write that failed. While an entry is applied it stops the node: it never counts as "absent".
+/// A failed read or write. During apply it stops the node; it is never treated as an absent key.
 #[derive(Debug, thiserror::Error)]
 #[error("storage: {0}")]
 pub struct KvError(pub String);
@@ -21,19 +21,19 @@ pub type Pair = (Vec<u8>, Vec<u8>);
 
 /// A consistent view of both maps.
 pub trait ReadKv: Send + Sync {
-    /// The value at `key`.
+    /// Returns the value at `key`.
     ///
     /// # Errors
     /// When the storage cannot be read.
     fn get(&self, space: Keyspace, key: &[u8]) -> Result<Option<Vec<u8>>, KvError>;
 
-    /// At most `limit` pairs with `from <= key < to`, ascending.
+    /// Returns at most `limit` pairs with `from <= key < to`, in ascending order.
     ///
     /// # Errors
     /// When the storage cannot be read.
     fn range(&self, space: Keyspace, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Pair>, KvError>;
 
-    /// Every pair whose key begins with `prefix`, ascending.
+    /// Returns every pair whose key starts with `prefix`, in ascending order.
     ///
     /// # Errors
     /// When the storage cannot be read.
@@ -41,14 +41,14 @@ pub trait ReadKv: Send + Sync {
         self.range(space, prefix, &prefix_end(prefix), usize::MAX)
     }
 
-    /// The typed keys of the records of a table that were written after `since`, up to this view; `None`: that is not
-    /// known here (see [`crate::changed`]).
+    /// Returns the typed keys of a table's records that were written after `since`, up to this view; `None` if this
+    /// replica does not know them (see [`crate::changed`]).
     fn changed(&self, _table: TableId, _since: Revision) -> Option<Vec<Box<[u8]>>> {
         None
     }
 }
 
-/// The least key greater than every key that begins with `prefix`. Eight `0xff` stand for "no bound".
+/// Returns the smallest key greater than every key that starts with `prefix`. Eight `0xff` bytes mean "no bound".
 #[must_use]
 pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     let mut end = prefix.to_vec();
@@ -61,37 +61,37 @@ pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     vec![0xff; 8]
 }
 
-/// One write.
+/// A single write in a batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Write {
-    /// Set or remove one key.
+    /// Sets or removes one key.
     Set(Keyspace, Vec<u8>, Option<Vec<u8>>),
-    /// Remove `from <= key < to`.
+    /// Removes the keys with `from <= key < to`.
     DeleteRange(Keyspace, Vec<u8>, Vec<u8>),
 }
 
-/// Writes that take effect together.
+/// Writes that take effect atomically.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Batch {
-    /// In order.
+    /// The writes, in order.
     pub writes: Vec<Write>,
 }
 
-/// A state map with its two halves: what was written (pending) and what a power cut leaves (durable).
+/// A key-value store that distinguishes pending writes from durable ones, which survive a power failure.
 pub trait Kv: Send + Sync {
     /// A consistent view.
     type Snapshot<'a>: ReadKv
     where
         Self: 'a;
-    /// The state now, pending writes included.
+    /// Returns a snapshot of the current state, including pending writes.
     ///
     /// # Errors
     /// When the storage cannot be read.
     fn snapshot(&self) -> Result<Self::Snapshot<'_>, KvError>;
-    /// Makes a batch readable; durable only after [`Kv::sync`].
+    /// Makes a batch readable. It is durable only after [`Kv::sync`].
     ///
     /// # Errors
-    /// When the storage refuses; nothing of the batch is readable then.
+    /// When the write fails. No part of the batch is readable then.
     fn write(&self, batch: Batch) -> Result<(), KvError>;
     /// Makes everything written so far durable.
     ///

@@ -1,12 +1,12 @@
 //! Physical keys and value headers of [`Keyspace::State`](crate::Keyspace::State).
 //!
-//! A key is one kind byte, a two-byte id, and the typed key. Every guarded value begins with its revision, so that
-//! apply compares revisions without decoding a row.
+//! A key consists of one kind byte, a two-byte ID and the typed key. Every guarded value starts with its revision, so
+//! that apply can compare revisions without decoding a row.
 
 use crate::ids::{IndexId, MarkerId, Revision, SetId, TableId, Timestamp};
 use crate::read::Abort;
 
-/// The kinds of key, in the order in which they are stored.
+/// The kinds of physical key, in storage order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Kind {
@@ -20,14 +20,14 @@ pub enum Kind {
     Epoch = 3,
     /// A not-before marker.
     Marker = 4,
-    /// The index by expiry.
+    /// An entry in the expiry index.
     Expiry = 5,
     /// Audit chains.
     Audit = 6,
 }
 
 impl Kind {
-    /// The kind of a physical key.
+    /// Returns the kind of a physical key.
     #[must_use]
     pub fn of(key: &[u8]) -> Option<Self> {
         Some(match key.first()? {
@@ -51,31 +51,31 @@ fn keyed(kind: Kind, id: u16, key: &[u8]) -> Vec<u8> {
     out
 }
 
-/// The physical key of a record.
+/// Returns the physical key of a record.
 #[must_use]
 pub fn row_key(table: TableId, key: &[u8]) -> Vec<u8> {
     keyed(Kind::Row, table.0, key)
 }
 
-/// The physical key of an index entry.
+/// Returns the physical key of an index entry.
 #[must_use]
 pub fn index_key(index: IndexId, key: &[u8]) -> Vec<u8> {
     keyed(Kind::Index, index.0, key)
 }
 
-/// The physical key of a set's epoch.
+/// Returns the physical key of a set's epoch.
 #[must_use]
 pub fn epoch_key(set: SetId, prefix: &[u8]) -> Vec<u8> {
     keyed(Kind::Epoch, set.0, prefix)
 }
 
-/// The physical key of a marker.
+/// Returns the physical key of a marker.
 #[must_use]
 pub fn marker_key(marker: MarkerId, key: &[u8]) -> Vec<u8> {
     keyed(Kind::Marker, marker.0, key)
 }
 
-/// The physical key of a record's entry in the expiry index.
+/// Returns the physical key of a record's entry in the expiry index.
 #[must_use]
 pub fn expiry_key(at: Timestamp, row: &[u8]) -> Vec<u8> {
     let mut out = vec![Kind::Expiry as u8];
@@ -84,7 +84,7 @@ pub fn expiry_key(at: Timestamp, row: &[u8]) -> Vec<u8> {
     out
 }
 
-/// The physical key of a meta record.
+/// Returns the physical key of a meta record.
 #[must_use]
 pub fn meta_key(name: &str) -> Vec<u8> {
     let mut out = vec![Kind::Meta as u8];
@@ -92,7 +92,7 @@ pub fn meta_key(name: &str) -> Vec<u8> {
     out
 }
 
-/// The two-byte id after the kind: table, index, set or marker.
+/// Returns the two-byte table, index, set or marker ID that follows the kind byte.
 #[must_use]
 pub fn id_of(key: &[u8]) -> Option<u16> {
     match key {
@@ -101,7 +101,7 @@ pub fn id_of(key: &[u8]) -> Option<u16> {
     }
 }
 
-/// The typed key's bytes within a physical key.
+/// Returns the typed key's bytes within a physical key.
 #[must_use]
 pub fn typed_part(key: &[u8]) -> &[u8] {
     key.get(3..).unwrap_or_default()
@@ -111,7 +111,7 @@ pub fn typed_part(key: &[u8]) -> &[u8] {
 pub const FRAME: u8 = 1;
 const HEADER: usize = 8 + 8 + 1;
 
-/// A record's value: revision, expiry (0: never), frame version, fields.
+/// Encodes a record's value: revision, expiry (0 for never), frame version and fields.
 #[must_use]
 pub fn row_value(revision: Revision, expires: Option<Timestamp>, fields: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(HEADER + fields.len());
@@ -122,7 +122,7 @@ pub fn row_value(revision: Revision, expires: Option<Timestamp>, fields: &[u8]) 
     out
 }
 
-/// A record's value taken apart.
+/// A parsed record value.
 pub struct RowValue<'a> {
     /// The revision at which the record was written.
     pub revision: Revision,
@@ -136,14 +136,14 @@ impl<'a> RowValue<'a> {
     /// Parses a stored value.
     ///
     /// # Errors
-    /// When it is too short or of an unknown frame.
+    /// When the value is too short or has an unknown frame version.
     pub fn parse(value: &'a [u8]) -> Result<Self, Abort> {
         let short = || Abort::corrupt("record too short");
         let (revision, rest) = value.split_first_chunk::<8>().ok_or_else(short)?;
         let (expires, rest) = rest.split_first_chunk::<8>().ok_or_else(short)?;
         let (frame, fields) = rest.split_first().ok_or_else(short)?;
         if *frame != FRAME {
-            return Err(Abort::corrupt("record of an unknown frame"));
+            return Err(Abort::corrupt("record has an unknown frame version"));
         }
         let expires = u64::from_be_bytes(*expires);
         Ok(Self {
@@ -154,19 +154,19 @@ impl<'a> RowValue<'a> {
     }
 }
 
-/// The revision at the head of any guarded value.
+/// Returns the revision at the start of any guarded value.
 #[must_use]
 pub fn revision_of(value: &[u8]) -> Option<Revision> {
     value.first_chunk::<8>().map(|bytes| Revision(u64::from_be_bytes(*bytes)))
 }
 
-/// The typed key of the record that an index entry's value names.
+/// Returns the typed key of the record that an index entry's value points to.
 #[must_use]
 pub fn index_of(value: &[u8]) -> &[u8] {
     value.get(8..).unwrap_or_default()
 }
 
-/// An index entry's value: revision and the record's typed key.
+/// Encodes an index entry's value: the revision and the record's typed key.
 #[must_use]
 pub fn index_value(revision: Revision, key: &[u8]) -> Vec<u8> {
     let mut out = revision.0.to_be_bytes().to_vec();

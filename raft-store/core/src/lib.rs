@@ -1,9 +1,9 @@
-//! The pure half of the replicated store: tables, transactions, the entry format and apply.
+//! The I/O-free part of the replicated store: tables, transactions, the log entry format and apply.
 //!
-//! Nothing here does I/O, knows of a runtime, reads a clock or draws a random number. A transaction is evaluated
-//! against a [`ReadKv`] and comes out as a [`wire::Entry`]: what it read (guards) and what it writes (mutations).
-//! [`apply`] is the deterministic function that every replica runs on that entry. [`Store`] is the handle that
-//! protocols and the domain hold; what stands behind it is a [`Backend`].
+//! This crate does no I/O, depends on no async runtime, reads no clock and generates no random numbers. A transaction
+//! is evaluated against a [`ReadKv`] and produces a [`wire::Entry`] that holds its reads (guards) and its writes
+//! (mutations). [`apply`] is the deterministic function that every replica runs on that entry. [`Store`] is the handle
+//! that protocol and domain code use; a [`Backend`] implements it.
 
 pub mod agreement;
 pub mod apply;

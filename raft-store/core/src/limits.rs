@@ -1,30 +1,32 @@
-//! Every limit of a transaction, with its reason (store.md 4, 5, 8).
+//! All transaction limits, with their rationale (store.md 4, 5, 8).
 
 use std::time::Duration;
 
-/// Guards a transaction may record: bounds apply's reads. More is a job.
+/// Maximum number of guards per transaction, which bounds the reads of apply. Larger work must run as a job.
 pub const MAX_GUARDS: usize = 1024;
-/// Mutations a transaction may hold: bounds apply's writes. More is a job.
+/// Maximum number of mutations per transaction, which bounds the writes of apply. Larger work must run as a job.
 pub const MAX_MUTATIONS: usize = 1024;
-/// Bytes of an encoded entry: one append message must hold it.
+/// Maximum size of an encoded entry, in bytes. It must fit in one append message.
 pub const MAX_ENTRY_BYTES: usize = 1024 * 1024;
-/// Times a conflicting transaction is evaluated again.
+/// Maximum number of times a conflicting transaction is re-evaluated.
 pub const MAX_RETRIES: u32 = 8;
-/// How long a request may take when it names no deadline.
+/// The time limit of a request that specifies no deadline.
 pub const DEFAULT_DEADLINE: Duration = Duration::from_secs(5);
-/// The furthest deadline that a leader accepts, so that outcomes need be kept only so long.
+/// The most distant deadline that the leader accepts. This bounds how long outcomes must be kept.
 pub const MAX_DEADLINE_MS: u64 = 30_000;
-/// How far behind cluster time an entry's stamp is when its outcome is forgotten. More than the longest deadline
-/// plus the time a resend may be under way.
+/// An outcome is purged once its entry's timestamp is this far behind cluster time. The value exceeds the longest
+/// deadline plus the time that a resend can be in flight.
 pub const OUTCOME_RETENTION_MS: u64 = 90_000;
-/// Outcomes forgotten at once. A step bounds the work of one entry after a pause, and makes one range deletion of
-/// many, since a range deletion an entry would slow every read of the column family.
+/// The number of outcomes purged at once. This bounds the work of one entry after an idle period, and combines many
+/// deletions into one range deletion: one range deletion per entry would slow down every read of the column family.
 pub const OUTCOME_PURGE_STEP: usize = 256;
-/// Attempts of one node that may be under way at once.
+/// Maximum number of attempts in flight per node.
 pub const MAX_IN_FLIGHT: usize = 256;
-/// Requests of one node that may wait to begin an attempt: two seconds' worth; further ones are refused at once.
+/// Maximum number of requests per node that wait to start an attempt, about two seconds' worth. Further requests are
+/// rejected immediately.
 pub const MAX_WAITING: usize = 1024;
-/// Readers of one node that may wait for a confirmation; further ones are refused at once.
+/// Maximum number of reads per node that wait for a confirmation. Further reads are rejected immediately.
 pub const MAX_READERS: usize = 4096;
-/// Records one sweep transaction removes at most; fewer when their keys would make the entry too large.
+/// Maximum number of records that one sweep transaction removes. It removes fewer if their keys would make the entry
+/// too large.
 pub const SWEEP_STEP: usize = 256;

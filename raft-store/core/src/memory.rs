@@ -1,4 +1,4 @@
-//! A store in memory: one replica, no log. For tests of the domain and of protocols, and for the simulator's model.
+//! An in-memory store with one replica and no log, for domain and protocol tests and for the simulator's model.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub use tally::{Reads, Written};
 
 type Map = BTreeMap<(Keyspace, Vec<u8>), Vec<u8>>;
 
-/// Ordered maps in memory, with a durable and a pending half.
+/// Ordered in-memory maps, with separate pending and durable state.
 #[derive(Clone, Default)]
 pub struct MemoryKv {
     pending: Arc<Mutex<Arc<Map>>>,
@@ -44,19 +44,19 @@ pub struct MemoryKv {
 pub struct MemorySnapshot(Arc<Map>, Arc<ChangedKeys>);
 
 impl MemoryKv {
-    /// The state now.
+    /// Returns a snapshot of the current state.
     #[must_use]
     pub fn snapshot(&self) -> MemorySnapshot {
         MemorySnapshot(Arc::clone(&self.pending.lock()), Arc::clone(&self.changed))
     }
 
-    /// A copy that changes on its own.
+    /// Returns an independent copy.
     fn fork(&self) -> Self {
         let half = |map: &Mutex<Arc<Map>>| Arc::new(Mutex::new(Arc::clone(&map.lock())));
         Self { pending: half(&self.pending), durable: half(&self.durable), changed: Arc::default() }
     }
 
-    /// What a power cut would leave.
+    /// Returns the state that would survive a power failure.
     #[must_use]
     pub fn after_power_cut(&self) -> Self {
         let durable = Arc::clone(&self.durable.lock());
@@ -64,7 +64,7 @@ impl MemoryKv {
         Self { pending, durable: Arc::new(Mutex::new(durable)), changed: Arc::default() }
     }
 
-    /// Every pair, for comparing replicas byte by byte.
+    /// Returns every pair, for comparing replicas byte by byte.
     #[must_use]
     pub fn dump(&self) -> Vec<(Keyspace, Vec<u8>, Vec<u8>)> {
         let map = Arc::clone(&self.pending.lock());
@@ -127,7 +127,7 @@ impl ReadKv for MemorySnapshot {
     }
 }
 
-/// Does not encrypt, but binds a value to its record as the real one does. For tests only.
+/// A sealer that does not encrypt, but binds a value to its record as the real one does. For tests only.
 pub struct PlainSealer;
 
 impl Sealer for PlainSealer {
@@ -157,16 +157,16 @@ struct Replica {
     written: Written,
 }
 
-/// A [`Backend`] over one [`MemoryKv`]. Its clock stands still until it is moved.
+/// A [`Backend`] over one [`MemoryKv`]. Its clock advances only when it is set.
 pub struct MemoryStore {
     replica: Mutex<Replica>,
-    /// The declared tables. Writes to others are refused, as they are by a leader.
+    /// The declared tables. Writes to other tables are rejected, as a leader would reject them.
     tables: BTreeSet<TableId>,
     tally: Tally,
 }
 
 impl MemoryStore {
-    /// An empty store for these tables at this cluster time.
+    /// Creates an empty store for these tables at the given cluster time.
     #[must_use]
     pub fn new(now: Timestamp, tables: impl IntoIterator<Item = Declared>) -> Arc<Self> {
         let position = Position { level: Level::FIRST, ..Position::default() };
@@ -178,66 +178,66 @@ impl MemoryStore {
         Arc::new(this)
     }
 
-    /// Starts at the newest level, as a new cluster does. Then resets the position, so that a test's first transaction
+    /// Starts at the latest level, as a new cluster does. Then resets the position, so that a test's first transaction
     /// has revision 1.
     fn begin(&self) {
         let begun = self.run(|tx| fill::begin_cluster(tx).map(TxDecision::Commit));
-        debug_assert!(begun.is_ok(), "an empty store takes its first record");
+        debug_assert!(begun.is_ok(), "the first write to an empty store cannot fail");
         let replica = &mut *self.replica.lock();
         (replica.outcomes, replica.written) = (Outcomes::default(), Written::default());
         replica.position = Position { level: replica.position.level, ..Position::default() };
         let written = replica.kv.write(Batch { writes: vec![replica.position.write()] });
-        debug_assert!(written.is_ok(), "memory takes every write");
+        debug_assert!(written.is_ok(), "in-memory writes cannot fail");
     }
 
-    /// A store of its own that goes on from this one's state and time. Its next transaction has the revision `next`, as
-    /// after a restore.
+    /// Returns an independent store that continues from this store's state and time. Its next transaction has the
+    /// revision `next`, as after a restore.
     #[must_use]
     pub fn fork(&self, next: Revision) -> Arc<Self> {
         let replica = self.replica.lock();
         let position = Position { applied: Revision(next.0.saturating_sub(1)), ..replica.position };
         let (kv, outcomes) = (replica.kv.fork(), Outcomes::default());
         let written = kv.write(Batch { writes: vec![position.write()] });
-        debug_assert!(written.is_ok(), "memory takes every write");
+        debug_assert!(written.is_ok(), "in-memory writes cannot fail");
         let replica = Mutex::new(Replica { kv, outcomes, position, now: replica.now, written: Written::default() });
         Arc::new(Self { replica, tables: self.tables.clone(), tally: Tally::default() })
     }
 
-    /// Sets the cluster level, also to a lower one, as if an upgrade had not been finalised yet.
+    /// Sets the cluster level. A lower level simulates an upgrade that has not been finalised yet.
     pub fn set_level(&self, level: Level) {
         let mut replica = self.replica.lock();
         replica.position.level = level;
         let written = replica.kv.write(Batch { writes: vec![replica.position.write()] });
-        debug_assert!(written.is_ok(), "memory takes every write");
+        debug_assert!(written.is_ok(), "in-memory writes cannot fail");
     }
 
-    /// Moves cluster time.
+    /// Sets the cluster time.
     pub fn set_now(&self, now: Timestamp) {
         self.replica.lock().now = now;
     }
 
-    /// The state.
+    /// Returns the underlying key-value store.
     #[must_use]
     pub fn kv(&self) -> MemoryKv {
         self.replica.lock().kv.clone()
     }
 
-    /// How often the state was read so far.
+    /// Returns the number of reads so far.
     #[must_use]
     pub fn reads(&self) -> Reads {
         self.tally.reads()
     }
 
-    /// The size of the last transaction that was applied.
+    /// Returns the size of the last applied transaction.
     #[must_use]
     pub fn written(&self) -> Written {
         self.replica.lock().written
     }
 
-    /// Runs a transaction now.
+    /// Runs a transaction synchronously.
     ///
     /// # Errors
-    /// As [`crate::Store::transact`].
+    /// The same as [`crate::Store::transact`].
     pub fn run<A>(&self, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, Abort>) -> Result<A, StoreError> {
         let mut answer = None;
         let mut run = |tx: &mut Tx<'_>| {
@@ -256,10 +256,10 @@ impl MemoryStore {
         answer.ok_or(StoreError::Stopped)
     }
 
-    /// Reads now.
+    /// Runs a read synchronously.
     ///
     /// # Errors
-    /// As [`crate::Store::view`].
+    /// The same as [`crate::Store::view`].
     pub fn look<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> Result<A, StoreError> {
         let replica = self.replica.lock();
         let snapshot = replica.kv.snapshot();
@@ -294,7 +294,7 @@ impl MemoryStore {
                     .map_err(|_| StoreError::Stopped)?;
                 overlay.push(replica.position.write());
                 let batch = overlay.into_batch();
-                // A snapshot that is still held would make the map copy itself at this write.
+                // While a snapshot is held, this write would copy the whole map.
                 drop(snapshot);
                 replica.kv.write(batch).map_err(|_| StoreError::Stopped)?;
                 match applied.verdict {

@@ -1,10 +1,10 @@
-//! Deliberate bugs, one of which a process of a test-only build carries: proof that the fault lab can fail.
+//! Deliberate bugs for test-only builds, one per process, which prove that the fault-injection tests can fail.
 //!
-//! A build without the feature `mutants` has none of them: [`Mutant::lives`] is then `false` for the compiler, too. With
-//! it, the environment variable [`VARIABLE`] names the one; without the variable the build is as good as any. Which
-//! scenario or seed catches which stands in `tests/simulation/mutants.txt` and `tests/chaos/mutants.txt`.
+//! A build without the `mutants` feature contains none of them: [`Mutant::lives`] is then `false` at compile time. With
+//! the feature, the environment variable [`VARIABLE`] selects the mutant; if it is unset, the build behaves normally.
+//! `tests/simulation/mutants.txt` and `tests/chaos/mutants.txt` list the scenario or seed that catches each mutant.
 
-/// Names the mutant that a process carries, as [`Mutant::name`] says it.
+/// The environment variable that selects the process's mutant by its [`Mutant::name`].
 pub const VARIABLE: &str = "RAFT_STORE_MUTANT";
 
 macro_rules! mutants {
@@ -16,10 +16,10 @@ macro_rules! mutants {
         }
 
         impl Mutant {
-            /// All of them.
+            /// All mutants.
             pub const ALL: &'static [Self] = &[$(Self::$variant,)+];
 
-            /// What it is called in [`VARIABLE`] and in tables.
+            /// Returns the name used in [`VARIABLE`] and in the mutant lists.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -31,63 +31,63 @@ macro_rules! mutants {
 }
 
 mutants! {
-    /// An append is acknowledged before its flush.
+    /// An append is acknowledged before it is synced.
     AcknowledgeEarly = "acknowledge-before-fsync",
-    /// What a transaction reads is not guarded: single-use things are read, then written.
+    /// A transaction's reads are not guarded, so single-use items are read and then written non-atomically.
     ReadThenWrite = "read-then-write-consume",
-    /// A follower answers linearizable reads from what it has.
+    /// A follower serves linearizable reads from its local state.
     StaleIntrospection = "stale-introspection",
-    /// A reader joins a `ReadIndex` that is already under way.
+    /// A read joins a `ReadIndex` request that is already in flight.
     JoinedInFlight = "read-index-joined-in-flight",
-    /// A reader's view is opened before the wait.
+    /// A read opens its view before waiting for the read index.
     ViewBeforeWait = "view-opened-before-wait",
     /// A put or delete does not touch the epochs of its sets.
     EpochUntouched = "epoch-not-touched",
-    /// A write-free answer leaves the node though its view was never confirmed.
+    /// The result of a read-only transaction is returned although its view was never confirmed.
     UnconfirmedAnswer = "answer-from-stale-view",
-    /// A conflict is not remembered.
+    /// A conflict is not recorded as an outcome.
     ConflictForgotten = "conflict-forgotten",
-    /// After an unknown outcome the transaction is evaluated again under a new id.
+    /// After an unknown outcome, the transaction is re-evaluated under a new attempt ID.
     UnknownReevaluated = "unknown-reevaluated",
-    /// An entry that openraft discarded counts as certainly not appended.
+    /// An entry that openraft discarded is treated as definitely not appended.
     DiscardedRejected = "discarded-taken-as-rejected",
-    /// Expiry is judged by the node's own wall clock.
+    /// Expiry is checked against the node's own wall clock.
     LocalClock = "expiry-by-local-clock",
-    /// RocksDB's default recovery mode: it rolls back past a damaged record.
+    /// RocksDB's default WAL recovery mode is used, which rolls back past a corrupt record.
     DefaultRecovery = "default-wal-recovery",
-    /// The sentinel is written and not compared.
+    /// The sentinel is written but never compared.
     SentinelIgnored = "sentinel-ignored",
-    /// What a member has just installed counts as held only once its log is purged.
+    /// A snapshot that a member has just installed counts as held only once its log is purged.
     InstalledForgotten = "installed-snapshot-forgotten",
-    /// A received snapshot's checksums are not compared.
+    /// A received snapshot's checksums are not verified.
     ChecksumSkipped = "snapshot-checksum-skipped",
-    /// An attempt that was applied is applied again.
+    /// An attempt that was already applied is applied again.
     Undeduplicated = "missing-dedup",
-    /// The leader answers a resend with an early conflict.
+    /// The leader responds to a resend with an early conflict.
     EarlyConflict = "early-conflict-to-resend",
-    /// A vote is answered before it is flushed.
+    /// A vote is granted before it is synced.
     VoteUnsynced = "vote-not-synced",
     /// The log is purged beyond what the snapshot holds.
     EarlyPurge = "early-purge",
-    /// The age of a read counts from the answer of the `ReadIndex`.
+    /// The age of a read is measured from the `ReadIndex` response instead of the request.
     GraceFromReceipt = "grace-from-receipt",
-    /// A heartbeat is answered without asking Raft which leader it knows.
+    /// A heartbeat is acknowledged without checking which leader Raft knows.
     HeartbeatUnasked = "heartbeat-answered-unasked",
     /// A late response to an append counts as the response to a newer heartbeat, and so confirms a read.
     ConfirmedByAppends = "read-confirmed-by-appends",
 }
 
 impl Mutant {
-    /// Whether this process carries the bug.
+    /// Returns whether this bug is enabled in the current process.
     #[cfg(not(feature = "mutants"))]
     #[must_use]
     #[inline(always)]
-    #[expect(clippy::inline_always, reason = "no trace of a mutant is left in what people run")]
+    #[expect(clippy::inline_always, reason = "release builds must contain no trace of a mutant")]
     pub const fn lives(self) -> bool {
         false
     }
 
-    /// Whether this process carries the bug.
+    /// Returns whether this bug is enabled in the current process.
     #[cfg(feature = "mutants")]
     #[must_use]
     pub fn lives(self) -> bool {

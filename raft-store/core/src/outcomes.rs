@@ -1,4 +1,4 @@
-//! Remembered outcomes of attempts: one stored record for each log entry, and a map from attempt to log index in memory
+//! Recorded outcomes of attempts: one stored record per log entry, and an in-memory map from attempt to log index
 //! (store.md 8).
 
 use std::collections::{HashMap, VecDeque};
@@ -12,7 +12,8 @@ use crate::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
 use crate::read::Abort;
 use crate::wire::OutcomeRecord;
 
-/// The outcomes of attempts, and the index of each. They follow from the log alone, so all replicas have the same.
+/// The outcomes of attempts, with the log index of each. They are derived only from the log, so they are the same on
+/// all replicas.
 #[derive(Default)]
 pub struct Outcomes {
     by_attempt: HashMap<AttemptId, Revision>,
@@ -35,26 +36,26 @@ impl Outcomes {
         Ok(out)
     }
 
-    /// How many outcomes are remembered.
+    /// Returns the number of recorded outcomes.
     #[must_use]
     pub fn len(&self) -> usize {
         self.in_order.len()
     }
 
-    /// Whether no outcome is remembered.
+    /// Returns whether no outcome is recorded.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.in_order.is_empty()
     }
 
-    /// The outcome of an attempt, if it is remembered.
+    /// Returns the outcome of an attempt, if it is recorded.
     ///
     /// # Errors
     /// When its record cannot be read.
     pub fn get(&self, attempt: AttemptId, kv: &dyn ReadKv) -> Result<Option<Applied>, Abort> {
         let Some(index) = self.by_attempt.get(&attempt).copied() else { return Ok(None) };
         let value = kv.get(Keyspace::Outcomes, &index.0.to_be_bytes())?;
-        let record = decode(&value.ok_or_else(|| Abort::corrupt("outcome is gone"))?)?;
+        let record = decode(&value.ok_or_else(|| Abort::corrupt("outcome record is missing"))?)?;
         let verdict = Verdict::decode(record.verdict, record.conflict)?;
         let stamp = Timestamp(record.stamp_ms);
         Ok(Some(Applied { attempt, verdict, index, stamp, duplicate: false }))
@@ -79,8 +80,8 @@ impl Outcomes {
         self.in_order.push_back((index, stamp, attempt));
     }
 
-    /// Forgets the [`OUTCOME_PURGE_STEP`] oldest outcomes, as one range of indexes, once all of them are more than
-    /// [`OUTCOME_RETENTION_MS`] behind cluster time. Stamps never decrease, so the oldest come first.
+    /// Purges the [`OUTCOME_PURGE_STEP`] oldest outcomes with one range deletion, once all of them are more than
+    /// [`OUTCOME_RETENTION_MS`] behind cluster time. Timestamps never decrease, so the oldest outcomes come first.
     pub(crate) fn purge(&mut self, clock: Timestamp, kv: &mut Overlay<'_>) {
         let Some((last, stamp, _)) = self.in_order.get(OUTCOME_PURGE_STEP - 1).copied() else { return };
         if stamp.0.saturating_add(OUTCOME_RETENTION_MS) >= clock.0 {

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::kv::{Batch, Keyspace, KvError, Pair, ReadKv, Write};
 
-/// A snapshot with the writes of a batch on top of it, so that entries of one batch see each other.
+/// A snapshot with a batch's writes on top of it, so that each entry in the batch sees the earlier ones.
 pub struct Overlay<'a> {
     base: &'a dyn ReadKv,
     state: HashMap<Vec<u8>, Option<Vec<u8>>>,
@@ -13,7 +13,7 @@ pub struct Overlay<'a> {
 }
 
 impl<'a> Overlay<'a> {
-    /// An overlay without writes.
+    /// Creates an overlay without writes.
     #[must_use]
     pub fn new(base: &'a dyn ReadKv) -> Self {
         Self { base, state: HashMap::new(), outcomes: HashMap::new(), batch: Batch::default() }
@@ -33,7 +33,7 @@ impl<'a> Overlay<'a> {
         self.batch.writes.push(write);
     }
 
-    /// Everything written.
+    /// Returns all writes as a batch.
     #[must_use]
     pub fn into_batch(self) -> Batch {
         self.batch

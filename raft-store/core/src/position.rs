@@ -4,15 +4,15 @@ use crate::ids::{Level, Revision, Timestamp};
 use crate::kv::{Batch, Keyspace, ReadKv, Write};
 use crate::read::Abort;
 
-/// The key of its record: `position` among the meta records (see [`crate::layout`]).
+/// The key of the position record: the meta record `position` (see [`crate::layout`]).
 pub const POSITION: [u8; 9] = *b"\0position";
 
-/// How far a state was applied, and what time and level it has. Read from the same snapshot as the records.
+/// The last applied index, cluster time and cluster level of a state. Read from the same snapshot as the records.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Position {
     /// The last applied index.
     pub applied: Revision,
-    /// Cluster time: the greatest stamp so far.
+    /// Cluster time: the highest entry timestamp so far.
     pub clock: Timestamp,
     /// The cluster level.
     pub level: Level,
@@ -38,13 +38,13 @@ impl Position {
         })
     }
 
-    /// The applied index in a stored position record; `None` if the bytes are not such a record.
+    /// Returns the applied index in a stored position record; `None` if the bytes are not such a record.
     #[must_use]
     pub fn applied_in(record: &[u8]) -> Option<Revision> {
         record.first_chunk::<8>().map(|bytes| Revision(u64::from_be_bytes(*bytes)))
     }
 
-    /// The applied index after a batch, if the batch writes a position.
+    /// Returns the applied index after a batch, if the batch writes a position.
     #[must_use]
     pub fn after(batch: &Batch) -> Option<Revision> {
         batch.writes.iter().rev().find_map(|write| match write {
@@ -53,7 +53,7 @@ impl Position {
         })
     }
 
-    /// The write that records this position.
+    /// Returns the write that stores this position.
     #[must_use]
     pub fn write(&self) -> Write {
         let mut bytes = self.applied.0.to_be_bytes().to_vec();

@@ -1,4 +1,4 @@
-//! Reading, as domain functions see it.
+//! The read interface for domain functions.
 
 use zeroize::Zeroizing;
 
@@ -8,24 +8,25 @@ use crate::seal::{SealError, Sealed};
 use crate::table::{Marker, Set, Stored, Table, Unique};
 use crate::view::View;
 
-/// Why an evaluation cannot go on. Opaque: domain code only passes it on with `?`.
+/// An error that aborts an evaluation. It is opaque: domain code only propagates it with `?`.
 #[derive(Debug, thiserror::Error)]
 #[error(transparent)]
 pub struct Abort(#[from] pub(crate) Cause);
 
-/// Why the caller is not allowed to do it. This is an answer, not a failure, and as linearizable as any other.
+/// The reason the caller is not authorized. A denial is a result, not a failure, and is as linearizable as any other
+/// result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Denied {
     /// The caller's session or token is no longer valid.
-    #[error("what was shown does not count any more")]
+    #[error("the session or token is no longer valid")]
     Ended,
     /// The session or token is valid, but lacks this permission.
     #[error("needs {0}")]
     Needs(&'static str),
-    /// It is about somebody or something with more rights than the caller has.
-    #[error("needs at least the rights of whom or what it is about")]
+    /// The target has more permissions than the caller.
+    #[error("needs at least the permissions of the target")]
     Outranked,
-    /// The caller has the permission, but may use it only after a stronger authentication.
+    /// The caller has the permission, but may use it only after stronger authentication.
     #[error("needs a sign-in with a second factor")]
     StepUpRequired,
 }
@@ -43,20 +44,20 @@ pub(crate) enum Cause {
     TooLarge,
     #[error("{0} needs a higher cluster level")]
     Level(&'static str),
-    #[error("the index {0} is still being filled")]
+    #[error("the index {0} is still being backfilled")]
     Filling(&'static str),
     #[error(transparent)]
     Denied(Denied),
 }
 
 impl Abort {
-    /// Stored bytes are malformed. `what` names them.
+    /// Creates an error for malformed stored data. `what` identifies the data.
     #[must_use]
     pub fn corrupt(what: &str) -> Self {
         Self(Cause::Corrupt(what.to_owned()))
     }
 
-    /// The caller is not allowed to do it: nothing is written, and the call ends with [`StoreError::Denied`].
+    /// Creates an error that denies access: nothing is written, and the call fails with [`StoreError::Denied`].
     ///
     /// [`StoreError::Denied`]: crate::StoreError::Denied
     #[must_use]
@@ -64,7 +65,7 @@ impl Abort {
         Self(Cause::Denied(why))
     }
 
-    /// Why the caller is not allowed to do it, if this is a denial.
+    /// Returns the reason for the denial, if this is one.
     #[must_use]
     pub const fn denial(&self) -> Option<Denied> {
         match self.0 {
@@ -73,13 +74,13 @@ impl Abort {
         }
     }
 
-    /// Whether this node lacks the cluster key.
+    /// Returns whether the cause is that this node lacks the cluster key.
     #[must_use]
     pub const fn is_sealed(&self) -> bool {
         matches!(self.0, Cause::Seal(SealError::NodeSealed))
     }
 
-    /// The table or index that needs a higher cluster level, if that is the cause.
+    /// Returns the table or index that needs a higher cluster level, if that is the cause.
     #[must_use]
     pub const fn needs_level(&self) -> Option<&'static str> {
         match self.0 {
@@ -88,13 +89,13 @@ impl Abort {
         }
     }
 
-    /// Whether an index that was read is still being filled, so that it can be read later.
+    /// Returns whether the cause is an index that is still being backfilled. The read can be retried later.
     #[must_use]
     pub const fn is_filling(&self) -> bool {
         matches!(self.0, Cause::Filling(_))
     }
 
-    /// Whether the transaction broke a limit of [`crate::limits`].
+    /// Returns whether the transaction exceeded a limit in [`crate::limits`].
     #[must_use]
     pub const fn is_too_large(&self) -> bool {
         matches!(self.0, Cause::TooLarge)
@@ -116,60 +117,62 @@ impl From<SealError> for Abort {
 /// Read access for domain functions: [`Tx`](crate::Tx) guards what it reads, [`View`] does not. Expired
 /// records read as absent.
 pub trait Read {
-    /// The record at `key`.
+    /// Returns the record at `key`.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort>;
 
-    /// The record with this unique index key.
+    /// Returns the record with this unique index key.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn find<U: Unique>(&self, key: &U::Key) -> Result<Option<Stored<U::Of>>, Abort>;
 
-    /// Every record of a declared set, in the order of the table's key or of the index through which the set is read.
+    /// Returns every record of a declared set, ordered by the table's key or by the index through which the set is
+    /// read.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn all<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Stored<S::Of>>, Abort>;
 
-    /// An upper bound of how many records [`all`](Self::all) would find, without reading them. It includes expired
-    /// records that are not swept yet, and may include records that this transaction deleted.
+    /// Returns an upper bound on the number of records that [`all`](Self::all) would return, without reading them. It
+    /// includes expired records that are not swept yet, and may include records that this transaction deleted.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn count_bound<S: Set>(&self, of: &S::Prefix) -> Result<usize, Abort>;
 
-    /// When a declared set last gained, lost or changed a record; `None`: never. Expired records leave it when they
-    /// are swept.
+    /// Returns the revision at which a record of a declared set was last added, removed or changed; `None` if never.
+    /// Expired records leave the set when they are swept.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn epoch<S: Set>(&self, of: &S::Prefix) -> Result<Option<Revision>, Abort>;
 
-    /// When a marker was last touched; [`Revision::UNCOMMITTED`] if that was in the current transaction.
+    /// Returns the revision at which a marker was last touched; [`Revision::UNCOMMITTED`] if that was in the current
+    /// transaction.
     ///
     /// # Errors
-    /// When storage fails; pass it on.
+    /// When storage fails.
     fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, Abort>;
 
-    /// Opens a sealed field of the record of `T` at `key`.
+    /// Decrypts a sealed field of the record of `T` at `key`.
     ///
     /// # Errors
-    /// When the node is sealed or the ciphertext is not this record's; pass it on.
+    /// When the node is sealed or the ciphertext does not belong to this record.
     fn open<T: Table>(&self, key: &T::Key, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, Abort>;
 
-    /// Cluster time of this evaluation.
+    /// Returns the cluster time of this evaluation.
     fn now(&self) -> Timestamp;
 
-    /// The index up to which the view was applied.
+    /// Returns the last log index applied in the view.
     fn revision(&self) -> Revision;
 
-    /// The cluster level in the view.
+    /// Returns the cluster level in the view.
     fn level(&self) -> Level;
 
-    /// The underlying snapshot, for scans and for more reads than a transaction can guard. It does not show a transaction's own
-    /// writes, and a decision that rests on it needs another guard.
+    /// Returns the underlying snapshot, for scans and for more reads than a transaction can guard. It does not show the
+    /// transaction's own writes, and a decision based on it needs another guard.
     fn unguarded(&self) -> &View<'_>;
 }

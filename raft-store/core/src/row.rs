@@ -1,13 +1,13 @@
-//! Record fields: tolerant in both directions.
+//! Encoding of record fields, with forward and backward compatibility.
 
 use prost::Message;
 
-/// The fields of a record as tagged bytes. A record written by a newer version keeps, through a rewrite by an older
-/// one, the top-level fields that the older one does not know.
+/// The fields of a record, encoded as tagged bytes. When an older version rewrites a record from a newer version, the
+/// top-level fields that it does not know are preserved.
 pub trait Row: Sized + Clone {
-    /// The fields as bytes.
+    /// Encodes the fields.
     fn encode_fields(&self) -> Vec<u8>;
-    /// The fields from bytes; unknown ones are skipped.
+    /// Decodes the fields, skipping unknown ones.
     ///
     /// # Errors
     /// When the bytes are not tagged fields.
@@ -24,8 +24,8 @@ impl<M: Message + Default + Clone> Row for M {
     }
 }
 
-/// `new`, preceded by those top-level fields of `old` that `R` does not know. The store does this for records; call it for
-/// what is encoded within one.
+/// Returns `new`, preceded by the top-level fields of `old` that `R` does not know. The store does this for records;
+/// call it yourself for messages encoded inside a record.
 #[must_use]
 pub fn keep_unknown<R: Row>(old: &[u8], new: Vec<u8>) -> Vec<u8> {
     if R::decode_fields(old).is_ok_and(|row| row.encode_fields() == old) {
@@ -44,7 +44,7 @@ pub fn keep_unknown<R: Row>(old: &[u8], new: Vec<u8>) -> Vec<u8> {
     out
 }
 
-/// Length of the first tagged field, tag included.
+/// Returns the length of the first tagged field, including its tag.
 fn field_length(bytes: &[u8]) -> Option<usize> {
     let mut cursor = bytes;
     let tag = prost::encoding::decode_varint(&mut cursor).ok()?;

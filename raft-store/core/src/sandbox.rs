@@ -12,20 +12,20 @@ use crate::store::TxDecision;
 use crate::tx::Tx;
 use crate::view::View;
 
-/// A private copy of the state in which each transaction sees the earlier ones. Its clock stands still.
+/// A private copy of the state in which each transaction sees the earlier ones. Its clock does not advance.
 pub struct Sandbox<'a> {
     base: &'a View<'a>,
     writes: BTreeMap<(Keyspace, Vec<u8>), Option<Vec<u8>>>,
 }
 
 impl<'a> Sandbox<'a> {
-    /// Starts from a snapshot.
+    /// Creates a sandbox on top of a snapshot.
     #[must_use]
     pub const fn new(base: &'a View<'a>) -> Self {
         Self { base, writes: BTreeMap::new() }
     }
 
-    /// The state after the transactions so far.
+    /// Returns a view of the state after the transactions so far.
     ///
     /// # Errors
     /// When storage fails.

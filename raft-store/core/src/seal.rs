@@ -1,4 +1,4 @@
-//! Sealed fields: ciphertext in the record, its physical key as associated data (store.md 22).
+//! Sealed fields: the record holds the ciphertext, and its physical key is the associated data (store.md 22).
 
 use zeroize::Zeroizing;
 
@@ -6,18 +6,18 @@ use zeroize::Zeroizing;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sealed(pub Vec<u8>);
 
-/// Why a field could not be sealed or opened.
+/// An error from sealing or opening a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
     /// This node does not hold the cluster key.
     #[error("this node is sealed")]
     NodeSealed,
-    /// The ciphertext is not of this record, or was changed.
-    #[error("sealed field does not open")]
+    /// The ciphertext belongs to another record, or was modified.
+    #[error("sealed field cannot be decrypted")]
     Forged,
 }
 
-/// Seals and opens under the replicated keyring. Each call of `seal` draws a fresh nonce.
+/// Seals and opens fields with the replicated keyring. Each call to `seal` generates a fresh nonce.
 pub trait Sealer: Send + Sync {
     /// Seals `plain` for the record at `record`.
     ///
@@ -25,7 +25,7 @@ pub trait Sealer: Send + Sync {
     /// [`SealError::NodeSealed`].
     fn seal(&self, record: &[u8], plain: &[u8]) -> Result<Sealed, SealError>;
 
-    /// Opens what was sealed for the record at `record`.
+    /// Decrypts a value that was sealed for the record at `record`.
     ///
     /// # Errors
     /// See [`SealError`].

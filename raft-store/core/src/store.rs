@@ -1,4 +1,4 @@
-//! The handle that protocols hold.
+//! The store handle that protocol code uses.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -11,42 +11,42 @@ use crate::read::{Abort, Denied};
 use crate::tx::{Evaluated, Tx};
 use crate::view::View;
 
-/// A request, as the store needs to know it.
+/// The context of a request to the store.
 #[derive(Clone, Debug)]
 pub struct Request {
-    /// For this node's logs; never sent to other nodes.
+    /// The request ID, for this node's logs. Never sent to other nodes.
     pub id: String,
-    /// How long the caller waits at most, counted from the call.
+    /// The longest the caller waits, measured from the call.
     pub within: Duration,
 }
 
 impl Request {
-    /// A request with the default deadline.
+    /// Creates a request with the default deadline.
     #[must_use]
     pub fn new(id: impl Into<String>) -> Self {
         Self { id: id.into(), within: DEFAULT_DEADLINE }
     }
 }
 
-/// How a transaction's closure ends.
+/// Whether a transaction's closure commits its writes, together with its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TxDecision<A> {
-    /// The writes happen; the answer may still be a refusal.
+    /// The writes are committed. The result can still be a rejection.
     Commit(A),
     /// Nothing is written.
     NoWrite(A),
 }
 
 impl<A> TxDecision<A> {
-    /// The answer of one step of a larger transaction. The step's writes take effect only if the whole closure ends
-    /// with a commit.
+    /// Returns the result of one step of a larger transaction. The step's writes take effect only if the whole closure
+    /// commits.
     pub fn into_inner(self) -> A {
         match self {
             Self::Commit(answer) | Self::NoWrite(answer) => answer,
         }
     }
 
-    /// The same decision with another answer.
+    /// Maps the result and keeps the decision.
     pub fn map<B>(self, f: impl FnOnce(A) -> B) -> TxDecision<B> {
         match self {
             Self::Commit(answer) => TxDecision::Commit(f(answer)),
@@ -58,62 +58,62 @@ impl<A> TxDecision<A> {
 /// How fresh a view must be (store.md 13, 14).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// Sees everything acknowledged anywhere before the call. Without a quorum: [`StoreError::NotDone`].
+    /// Sees everything acknowledged on any node before the call. Fails with [`StoreError::NotDone`] without a quorum.
     Linearizable,
     /// Sees at least this revision.
     AtLeast(Revision),
-    /// This replica's state as it is.
+    /// Sees this replica's current state.
     Local,
-    /// Linearizable while a quorum answers. Without a quorum: local state, for at most `grace` after the last sign of
-    /// one.
+    /// Linearizable while a quorum responds. Without a quorum, serves local state for at most `grace` after the last
+    /// contact with one.
     Issuing {
-        /// The realm's grace; zero: none.
+        /// The realm's grace period; zero for none.
         grace: Duration,
     },
 }
 
-/// An answer, with the revision and the age of the state behind it.
+/// A closure's result, with the revision and age of the state it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Done<A> {
-    /// What the closure answered.
+    /// The value that the closure returned.
     pub answer: A,
     /// The revision of the commit, or of the view if nothing was written.
     pub revision: Revision,
-    /// How long ago the state is known to have been current; zero for linearizable answers and commits.
+    /// How long ago the state was last known to be current; zero for linearizable reads and for commits.
     pub age: Duration,
 }
 
-/// Why there is no answer.
+/// An error from a transaction or read.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
-    /// Certainly nothing happened; try again after this long.
-    #[error("not done, nothing happened")]
+    /// The request definitely had no effect and can be retried.
+    #[error("store temporarily unavailable, nothing happened")]
     NotDone {
-        /// When to try again.
+        /// How long to wait before retrying.
         retry: Duration,
     },
-    /// It may have happened, or may still happen. Never report it as failed.
+    /// The transaction may have been committed, or may still be. Never report it as failed.
     #[error("outcome of attempt {attempt} is unknown")]
     Unknown {
-        /// The attempt.
+        /// The attempt whose outcome is unknown.
         attempt: AttemptId,
     },
-    /// Other transactions changed what it read, at every attempt; nothing happened.
+    /// Every attempt conflicted with other transactions; nothing was written.
     #[error("contended, nothing happened")]
     Contended,
-    /// No room; nothing happened.
+    /// The disk is full; nothing was written.
     #[error("storage is full, nothing happened")]
     Full,
-    /// It needs a higher cluster level; nothing happened.
+    /// The request needs a higher cluster level; nothing was written.
     #[error("{0} needs a higher cluster level: run `woadctl upgrade finalise`")]
     Level(&'static str),
-    /// The caller is not allowed to do it; nothing happened.
+    /// The caller is not authorized; nothing was written.
     #[error("denied: {0}")]
     Denied(Denied),
-    /// The transaction breaks a limit; nothing happened.
+    /// The transaction exceeds a limit; nothing was written.
     #[error("transaction too large")]
     TooLarge,
-    /// This node holds no cluster key; nothing happened.
+    /// This node does not hold the cluster key; nothing was written.
     #[error("node is sealed")]
     Sealed,
     /// The node is stopping or its storage failed.
@@ -123,12 +123,12 @@ pub enum StoreError {
 
 /// A boxed future, for methods of trait objects.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
-/// A transaction's closure. [`Store`] keeps its answer, so that [`Backend`] needs no type parameter for it.
+/// A transaction's closure. [`Store`] keeps its result, so that [`Backend`] needs no type parameter for it.
 pub type TxFn<'a> = dyn FnMut(&mut Tx<'_>) -> Result<TxDecision<()>, Abort> + Send + 'a;
-/// A view's closure, without its answer, as in [`TxFn`].
+/// A view's closure. As with [`TxFn`], its result is kept separately.
 pub type ViewFn<'a> = dyn FnMut(&View<'_>) -> Result<(), Abort> + Send + 'a;
 
-/// The implementation behind a [`Store`]: the replicated store, or one in memory.
+/// The implementation behind a [`Store`]: replicated or in-memory.
 pub trait Backend: Send + Sync {
     /// See [`Store::transact`].
     fn transact<'a>(&'a self, cx: &'a Request, f: &'a mut TxFn<'_>) -> BoxFuture<'a, Result<Done<()>, StoreError>>;
@@ -147,9 +147,9 @@ pub trait Backend: Send + Sync {
 
 /// Called once the commit of a transaction's audit events is known, with the commit's revision.
 pub type AfterCommit = Box<dyn FnOnce(Revision) + Send>;
-/// Looks at a transaction that would add audit events, after each of its evaluations. Only what it returned last is run, and
-/// only when the commit is known: never for an attempt that failed, or whose outcome stays unknown. The caller of the
-/// transaction waits for both, so neither may wait for anything.
+/// Inspects a transaction that would add audit events, after each evaluation. Only the last callback returned is run,
+/// and only once the commit is known: never for an attempt that failed or whose outcome remains unknown. The
+/// transaction's caller waits for both the observer and the callback, so neither may block.
 pub type AuditObserver = dyn Fn(Evaluated<'_, '_>) -> AfterCommit + Send + Sync;
 
 /// A handle on the replicated state. Cheap to clone.
@@ -160,32 +160,34 @@ pub struct Store {
 }
 
 impl Store {
-    /// A handle on a backend.
+    /// Creates a handle for a backend.
     #[must_use]
     pub fn new(backend: Arc<dyn Backend>) -> Self {
         Self { backend, observer: None }
     }
 
-    /// The same with an observer of the audit events that are committed through it and its clones.
+    /// Sets an observer for the audit events committed through this handle and its clones.
     #[must_use]
     pub fn observed_by(self, observer: Option<Arc<AuditObserver>>) -> Self {
         Self { observer, ..self }
     }
 
-    /// The revision up to which this replica has applied the log; `None`: only a view tells. What a view at or above it has shown is
-    /// what a [`Freshness::Local`] one would show now, as long as no record has expired.
+    /// Returns the revision up to which this replica has applied the log; `None` if only a view can determine it.
+    /// Anything read from a view at or above this revision is what a [`Freshness::Local`] view would show now, as long
+    /// as no record has expired.
     #[must_use]
     pub fn applied(&self) -> Option<Revision> {
         self.backend.applied()
     }
 
-    /// Runs a transaction. The closure may run several times and must not have effects of its own.
+    /// Runs a transaction. The closure may run several times and must have no side effects.
     ///
-    /// A commit is on a quorum's disks and applied at this replica when this returns. An answer without a commit is
+    /// When this returns, a commit is durable on a quorum and applied on this replica. A result without a commit is
     /// linearizable.
     ///
     /// # Errors
-    /// [`StoreError::Unknown`] when the outcome could not be learnt in time; in every other error nothing happened.
+    /// [`StoreError::Unknown`] when the outcome could not be determined in time. After any other error, nothing was
+    /// written.
     pub async fn transact<A: Send>(
         &self,
         cx: &Request,
@@ -212,10 +214,10 @@ impl Store {
         Ok(Done { answer: answer?, revision: done.revision, age: done.age })
     }
 
-    /// Reads at the named freshness.
+    /// Reads with the given freshness.
     ///
     /// # Errors
-    /// [`StoreError::NotDone`] when the freshness cannot be had in time.
+    /// [`StoreError::NotDone`] when the freshness cannot be achieved in time.
     pub async fn view<A: Send>(
         &self,
         cx: &Request,
@@ -232,8 +234,7 @@ impl Store {
     }
 }
 
-/// Turns a denial from a failure into an answer, so that it is given only from a state as fresh as any other answer
-/// needs.
+/// Turns a denial from a failure into a result, so that it meets the same freshness requirement as any other result.
 fn or_denied<T>(evaluated: Result<T, Abort>) -> Result<Result<T, StoreError>, Abort> {
     match evaluated {
         Ok(value) => Ok(Ok(value)),

@@ -1,4 +1,4 @@
-//! The expiry sweep: finds expired records by the expiry index and removes them in bounded steps.
+//! The expiry sweep: finds expired records through the expiry index and removes them in bounded steps.
 
 use prost::Message;
 
@@ -10,12 +10,13 @@ use crate::limits::{MAX_ENTRY_BYTES, SWEEP_STEP};
 use crate::read::Abort;
 use crate::wire::{self, DeleteIf, mutation};
 
-/// The next step of the sweep: at most [`SWEEP_STEP`] expired records; `None` when nothing is expired.
+/// Builds the log entry for the next sweep step, which removes at most [`SWEEP_STEP`] expired records. Returns `None`
+/// if nothing has expired.
 ///
 /// The expiry of revocation and replay records already includes an allowance for clock skew.
 ///
 /// # Errors
-/// When storage fails, or a record of a table not in `tables` expires.
+/// When storage fails, or an expired record belongs to a table that is not in `tables`.
 pub fn step(
     kv: &dyn ReadKv,
     tables: &[Declared],
@@ -30,15 +31,15 @@ pub fn step(
     let mut bytes = 0;
     for (key, _) in kv.range(Keyspace::State, &from, &to, SWEEP_STEP)? {
         let row = key.get(9..).unwrap_or_default().to_vec();
-        // An expiry entry without a record must be an error: the sweep can't remove it, and would get stuck on it
-        // silently.
+        // An expiry entry without a record must be an error: the sweep cannot remove it and would silently get stuck on
+        // it.
         let orphan = || Abort::corrupt("expiry index without record");
         let value = kv.get(Keyspace::State, &row)?.ok_or_else(orphan)?;
         let parsed = RowValue::parse(&value)?;
         let expires = parsed.expires.filter(|at| layout::expiry_key(*at, &row) == key).ok_or_else(orphan)?;
         let table = layout::id_of(&row).unwrap_or_default();
         let known = tables.iter().find(|known| known.id.0 == table);
-        let known = known.ok_or_else(|| Abort::corrupt("an unknown table expires"))?;
+        let known = known.ok_or_else(|| Abort::corrupt("expired record of an unknown table"))?;
         let gone = wire::Mutation {
             kind: Some(mutation::Kind::DeleteIf(DeleteIf {
                 revision: parsed.revision.0,
@@ -65,7 +66,7 @@ pub fn step(
     }))
 }
 
-/// How far the oldest expired record is behind `now`, in ms; zero when none is.
+/// Returns how long before `now` the oldest expired record expired, in ms; zero if there is none.
 ///
 /// # Errors
 /// When storage fails.

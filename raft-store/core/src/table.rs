@@ -1,4 +1,4 @@
-//! Typed tables: declared once, next to the record.
+//! Typed tables, each declared once next to its record type.
 
 use std::fmt;
 
@@ -7,51 +7,51 @@ use crate::key::{Key, KeyWriter};
 use crate::layout;
 use crate::row::Row;
 
-/// A kind of record.
+/// A table of records of one type.
 pub trait Table: Sized + 'static {
-    /// Order-preserving; begins with the realm, except for the cluster's own tables.
+    /// The order-preserving primary key. It starts with the realm, except in the cluster's own tables.
     type Key: Key + fmt::Debug;
-    /// The fields.
+    /// The record's fields.
     type Row: Row;
     /// The indexes, as a tuple of [`Index`] types.
     type Indexes: IndexSet<Self>;
-    /// The declared sets, as a tuple of [`Set`] types: each put and delete touches their epochs.
+    /// The declared sets, as a tuple of [`Set`] types. Each put and delete touches their epochs.
     type Sets: SetList<Self>;
-    /// Never reused.
+    /// The table ID. Never reused.
     const ID: TableId;
-    /// For errors and metrics.
+    /// The table name, for errors and metrics.
     const NAME: &'static str;
-    /// The cluster level from which it may be written.
+    /// The cluster level from which the table may be written.
     const SINCE: Level = Level::FIRST;
-    /// Whether new records are accepted while the disk is nearly full. Only for tables whose records end something: a
-    /// revocation must never fail because the disk is full.
+    /// Whether new records are accepted while the disk is nearly full. Only for tables whose records revoke or
+    /// terminate something: a revocation must never fail because the disk is full.
     const WRITABLE_WHEN_DISK_FULL: bool = false;
-    /// When the record expires; `None`: never.
+    /// Returns when the record expires; `None` if never.
     fn expires(_row: &Self::Row) -> Option<Timestamp> {
         None
     }
 }
 
-/// A table whose records may be written without reading them: it has neither index nor set.
+/// A table whose records can be written without reading them first, because it has no indexes or sets.
 pub trait Blind: Table<Indexes = (), Sets = ()> {}
 
-/// A way to find records of a table by something else than their key.
+/// A secondary index on a table.
 pub trait Index: 'static {
-    /// The table.
+    /// The indexed table.
     type Of: Table;
     /// The key by which records are found.
     type Key: Key;
-    /// Never reused.
+    /// The index ID. Never reused.
     const ID: IndexId;
-    /// Named in [`Taken`].
+    /// The index name, reported in [`Taken`].
     const NAME: &'static str;
-    /// Whether two records may share a key.
+    /// Whether each key can belong to only one record.
     const UNIQUE: bool;
-    /// The cluster level from which the index is maintained. If it is above the table's level, a job enters the
-    /// existing records, and the index can't be read until that is done (see [`crate::fill`]); such an index may not be
-    /// unique.
+    /// The cluster level from which the index is maintained. If it is above the table's level, a job backfills the
+    /// existing records, and the index cannot be read until that has finished (see [`crate::fill`]). Such an index must
+    /// not be unique.
     const SINCE: Level = <Self::Of as Table>::SINCE;
-    /// The keys under which the index lists a record.
+    /// Returns the index keys of a record.
     fn keys(key: &<Self::Of as Table>::Key, row: &<Self::Of as Table>::Row) -> Vec<Self::Key>;
 }
 
@@ -61,57 +61,58 @@ pub trait Unique: Index {}
 /// How the records of a set are found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Through {
-    /// Under a prefix of the table's own key.
+    /// By a prefix of the table's primary key.
     Primary,
-    /// Under a prefix of this index.
+    /// By a prefix of this index's keys.
     Index(IndexId),
 }
 
-/// A set of records that transactions read whole, guarded by one epoch.
+/// A set of records that transactions read as a whole, guarded by one epoch.
 pub trait Set: 'static {
-    /// The table.
+    /// The table that holds the records.
     type Of: Table;
     /// The key of the set: a prefix of the records' keys, or of an index's keys.
     type Prefix: Key;
-    /// Never reused.
+    /// The set ID. Never reused.
     const ID: SetId;
-    /// How its records are found.
+    /// How the set's records are found.
     const THROUGH: Through;
     /// The cluster level from which its epoch is touched and the set may be read.
     const SINCE: Level = <Self::Of as Table>::SINCE;
-    /// The sets that a record belongs to.
+    /// Returns the keys of the sets that a record belongs to.
     fn prefixes(key: &<Self::Of as Table>::Key, row: &<Self::Of as Table>::Row) -> Vec<Self::Prefix>;
 }
 
-/// A marker: a record whose revision says that nothing issued before it counts (store.md 11).
+/// A not-before marker: a record whose revision invalidates everything issued before it (store.md 11).
 pub trait Marker: 'static {
-    /// What the marker applies to.
+    /// Identifies what the marker applies to.
     type Key: Key;
-    /// Never reused.
+    /// The marker ID. Never reused.
     const ID: MarkerId;
 }
 
-/// A record as read. Only the store assigns revisions: other crates get a record by reading it, or from [`Stored::uncommitted`].
+/// A record with its key and revision. Only the store assigns revisions: other crates get a record by reading it, or
+/// from [`Stored::uncommitted`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Stored<T: Table> {
-    /// Its key.
+    /// The primary key.
     pub key: T::Key,
-    /// Its fields.
+    /// The record's fields.
     pub row: T::Row,
     /// The revision at which it was last written; [`Revision::UNCOMMITTED`] if that was in the current transaction.
     pub revision: Revision,
 }
 
 impl<T: Table> Stored<T> {
-    /// A record that the current transaction has written, or a draft that is not stored at all.
+    /// Wraps a record that the current transaction has written, or a draft that is not stored at all.
     #[must_use]
     pub const fn uncommitted(key: T::Key, row: T::Row) -> Self {
         Self { key, row, revision: Revision::UNCOMMITTED }
     }
 }
 
-/// Why a write was refused: another record holds this key.
+/// A write was rejected because another record already has this key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("taken: {index}")]
 pub struct Taken {
@@ -122,9 +123,9 @@ pub struct Taken {
 /// An index entry of one record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IndexEntry {
-    /// Physical key.
+    /// The physical key.
     pub key: Vec<u8>,
-    /// Whether no other record may hold it.
+    /// Whether the key must belong to only this record.
     pub unique: bool,
     /// The index's name.
     pub name: &'static str,
@@ -132,9 +133,9 @@ pub struct IndexEntry {
 
 /// The indexes of a table.
 pub trait IndexSet<T: Table> {
-    /// Their ids.
+    /// The index IDs.
     const IDS: &'static [IndexId];
-    /// The cluster level from which one of them is maintained.
+    /// Returns the cluster level from which the given index is maintained.
     fn since(index: IndexId) -> Option<Level>;
     /// Appends the entries that a record has at a cluster level.
     fn entries(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<IndexEntry>);
@@ -142,19 +143,19 @@ pub trait IndexSet<T: Table> {
 
 /// The declared sets of a table.
 pub trait SetList<T: Table> {
-    /// Their ids.
+    /// The set IDs.
     const IDS: &'static [SetId];
     /// Appends the physical keys of the epochs that a write of this record touches at a cluster level.
     fn epochs(key: &T::Key, row: &T::Row, level: Level, out: &mut Vec<Vec<u8>>);
 }
 
-/// Whether `I` is in its table's list of indexes. Otherwise no entry of it would ever be written.
+/// Returns whether `I` is in its table's list of indexes. If it were not, its entries would never be written.
 pub(crate) const fn index_is_declared<I: Index>() -> bool {
     has_index(<<I::Of as Table>::Indexes as IndexSet<I::Of>>::IDS, I::ID)
 }
 
-/// Whether `S` is in its table's list of sets, and the index through which it is read in the list of indexes. Otherwise
-/// its epoch would not be touched, and reading the set would guard nothing.
+/// Returns whether `S` is in its table's list of sets, and the index through which it is read is in the list of
+/// indexes. Otherwise its epoch would not be touched, and reading the set would guard nothing.
 pub(crate) const fn set_is_declared<S: Set>() -> bool {
     let through = match S::THROUGH {
         Through::Primary => true,
@@ -177,8 +178,8 @@ const fn has_set(ids: &[SetId], id: SetId) -> bool {
     }
 }
 
-/// The physical key of a record's entry in an index. If the index is not unique, the record's own key follows the index
-/// key.
+/// Returns the physical key of a record's entry in an index. If the index is not unique, the record's primary key
+/// follows the index key.
 pub(crate) fn index_entry<I: Index>(found_by: &I::Key, record: &<I::Of as Table>::Key) -> Vec<u8> {
     let mut writer = KeyWriter::default();
     found_by.write(&mut writer);
@@ -196,7 +197,7 @@ pub(crate) fn entries_of<I: Index>(
 ) {
     const {
         let late = I::SINCE.0 > <I::Of as Table>::SINCE.0;
-        assert!(!(I::UNIQUE && late), "records of before may share a key: an index that comes later can't be unique");
+        assert!(!(I::UNIQUE && late), "an index added after its table cannot be unique: existing records may share a key");
     }
     if level < I::SINCE {
         return;

@@ -1,4 +1,4 @@
-//! A transaction under evaluation: guards what it reads, collects what it writes.
+//! A transaction under evaluation. It records guards for its reads and buffers its writes.
 
 mod evaluated;
 mod finish;
@@ -24,7 +24,7 @@ use crate::table::{Blind, IndexEntry, IndexSet, Marker, SetList, Stored, Table, 
 use crate::view::{Raw, View};
 use crate::wire;
 
-/// Everything that was read, each with its revision (`None`: absent).
+/// Every key that was read, with its revision (`None`: absent).
 #[derive(Default)]
 struct ReadSet {
     keys: BTreeMap<Vec<u8>, Option<Revision>>,
@@ -32,7 +32,7 @@ struct ReadSet {
     not_before: Option<Timestamp>,
 }
 
-/// A write of this transaction.
+/// A buffered write of this transaction.
 #[derive(Clone)]
 enum Pending {
     Put { fields: Vec<u8>, expires: Option<Timestamp> },
@@ -46,13 +46,13 @@ impl Pending {
     }
 }
 
-/// An existing record that is to be replaced or deleted.
+/// An existing record that is about to be replaced or deleted.
 struct Present {
     fields: Vec<u8>,
     live: bool,
 }
 
-/// See the module's documentation. Reads see this transaction's own writes.
+/// A transaction that records guards for its reads and buffers its writes. Reads see the transaction's own writes.
 pub struct Tx<'a> {
     view: View<'a>,
     reads: RefCell<ReadSet>,
@@ -82,7 +82,7 @@ impl<'a> Tx<'a> {
         }
     }
 
-    /// Whether a commit would change anything.
+    /// Returns whether a commit would change anything.
     #[must_use]
     pub fn has_written(&self) -> bool {
         let written = !self.rows.is_empty() || !self.index.is_empty() || !self.touched.is_empty();
@@ -97,7 +97,7 @@ impl<'a> Tx<'a> {
         self.reads.borrow_mut().keys.entry(key).or_insert(revision);
     }
 
-    /// Guards that at the commit the record is still live, or still expired, whichever it was when it was read.
+    /// Adds a guard that the record is still live, or still expired, at commit time, whichever it was when it was read.
     fn guard_time(&self, raw: &Raw) {
         let Some(at) = raw.expires.filter(|_| !Mutant::ReadThenWrite.lives()) else { return };
         let mut reads = self.reads.borrow_mut();
@@ -108,7 +108,7 @@ impl<'a> Tx<'a> {
         }
     }
 
-    /// Reads and guards a record of the view, expired or not, without this transaction's own writes.
+    /// Reads and guards a record from the view, expired or not, ignoring this transaction's own writes.
     fn base(&self, physical: &[u8]) -> Result<Option<Raw>, Abort> {
         let raw = self.view.raw(physical)?;
         self.guard(physical.to_vec(), raw.as_ref().map(|raw| raw.revision));
@@ -118,7 +118,7 @@ impl<'a> Tx<'a> {
         Ok(raw)
     }
 
-    /// Reads back what this transaction itself has written at a key.
+    /// Reads back this transaction's own write at a key.
     fn own<T: Table>(&self, pending: &Pending, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
         match pending {
             Pending::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
@@ -131,8 +131,8 @@ impl<'a> Tx<'a> {
     /// Creates a record.
     ///
     /// # Errors
-    /// Inner: [`Taken`] when the key or a unique index key is held by a live record; nothing is written then. Outer: an
-    /// [`Abort`], to be passed on with `?`.
+    /// The inner result is [`Taken`] when a live record has the same key or unique index key; nothing is written then.
+    /// The outer result is an [`Abort`], to be propagated with `?`.
     pub fn insert<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), Taken>, Abort> {
         if self.get::<T>(&key)?.is_some() {
             return Ok(Err(Taken { index: T::NAME }));
@@ -143,9 +143,9 @@ impl<'a> Tx<'a> {
     /// Creates or replaces a record, and updates its index entries and the epochs of its sets.
     ///
     /// # Errors
-    /// Inner: [`Taken`] when a unique index key is held by another live record; nothing is written then. Outer: an
-    /// [`Abort`], to be passed on with `?`.
-    #[allow(clippy::needless_pass_by_value, reason = "a record is given away when it is written")]
+    /// The inner result is [`Taken`] when another live record has the same unique index key; nothing is written then.
+    /// The outer result is an [`Abort`], to be propagated with `?`.
+    #[allow(clippy::needless_pass_by_value, reason = "writing a record consumes it")]
     pub fn put<T: Table>(&mut self, key: T::Key, row: T::Row) -> Result<Result<(), Taken>, Abort> {
         if self.level() < T::SINCE {
             return Err(Cause::Level(T::NAME).into());
@@ -186,7 +186,7 @@ impl<'a> Tx<'a> {
         self.touch_sets::<T>(&key, old_row.as_ref());
         self.touch_sets::<T>(&key, Some(&row));
         let mut fields = row.encode_fields();
-        // Fields that this version does not know are kept from a live record only: an expired one counts as absent.
+        // Fields unknown to this version are preserved only from a live record: an expired one counts as absent.
         if let Some(old) = old.filter(|old| old.live) {
             fields = keep_unknown::<T::Row>(&old.fields, fields);
         }
@@ -194,7 +194,7 @@ impl<'a> Tx<'a> {
         Ok(Ok(()))
     }
 
-    /// Writes a record without reading it. Only for tables without index or set.
+    /// Writes a record without reading it first. Only for tables without indexes or sets.
     ///
     /// # Errors
     /// An [`Abort`], to be passed on with `?`.
@@ -207,7 +207,7 @@ impl<'a> Tx<'a> {
         Ok(())
     }
 
-    /// Removes a record; says whether there was a live one.
+    /// Deletes a record. Returns whether a live record existed.
     ///
     /// # Errors
     /// An [`Abort`], to be passed on with `?`.
@@ -231,7 +231,7 @@ impl<'a> Tx<'a> {
     }
 
     /// Removes the events `from` to `through` of a chain, at most [`crate::audit::MAX_PRUNED`] of them. Does nothing
-    /// unless `from` is the oldest event left. `checkpoint` vouches for the head after `through`.
+    /// unless `from` is the oldest remaining event. `checkpoint` attests to the head after `through`.
     pub fn prune_audit(&mut self, chain: &Chain, from: u64, through: u64, checkpoint: Vec<u8>) {
         let chain = chain.name().to_owned();
         self.of_audit.push(wire::mutation::Kind::AuditPrune(wire::AuditPrune { chain, from, through, checkpoint }));
@@ -243,10 +243,10 @@ impl<'a> Tx<'a> {
         self.of_audit.push(wire::mutation::Kind::AuditErase(wire::AuditErase { chain, number }));
     }
 
-    /// Seals a field of the record of `T` at `key`, under a fresh nonce at every attempt.
+    /// Seals a field of the record of `T` at `key`, with a fresh nonce on every attempt.
     ///
     /// # Errors
-    /// When the node is sealed; pass it on.
+    /// When the node is sealed.
     pub fn seal<T: Table>(&self, key: &T::Key, plain: &[u8]) -> Result<Sealed, Abort> {
         Ok(self.view.sealer.seal(&layout::row_key(T::ID, &key.to_bytes()), plain)?)
     }
@@ -257,7 +257,7 @@ impl<'a> Tx<'a> {
         self.level = Some(level);
     }
 
-    /// The view's state, without this transaction's own writes. Reading it guards nothing.
+    /// Returns the view's state without this transaction's own writes. Reading it records no guards.
     pub(crate) fn kv(&self) -> &dyn ReadKv {
         self.view.kv
     }
@@ -270,7 +270,7 @@ impl<'a> Tx<'a> {
         Ok(())
     }
 
-    /// The value at a physical key as this transaction sees it, expired records included.
+    /// Returns the record at a physical key as this transaction sees it, including expired records.
     fn present(&self, physical: &[u8]) -> Result<Option<Present>, Abort> {
         let now = self.view.now();
         Ok(match self.rows.get(physical) {
@@ -282,7 +282,7 @@ impl<'a> Tx<'a> {
         })
     }
 
-    /// The typed key of the record that holds a unique index key, expired or not. Guards the index entry.
+    /// Returns the typed key of the record that owns a unique index key, expired or not. Guards the index entry.
     fn holder(&self, entry: &[u8]) -> Result<Option<Vec<u8>>, Abort> {
         if let Some(own) = self.index.get(entry) {
             return Ok(own.clone());

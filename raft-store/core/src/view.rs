@@ -1,4 +1,4 @@
-//! An unguarded, consistent look at the state.
+//! Consistent, unguarded reads of the state.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ pub struct View<'a> {
     position: Position,
 }
 
-/// A record as it is stored; it may have expired.
+/// A record as stored. It may have expired.
 pub(crate) struct Raw {
     pub(crate) revision: Revision,
     pub(crate) expires: Option<Timestamp>,
@@ -45,7 +45,7 @@ impl Raw {
 }
 
 impl<'a> View<'a> {
-    /// Opens a view. `now` is the cluster clock's reading, never a wall clock's.
+    /// Opens a view. `now` must come from the cluster clock, never from a wall clock.
     ///
     /// # Errors
     /// When the apply position cannot be read.
@@ -54,7 +54,7 @@ impl<'a> View<'a> {
         Ok(Self { kv, sealer, now: now.max(position.clock), position })
     }
 
-    /// The apply position of the snapshot, read from the snapshot itself.
+    /// Returns the apply position, which was read from the snapshot itself.
     #[must_use]
     pub const fn position(&self) -> Position {
         self.position
@@ -66,11 +66,11 @@ impl<'a> View<'a> {
         Ok(Some(Raw { revision: parsed.revision, expires: parsed.expires, fields: parsed.fields.to_vec() }))
     }
 
-    /// The stored records or index entries of a set, in key order.
+    /// Returns the stored records or index entries of a set, in key order.
     pub(crate) fn pairs_of_set<S: Set>(&self, of: &[u8]) -> Result<Vec<Pair>, Abort> {
         // Every write of a member touches the set's epoch, so a set without an epoch is empty. Reading the epoch is
-        // much cheaper than searching for a prefix. But a set that is newer than its table may hold records written
-        // before it had an epoch.
+        // much cheaper than a prefix scan. However, a set that is newer than its table may hold records written before
+        // it had an epoch.
         let is_as_old = S::SINCE.0 <= <S::Of as Table>::SINCE.0;
         if is_as_old && self.kv.get(Keyspace::State, &layout::epoch_key(S::ID, of))?.is_none() {
             return Ok(Vec::new());
@@ -82,8 +82,7 @@ impl<'a> View<'a> {
         Ok(self.kv.prefix(Keyspace::State, &prefix)?)
     }
 
-    /// The typed keys of the records in a set, without duplicates, in the order of the table's key or of the set's
-    /// index.
+    /// Returns the typed keys of a set's records without duplicates, ordered by the table's key or by the set's index.
     pub(crate) fn set_keys<S: Set>(&self, of: &S::Prefix) -> Result<Vec<Vec<u8>>, Abort> {
         let pairs = self.pairs_of_set::<S>(&of.to_bytes())?.into_iter();
         Ok(match S::THROUGH {
@@ -92,8 +91,8 @@ impl<'a> View<'a> {
         })
     }
 
-    /// At most `limit` live records of `T` whose key begins with `prefix`, after the key `after`. Unguarded: for
-    /// listings, not for decisions.
+    /// Returns at most `limit` live records of `T` whose key starts with `prefix` and follows the key `after`.
+    /// Unguarded: for listings, not for decisions.
     ///
     /// # Errors
     /// When storage fails.
@@ -133,7 +132,7 @@ impl<'a> View<'a> {
         Ok(out)
     }
 
-    /// Every live record under a prefix of an index, once, in the order of the index. Unguarded.
+    /// Returns every live record under an index prefix, each once, in index order. Unguarded.
     ///
     /// # Errors
     /// When storage fails.
@@ -148,9 +147,9 @@ impl<'a> View<'a> {
         Ok(out)
     }
 
-    /// At most `limit` live records under a prefix of an index, in index order. `after` is the last record already
-    /// read: its index key and its own key. A record with several index keys is listed once for each. Unguarded: for
-    /// listings.
+    /// Returns at most `limit` live records under an index prefix, in index order. `after` identifies the last record
+    /// already read by its index key and primary key. A record with several index keys is listed once for each.
+    /// Unguarded: for listings.
     ///
     /// # Errors
     /// When storage fails.
@@ -190,7 +189,7 @@ impl<'a> View<'a> {
         Ok(out)
     }
 
-    /// The number of index entries under a prefix, counted up to `limit`. Includes expired records that are not swept yet.
+    /// Counts the index entries under a prefix, up to `limit`. Includes expired records that are not swept yet.
     /// Unguarded.
     ///
     /// # Errors
@@ -202,18 +201,18 @@ impl<'a> View<'a> {
         Ok(self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?.len())
     }
 
-    /// The keys of the records of `T` that were written after `since`, up to this view, each once. `None`: unknown at
-    /// this replica. The caller must then read the table from this view, and can later ask from this view's revision on
-    /// (see [`crate::changed`]).
+    /// Returns the keys of the records of `T` that were written after `since`, up to this view, each once. Returns
+    /// `None` if this replica does not know them. The caller must then read the table from this view, and can later
+    /// query changes from this view's revision (see [`crate::changed`]).
     ///
     /// # Errors
-    /// When a key is not this table's.
+    /// When a key cannot be decoded as a key of this table.
     pub fn changed<T: Table>(&self, since: Revision) -> Result<Option<Vec<T::Key>>, Abort> {
         let keys = self.kv.changed(T::ID, since);
         keys.map(|keys| keys.iter().map(|key| T::Key::from_bytes(key)).collect()).transpose()
     }
 
-    /// At most `limit` keys under which a marker was touched and that begin with `prefix`. Unguarded.
+    /// Returns the keys of at most `limit` markers that start with `prefix`. Unguarded.
     ///
     /// # Errors
     /// When storage fails.
@@ -223,7 +222,8 @@ impl<'a> View<'a> {
         pairs.iter().map(|(key, _)| M::Key::from_bytes(layout::typed_part(key))).collect()
     }
 
-    /// At most `limit` markers whose keys begin with `prefix` and come after the bytes `after`, with their revisions. Unguarded.
+    /// Returns at most `limit` markers, with their revisions, whose keys start with `prefix` and follow the bytes
+    /// `after`. Unguarded.
     ///
     /// # Errors
     /// When storage fails.
@@ -240,7 +240,7 @@ impl<'a> View<'a> {
         pairs.iter().map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, revision(value)?))).collect()
     }
 
-    /// The number of records in a table, expired ones that were not swept yet included. Walks them all.
+    /// Counts the records of a table, including expired ones that are not swept yet. Scans the whole table.
     ///
     /// # Errors
     /// When storage fails.
@@ -248,7 +248,7 @@ impl<'a> View<'a> {
         Ok(self.kv.prefix(Keyspace::State, &layout::row_key(table, &[]))?.len())
     }
 
-    /// The head of an audit chain.
+    /// Returns the head of an audit chain.
     ///
     /// # Errors
     /// When storage fails.
@@ -256,7 +256,7 @@ impl<'a> View<'a> {
         self.kv.get(Keyspace::State, &audit::head_key(chain))?.map_or(Ok(Head::EMPTY), |bytes| Head::parse(&bytes))
     }
 
-    /// Where an audit chain begins.
+    /// Returns the base at which an audit chain starts.
     ///
     /// # Errors
     /// When storage fails.
@@ -264,7 +264,7 @@ impl<'a> View<'a> {
         self.kv.get(Keyspace::State, &audit::base_key(chain))?.map_or(Ok(Base::WHOLE), |bytes| Base::parse(&bytes))
     }
 
-    /// At most `limit` events of a chain from number `from` on.
+    /// Returns at most `limit` events of a chain, starting at number `from`.
     ///
     /// # Errors
     /// When storage fails.
@@ -277,7 +277,7 @@ impl<'a> View<'a> {
     }
 }
 
-/// Removes duplicates and keeps the first of each: a record may have several keys in an index.
+/// Removes duplicates, keeping the first occurrence. A record can have several keys in an index.
 pub(crate) fn distinct(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
     let mut seen = BTreeSet::new();
     keys.filter(|key| seen.insert(key.clone())).collect()

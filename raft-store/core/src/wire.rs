@@ -1,40 +1,40 @@
-//! The entry format: what stands in the log, on disk and on the wire. Golden bytes guard it.
+//! The format of a log entry, on disk and on the wire. Golden files protect it against changes.
 
 use prost::{Message, Oneof};
 
 /// An evaluated transaction.
 #[derive(Clone, PartialEq, Message)]
 pub struct Entry {
-    /// The attempt, 16 bytes.
+    /// The attempt ID, 16 bytes.
     #[prost(bytes = "vec", tag = "1")]
     pub attempt: Vec<u8>,
-    /// Cluster time in ms after which it must not take effect.
+    /// The cluster time, in ms, after which the entry must not take effect.
     #[prost(uint64, tag = "2")]
     pub deadline_ms: u64,
-    /// The cluster level its view had.
+    /// The cluster level of the transaction's view.
     #[prost(uint32, tag = "3")]
     pub level: u32,
-    /// Its guards.
+    /// The conditions that apply checks.
     #[prost(message, repeated, tag = "4")]
     pub guards: Vec<Guard>,
-    /// Its mutations.
+    /// The writes.
     #[prost(message, repeated, tag = "5")]
     pub mutations: Vec<Mutation>,
-    /// Its audit events.
+    /// The audit events to append.
     #[prost(message, repeated, tag = "6")]
     pub audit: Vec<AuditEvent>,
-    /// Leader's stamp: cluster time in ms. Set by the leader just before it appends.
+    /// The entry's timestamp: cluster time in ms. Set by the leader just before it appends the entry.
     #[prost(uint64, tag = "14")]
     pub stamp_ms: u64,
-    /// The node it came from, from that node's certificate. Set by the leader.
+    /// The originating node, taken from that node's certificate. Set by the leader.
     #[prost(uint64, tag = "15")]
     pub origin: u64,
 }
 
-/// A condition that must hold at apply.
+/// A condition that must hold when the entry is applied.
 #[derive(Clone, PartialEq, Message)]
 pub struct Guard {
-    /// Which. Unset: written by a newer version, which stops the node.
+    /// The condition. Unset if a newer version wrote it, which stops the node.
     #[prost(oneof = "guard::Kind", tags = "1, 2, 3, 4")]
     pub kind: Option<guard::Kind>,
 }
@@ -43,7 +43,7 @@ pub struct Guard {
 pub mod guard {
     use super::Oneof;
 
-    /// See [`super::Guard`].
+    /// The condition that a [`super::Guard`] checks.
     #[derive(Clone, PartialEq, Oneof)]
     pub enum Kind {
         /// The value at the key has this revision.
@@ -52,10 +52,10 @@ pub mod guard {
         /// There is no value at the key.
         #[prost(bytes = "vec", tag = "2")]
         Absent(Vec<u8>),
-        /// The stamp is before this cluster time, ms.
+        /// The entry's timestamp is before this cluster time, in ms.
         #[prost(uint64, tag = "3")]
         Before(u64),
-        /// The stamp is not before this cluster time, ms.
+        /// The entry's timestamp is not before this cluster time, in ms.
         #[prost(uint64, tag = "4")]
         NotBefore(u64),
     }
@@ -64,10 +64,10 @@ pub mod guard {
 /// A key at a revision.
 #[derive(Clone, PartialEq, Message)]
 pub struct At {
-    /// Physical key.
+    /// The physical key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,
-    /// Its revision.
+    /// The revision of the value at the key.
     #[prost(uint64, tag = "2")]
     pub revision: u64,
 }
@@ -75,7 +75,7 @@ pub struct At {
 /// A write.
 #[derive(Clone, PartialEq, Message)]
 pub struct Mutation {
-    /// Which. Unset: written by a newer version, which stops the node.
+    /// The change. Unset if a newer version wrote it, which stops the node.
     #[prost(oneof = "mutation::Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
     pub kind: Option<mutation::Kind>,
 }
@@ -84,37 +84,37 @@ pub struct Mutation {
 pub mod mutation {
     use super::Oneof;
 
-    /// See [`super::Mutation`].
+    /// The change that a [`super::Mutation`] makes.
     #[derive(Clone, PartialEq, Oneof)]
     pub enum Kind {
-        /// Write a record.
+        /// Writes a record.
         #[prost(message, tag = "1")]
         Put(super::Put),
-        /// Remove a record; nothing happens when there is none.
+        /// Removes a record, if it exists.
         #[prost(bytes = "vec", tag = "2")]
         Delete(Vec<u8>),
-        /// Write an index entry.
+        /// Writes an index entry.
         #[prost(message, tag = "3")]
         IndexPut(super::IndexPut),
-        /// Remove an index entry.
+        /// Removes an index entry.
         #[prost(bytes = "vec", tag = "4")]
         IndexDelete(Vec<u8>),
-        /// Set the revision of an epoch or marker.
+        /// Sets the revision of an epoch or marker.
         #[prost(bytes = "vec", tag = "5")]
         Touch(Vec<u8>),
-        /// Remove an expired record, if it is still the same.
+        /// Removes an expired record, if it is unchanged.
         #[prost(message, tag = "6")]
         DeleteIf(super::DeleteIf),
-        /// Raise the cluster level.
+        /// Raises the cluster level.
         #[prost(uint32, tag = "7")]
         Level(u32),
-        /// Remove the oldest events of an audit chain.
+        /// Removes the oldest events of an audit chain.
         #[prost(message, tag = "8")]
         AuditPrune(super::AuditPrune),
-        /// Remove the body of an audit event.
+        /// Removes the body of an audit event.
         #[prost(message, tag = "9")]
         AuditErase(super::AuditErase),
-        /// Remove an epoch or a marker. Written from level [`PEOPLE`](crate::Level::PEOPLE) on.
+        /// Removes an epoch or a marker. Written from level [`PEOPLE`](crate::Level::PEOPLE) on.
         #[prost(bytes = "vec", tag = "10")]
         Forget(Vec<u8>),
     }
@@ -123,13 +123,13 @@ pub mod mutation {
 /// A record to write.
 #[derive(Clone, PartialEq, Message)]
 pub struct Put {
-    /// Physical key.
+    /// The physical key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,
-    /// Encoded fields.
+    /// The encoded fields.
     #[prost(bytes = "vec", tag = "2")]
     pub fields: Vec<u8>,
-    /// When it ceases to be, cluster time in ms; zero: never.
+    /// When the record expires, as cluster time in ms; zero for never.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
 }
@@ -137,7 +137,7 @@ pub struct Put {
 /// An index entry to write.
 #[derive(Clone, PartialEq, Message)]
 pub struct IndexPut {
-    /// Physical key.
+    /// The physical key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,
     /// The record's typed key.
@@ -145,72 +145,72 @@ pub struct IndexPut {
     pub of: Vec<u8>,
 }
 
-/// An expired record to remove, all or nothing.
+/// An expired record to remove atomically with its index entries.
 #[derive(Clone, PartialEq, Message)]
 pub struct DeleteIf {
-    /// Physical key.
+    /// The physical key.
     #[prost(bytes = "vec", tag = "1")]
     pub key: Vec<u8>,
-    /// Skipped when the record has another revision.
+    /// The deletion is skipped if the record has a different revision.
     #[prost(uint64, tag = "2")]
     pub revision: u64,
-    /// Skipped when the stamp is earlier than this, ms.
+    /// The deletion is skipped if the entry's timestamp is earlier than this, in ms.
     #[prost(uint64, tag = "3")]
     pub not_before_ms: u64,
-    /// Its index entries.
+    /// The record's index entries.
     #[prost(bytes = "vec", repeated, tag = "4")]
     pub index_entries: Vec<Vec<u8>>,
 }
 
-/// Events to remove from the tail of a chain. Nothing happens unless `from` is the first that is left.
+/// The oldest events of a chain, to be removed. Nothing happens unless `from` is the oldest remaining event.
 #[derive(Clone, PartialEq, Message)]
 pub struct AuditPrune {
-    /// The chain.
+    /// The name of the chain.
     #[prost(string, tag = "1")]
     pub chain: String,
-    /// The first to go.
+    /// The number of the first event to remove.
     #[prost(uint64, tag = "2")]
     pub from: u64,
-    /// The last to go.
+    /// The number of the last event to remove.
     #[prost(uint64, tag = "3")]
     pub through: u64,
-    /// What vouches for the head after it.
+    /// The checkpoint that attests to the head after the last removed event.
     #[prost(bytes = "vec", tag = "4")]
     pub checkpoint: Vec<u8>,
 }
 
-/// An event whose body is to go; nothing happens when there is none.
+/// An event whose body is to be erased. Nothing happens if the event does not exist.
 #[derive(Clone, PartialEq, Message)]
 pub struct AuditErase {
-    /// The chain.
+    /// The name of the chain.
     #[prost(string, tag = "1")]
     pub chain: String,
-    /// Its number.
+    /// The event's number.
     #[prost(uint64, tag = "2")]
     pub number: u64,
 }
 
-/// A security event.
+/// An audit event to append to a chain.
 #[derive(Clone, PartialEq, Message)]
 pub struct AuditEvent {
-    /// The chain: a realm's id, or empty for the cluster's own.
+    /// The name of the chain: a realm ID, or empty for the cluster's chain.
     #[prost(string, tag = "1")]
     pub chain: String,
-    /// What happened, as the domain encoded it.
+    /// The event, as encoded by the domain.
     #[prost(bytes = "vec", tag = "2")]
     pub body: Vec<u8>,
 }
 
-/// A remembered outcome.
+/// The stored outcome of an attempt.
 #[derive(Clone, PartialEq, Message)]
 pub struct OutcomeRecord {
-    /// The attempt, 16 bytes.
+    /// The attempt ID, 16 bytes.
     #[prost(bytes = "vec", tag = "1")]
     pub attempt: Vec<u8>,
-    /// Its entry's stamp, ms.
+    /// The timestamp of the attempt's entry, in ms.
     #[prost(uint64, tag = "2")]
     pub stamp_ms: u64,
-    /// How it ended; see [`crate::apply::Verdict`].
+    /// The encoded [`crate::apply::Verdict`].
     #[prost(uint32, tag = "3")]
     pub verdict: u32,
     /// The key of the guard that failed.

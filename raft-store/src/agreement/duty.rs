@@ -1,5 +1,5 @@
-//! A node's background tasks for agreement: they begin rounds, answer them, and take the node out of service when they
-//! must.
+//! A node's background tasks for agreement: they start rounds, report this node's hashes, and quarantine the node when
+//! necessary.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,22 +12,22 @@ use tokio_util::sync::CancellationToken;
 use super::{AgreementMetrics, Hashed, begin, look, rows};
 use crate::cluster::Cluster;
 
-/// Time between two checks of the newest round.
+/// Interval between checks of the latest round.
 const LOOK: Duration = Duration::from_millis(250);
-/// Time between two attempts to write an answer or to begin a round.
+/// Interval between attempts to report a hash or to start a round.
 const AGAIN: Duration = Duration::from_secs(2);
 
-/// See the module's documentation.
+/// The background tasks that start agreement rounds, report hashes and quarantine this node.
 pub(crate) struct Agreeing {
     pub(crate) cluster: Arc<Cluster>,
-    /// The store for the node's own tasks, which works even when the node has left service.
+    /// The store handle for the node's own tasks, which works even when the node is quarantined.
     pub(crate) inside: Store,
     pub(crate) metrics: AgreementMetrics,
     pub(crate) stop: CancellationToken,
 }
 
-/// Asks every member to hash its state. Returns the log index at which they do so. `missed`: a pending round that must
-/// not be joined, see [`Agreeing::missed`].
+/// Asks every member to hash its state, and returns the log index at which they do so. `missed` is a pending round that
+/// must not be joined; see [`Agreeing::missed`].
 pub(crate) async fn ask(
     cluster: &Cluster,
     store: &Store,
@@ -67,8 +67,8 @@ impl Agreeing {
         });
     }
 
-    /// Begins rounds: every hour if this node leads, after a snapshot was installed here, and in place of a round that
-    /// this node has missed.
+    /// Starts rounds: hourly if this node is the leader, after this node has installed a snapshot, and to replace a
+    /// round that this node has missed.
     async fn begin(&self) {
         let started = self.cluster.env.boot();
         let mut installed = self.cluster.shared.stats.snapshots_installed.get();
@@ -76,8 +76,8 @@ impl Agreeing {
         while tokio::time::timeout(AGAIN, self.stop.cancelled()).await.is_err() {
             let installs = self.cluster.shared.stats.snapshots_installed.get();
             let missed = self.missed();
-            // The state shows a new round a moment before the hasher is told of it, so only two checks in a row prove a
-            // miss.
+            // The state shows a new round shortly before the hasher is notified of it, so only two consecutive checks
+            // prove a miss.
             let surely_missed = missed.is_some() && missed == missed_before;
             missed_before = missed;
             let reason = if installs > installed {
@@ -91,13 +91,13 @@ impl Agreeing {
             };
             match ask(&self.cluster, &self.inside, &Request::new("agreement"), &reason, missed).await {
                 Ok(_) => installed = installs,
-                Err(error) => tracing::warn!(%error, "a comparison of the replicas was not begun"),
+                Err(error) => tracing::warn!(%error, "failed to start a comparison of the replicas"),
             }
         }
     }
 
-    /// The newest round, if this node can never answer it: the round came here within a snapshot or before a restart,
-    /// so its log entry will not be applied here again.
+    /// Returns the latest round if this node can never report for it: the round arrived in a snapshot or before a
+    /// restart, so its log entry will not be applied here again.
     fn missed(&self) -> Option<Revision> {
         let round = self.seen()?.round.filter(|round| round.agreement == Agreement::Pending)?;
         let silent = round.asked.iter().any(|asked| asked.node.0 == self.cluster.node && asked.finding.is_none());
@@ -105,7 +105,7 @@ impl Agreeing {
         (silent && !self.cluster.shared.hasher.was_told(at)).then_some(at)
     }
 
-    /// Until there has been a round, the hour counts from this process's start.
+    /// Returns whether the hourly round is due. Before the first round, the hour counts from the start of this process.
     fn hourly_is_due(&self, started: Duration) -> bool {
         let every = Duration::from_millis(EVERY_MS);
         match self.seen() {
@@ -116,7 +116,7 @@ impl Agreeing {
         }
     }
 
-    /// Writes the hasher's results as this node's answers. Each is retried until it is written or its round is over.
+    /// Writes the hasher's results to the log. Each is retried until it is written or its round is over.
     async fn answer(&self) {
         let Some(mut found) = self.cluster.shared.hasher.found.lock().take() else { return };
         loop {
@@ -129,7 +129,7 @@ impl Agreeing {
             let told = self.tell(&hashed);
             if let Finding::Unreadable(why) = &hashed.found {
                 tracing::error!(index = hashed.index.0, %why, "this node's state cannot be read");
-                // This node leaves service even if its answer could not be written.
+                // This node is quarantined even if its report could not be written.
                 drop(tokio::time::timeout(Duration::from_secs(10), told).await);
                 self.leave(&format!("its state cannot be read: {why}")).await;
             } else {
@@ -148,7 +148,7 @@ impl Agreeing {
             });
             match told.await {
                 Ok(_) => return,
-                Err(error) => tracing::warn!(%error, "this node's answer to a comparison was not written"),
+                Err(error) => tracing::warn!(%error, "failed to write this node's hash for a comparison of the replicas"),
             }
             if tokio::time::timeout(AGAIN, self.stop.cancelled()).await.is_ok() {
                 return;
@@ -160,8 +160,8 @@ impl Agreeing {
         self.cluster.agreement_seen()
     }
 
-    /// Acts on the newest round: sets metrics, notes which nodes must not be elected, and leaves service if this node's
-    /// state differs from a majority's.
+    /// Acts on the latest round: updates metrics, records which nodes must not be elected, and quarantines this node if
+    /// its state differs from the majority's.
     async fn look(&self) {
         self.metrics.quarantined.set(i64::from(self.cluster.quarantine.has_left()));
         let Some(seen) = self.seen() else { return };
@@ -185,7 +185,7 @@ impl Agreeing {
         }
     }
 
-    /// Leaves service. If this node leads and there are other voters, it first transfers leadership.
+    /// Quarantines this node. If it is the leader and there are other voters, it transfers leadership first.
     async fn leave(&self, reason: &str) {
         let cluster = &self.cluster;
         while !cluster.quarantine.has_left() && !self.stop.is_cancelled() {
@@ -199,9 +199,9 @@ impl Agreeing {
                 self.metrics.quarantined.set(1);
                 return;
             }
-            tracing::error!(%reason, "leadership is given away");
+            tracing::error!(%reason, "transferring leadership");
             if let Err(error) = cluster.transfer_as_leader(0).await {
-                tracing::error!(%error, "leadership could not be given away; it is tried again");
+                tracing::error!(%error, "failed to transfer leadership; retrying");
                 tokio::time::sleep(LOOK).await;
             }
         }
@@ -209,7 +209,7 @@ impl Agreeing {
 }
 
 impl Cluster {
-    /// The agreement status, according to this replica's own state.
+    /// Returns the agreement status according to this replica's own state.
     pub(crate) fn agreement_seen(&self) -> Option<AgreementStatus> {
         let kv = self.shared.view().ok()?;
         let view = View::open(&kv, &*self.sealer, self.shared.clock.now()).ok()?;

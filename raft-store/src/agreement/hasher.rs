@@ -1,4 +1,4 @@
-//! Hashing a state that is held while the node goes on.
+//! Hashes a snapshot of the state in the background while the node keeps running.
 
 use std::io;
 use std::ops::ControlFlow;
@@ -15,14 +15,15 @@ use tokio::sync::mpsc;
 
 use crate::machine::{Shared, digest_of, scrub_log};
 
-/// Work between two rests: short against a request's time.
+/// How long to work between pauses. Short compared with the duration of a request.
 const SLICE: Duration = Duration::from_millis(4);
-/// How much longer it rests than it worked: a quarter of one core and of the disk is the most it takes.
+/// Each pause is this many times as long as the preceding work, so hashing uses at most a quarter of one core and of
+/// the disk.
 const REST: u32 = 3;
-/// A rest is no longer than this, whatever the slice took, so that a stop is noticed.
+/// Maximum length of a pause, however long the slice took, so that a shutdown is noticed.
 const LONGEST_REST: Duration = Duration::from_millis(50);
 
-/// This node's result at a round's index.
+/// This node's hash at a round's log index.
 #[derive(Clone, Debug)]
 pub(crate) struct Hashed {
     pub(crate) index: Revision,
@@ -30,13 +31,13 @@ pub(crate) struct Hashed {
     pub(crate) took: Duration,
 }
 
-/// Hashes in the background, the newest round only.
+/// Hashes the state in the background, for the latest round only.
 pub(crate) struct Hasher {
     newest: AtomicU64,
     stopped: AtomicBool,
     running: Mutex<Option<JoinHandle<()>>>,
     results: mpsc::UnboundedSender<Hashed>,
-    /// Taken by who answers.
+    /// Taken by the task that reports the hashes.
     pub(crate) found: Mutex<Option<mpsc::UnboundedReceiver<Hashed>>>,
 }
 
@@ -54,8 +55,8 @@ impl Default for Hasher {
 }
 
 impl Hasher {
-    /// Holds the state as it is now, at `index`, and hashes it in the background. Returns once it is held, which takes
-    /// as long as starting a thread. An older round's hash is given up.
+    /// Takes a snapshot of the current state, at `index`, and hashes it in the background. Returns once the snapshot is
+    /// taken, which takes as long as starting a thread. Hashing for an older round is abandoned.
     pub(crate) fn hash_here(shared: &Arc<Shared>, index: Revision) {
         let this = &shared.hasher;
         this.newest.store(index.0, Ordering::SeqCst);
@@ -67,22 +68,22 @@ impl Hasher {
         let thread = std::thread::Builder::new().name("hash".to_owned()).spawn(move || {
             let mut pace = Pace { goes_on: || shared.hasher.goes_on(index), since: Instant::now() };
             let held = || {
-                // An error: apply waits no more.
+                // An error means that apply is no longer waiting.
                 let _ = held.send(());
             };
             Self::hash(&shared, index, held, &mut pace);
         });
         match thread {
             Ok(thread) => {
-                // An error: the thread is gone already.
+                // An error means that the thread has already exited.
                 let _ = holds.recv();
                 *this.running.lock() = Some(thread);
             }
-            Err(error) => tracing::error!(%error, "no thread to hash the state on; this node does not answer"),
+            Err(error) => tracing::error!(%error, "failed to start the thread that hashes the state; this node will not report a hash"),
         }
     }
 
-    /// Hashes the state as it is when this is called; says so once it is held.
+    /// Hashes the state as of this call. Calls `held` once the snapshot is taken.
     fn hash(shared: &Shared, index: Revision, held: impl FnOnce(), meter: &mut impl Meter) {
         let started = shared.env.boot();
         let view = shared.view();
@@ -97,11 +98,11 @@ impl Hasher {
             Err(error) => Finding::Unreadable(error.to_string()),
         };
         let took = shared.env.boot().saturating_sub(started);
-        // Nobody listens any more when the node stops.
+        // The receiver is gone when the node is stopping.
         drop(shared.hasher.results.send(Hashed { index, found, took }));
     }
 
-    /// Whether this process has come to a round.
+    /// Returns whether this process has reached the round at `index`.
     pub(crate) fn was_told(&self, index: Revision) -> bool {
         self.newest.load(Ordering::SeqCst) >= index.0
     }
@@ -110,7 +111,7 @@ impl Hasher {
         self.newest.load(Ordering::SeqCst) == index.0 && !self.stopped.load(Ordering::SeqCst)
     }
 
-    /// Gives up what is under way and waits for it to let go of its view.
+    /// Cancels hashing in progress and waits until it has released its view.
     pub(crate) fn stop(&self) {
         self.stopped.store(true, Ordering::SeqCst);
         if let Some(thread) = self.running.lock().take() {
@@ -119,15 +120,15 @@ impl Hasher {
     }
 }
 
-/// Works a little, rests more.
+/// Alternates short work slices with longer pauses.
 struct Pace<F> {
     goes_on: F,
     since: Instant,
 }
 
-/// Asked between small pieces of a long reading.
+/// Throttles a long scan, which calls it between small pieces of work.
 pub(crate) trait Meter {
-    /// Rests if it is time to, and says whether to go on.
+    /// Pauses if a pause is due, and returns whether to continue.
     fn meter(&mut self) -> ControlFlow<()>;
 }
 
@@ -145,7 +146,7 @@ impl<F: FnMut() -> bool> Meter for Pace<F> {
     }
 }
 
-/// Hashes without pauses.
+/// A pacer that never pauses.
 pub(crate) struct Unmetered;
 
 impl Meter for Unmetered {

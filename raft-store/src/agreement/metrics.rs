@@ -1,9 +1,9 @@
-//! Metrics of the comparison of replicas.
+//! Metrics of agreement rounds.
 
 use prometheus::core::Collector;
 use prometheus::{Gauge, IntGauge};
 
-/// As this node knows it.
+/// Agreement metrics, as seen by this node.
 #[derive(Clone)]
 pub(crate) struct AgreementMetrics {
     pub(super) mismatch: IntGauge,
@@ -18,20 +18,20 @@ impl AgreementMetrics {
         Ok(Self {
             mismatch: IntGauge::new(
                 "woad_state_hash_mismatch",
-                "Whether replicas have been found to differ, or one could not read its state, in the newest comparison.",
+                "Whether the latest comparison found that replicas differ, or that one could not read its state.",
             )?,
             seconds: Gauge::new("woad_state_hash_seconds", "How long this node last took to read and hash its state.")?,
             verified_index: IntGauge::new(
                 "woad_state_hash_verified_index",
-                "The newest index at which the replicas were found equal; 0: none yet.",
+                "The latest log index at which the replicas were found equal; 0 if none yet.",
             )?,
             verified_time: Gauge::new(
                 "woad_state_hash_verified_timestamp_seconds",
-                "Cluster time at which that comparison began, Unix seconds; 0: none yet.",
+                "Cluster time at which the latest successful comparison started, in Unix seconds; 0 if none yet.",
             )?,
             quarantined: IntGauge::new(
                 "woad_quarantined",
-                "Whether this node has left service for good: its state is wrong or cannot be read.",
+                "Whether this node is permanently quarantined because its state is wrong or cannot be read.",
             )?,
         })
     }

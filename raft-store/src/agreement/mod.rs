@@ -1,9 +1,10 @@
-//! Replicas hashed against each other, which is scrub and comparison in one (store.md 23).
+//! Compares the state hashes of all replicas, which also scrubs each replica's storage (store.md 23).
 //!
-//! A *round* is an entry that says "hash here". Apply stops at it, and each node holds a snapshot of exactly that index,
-//! reads all of it in the background with checksums verified, and answers by an entry of its own. Who finds itself in
-//! the minority, or cannot read its state, leaves service; a leader hands over first. Without a majority's value all
-//! alarm and none leaves, since nobody knows who is right. A node that restarts meanwhile does not answer.
+//! A *round* is a log entry that tells every node to hash its state at that index. Apply pauses there while the node
+//! takes a snapshot of exactly that index. The node then reads the whole snapshot in the background, verifying
+//! checksums, and reports the hash in a log entry of its own. A node that is in the minority, or cannot read its state,
+//! quarantines itself; a leader transfers leadership first. If no digest has a majority, every node raises an alarm and
+//! none is quarantined, because the correct state is unknown. A node that restarts during a round does not report.
 
 mod duty;
 mod hasher;

@@ -1,4 +1,4 @@
-//! Out of service for good: the node's own state is wrong or cannot be read.
+//! Takes a node out of service permanently when its state is wrong or cannot be read.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -9,13 +9,13 @@ use parking_lot::Mutex;
 
 use crate::disk::Database;
 
-/// Where the reason is kept, so that a restart changes nothing.
+/// The meta record that stores the reason, so that the quarantine survives a restart.
 const KEPT: &str = "quarantine";
-/// What its operator is told to do.
-pub(crate) const REJOIN: &str = "stop this node, take it out with `woadctl cluster remove` at another, empty its data \
-    folder, and let it join again as a new node";
+/// The remedy shown to the operator.
+pub(crate) const REJOIN: &str = "stop this node, remove it with `woadctl cluster remove` on another node, empty its \
+    data directory, and let it join again as a new node";
 
-/// Whether this node has left service, and whom the newest round has found wrong.
+/// Whether this node is quarantined, and which nodes the latest round found to have diverged.
 #[derive(Default)]
 pub(crate) struct Quarantine {
     left: AtomicBool,
@@ -24,12 +24,12 @@ pub(crate) struct Quarantine {
 }
 
 impl Quarantine {
-    /// As the database has it from before.
+    /// Loads the quarantine state from the database.
     pub(crate) fn open(database: &Database) -> io::Result<Arc<Self>> {
         let this = Self::default();
         if let Some(reason) = database.meta(KEPT)? {
             let reason = String::from_utf8_lossy(&reason).into_owned();
-            tracing::error!(%reason, "this node has left service before and stays out: {REJOIN}");
+            tracing::error!(%reason, "this node was quarantined earlier and stays out of service: {REJOIN}");
             this.set(reason);
         }
         Ok(Arc::new(this))
@@ -40,31 +40,31 @@ impl Quarantine {
         self.left.store(true, Ordering::SeqCst);
     }
 
-    /// Leaves service. It does so in this process even when the reason cannot be kept.
+    /// Quarantines this node. This takes effect in this process even if the reason cannot be stored.
     pub(crate) fn leave(&self, database: &Database, reason: &str) {
-        tracing::error!(%reason, "this node leaves service: {REJOIN}");
+        tracing::error!(%reason, "this node is quarantined and leaves service: {REJOIN}");
         self.set(reason.to_owned());
         if let Err(error) = database.set_meta(KEPT, reason.as_bytes()) {
-            tracing::error!(%error, "why this node left service could not be written down");
+            tracing::error!(%error, "failed to store the reason for this node's quarantine");
         }
     }
 
-    /// Whether it has left.
+    /// Returns whether this node is quarantined.
     pub(crate) fn has_left(&self) -> bool {
         self.left.load(Ordering::SeqCst)
     }
 
-    /// Why.
+    /// Returns the reason for the quarantine, if any.
     pub(crate) fn reason(&self) -> Option<String> {
         self.reason.lock().clone()
     }
 
-    /// Notes whom the newest round has found wrong.
+    /// Records the nodes that the latest round found to have diverged.
     pub(super) fn note_wrong(&self, nodes: BTreeSet<u64>) {
         *self.wrong.lock() = nodes;
     }
 
-    /// Whether a node must not lead, as far as is known here.
+    /// Returns whether a node is known here to have diverged, and therefore must not lead.
     pub(crate) fn is_wrong(&self, node: u64) -> bool {
         self.wrong.lock().contains(&node)
     }

@@ -1,4 +1,4 @@
-//! The replicated records of agreement: one for the newest round, and one for each node's last answer.
+//! The replicated records of agreement: one for the latest round, and one for each node's latest hash report.
 
 use prost::Message;
 use raft_store_core::agreement::{Agreement, AgreementStatus, Asked, Finding, JOINED_MS, LASTS_MS, Round, judge};
@@ -9,7 +9,7 @@ use raft_store_core::{
 
 use super::Hashed;
 
-/// The newest round, at the empty key. Its revision is the log index at which all members hash their state.
+/// The latest round, at the empty key. Its revision is the log index at which all members hash their state.
 pub(crate) struct Rounds;
 
 #[derive(Clone, PartialEq, Message)]
@@ -22,7 +22,7 @@ pub(crate) struct RoundRow {
     voters: Vec<u64>,
     #[prost(uint64, repeated, tag = "4")]
     learners: Vec<u64>,
-    /// The newest round before this one that ended in agreement.
+    /// The index of the latest earlier round that ended in agreement.
     #[prost(uint64, tag = "5")]
     verified_index: u64,
     #[prost(uint64, tag = "6")]
@@ -38,12 +38,12 @@ impl Table for Rounds {
     const NAME: &'static str = "agreement_round";
 }
 
-/// The last answer of each node.
+/// The latest hash report of each node.
 pub(crate) struct Answers;
 
 #[derive(Clone, PartialEq, Message)]
 pub(crate) struct AnswerRow {
-    /// The round that it answers.
+    /// The log index of the round that the report belongs to.
     #[prost(uint64, tag = "1")]
     round: u64,
     /// 32 bytes; empty when the state could not be read.
@@ -67,7 +67,7 @@ impl Table for Answers {
 /// The tables of this module.
 pub(crate) const TABLES: [Declared; 2] = [Declared::of::<Rounds>(), Declared::of::<Answers>()];
 
-/// Whether an applied entry begins a round: this node must then hash its state at this index.
+/// Returns whether an applied entry starts a round. This node must then hash its state at this index.
 pub(crate) fn asks_for_hash(entry: &wire::Entry, applied: &Applied) -> bool {
     if applied.verdict != Verdict::Committed || applied.duplicate {
         return false;
@@ -103,8 +103,7 @@ fn round_of(read: &impl Read, stored: &Stored<Rounds>) -> Result<Round, Abort> {
     Ok(Round { index: stored.revision.0, began, reason: row.reason.clone(), asked, agreement })
 }
 
-/// The newest round and the newest agreement. Whether and why this node has left service is not in the replicated
-/// state.
+/// Loads the latest round and the latest agreement. This node's quarantine reason is not part of the replicated state.
 pub(crate) fn look(read: &impl Read) -> Result<AgreementStatus, Abort> {
     let Some(stored) = read.get::<Rounds>(&())? else { return Ok(AgreementStatus::default()) };
     let round = round_of(read, &stored)?;
@@ -116,7 +115,7 @@ pub(crate) fn look(read: &impl Read) -> Result<AgreementStatus, Abort> {
     Ok(AgreementStatus { round: Some(round), verified, left: None })
 }
 
-/// Begins a round, or returns the pending round to join instead: one younger than [`JOINED_MS`] that the caller has not
+/// Starts a round, or returns a pending round to join instead: one younger than [`JOINED_MS`] that the caller has not
 /// missed.
 pub(crate) fn begin(
     tx: &mut Tx<'_>,
@@ -147,7 +146,7 @@ pub(crate) fn begin(
     Ok(None)
 }
 
-/// Writes a node's answer. Returns `false`, and writes nothing, if its round is no longer the newest.
+/// Writes a node's hash report. Returns `false`, and writes nothing, if its round is no longer the latest.
 pub(super) fn answer(tx: &mut Tx<'_>, node: u64, hashed: &Hashed) -> Result<bool, Abort> {
     if tx.get::<Rounds>(&())?.map(|stored| stored.revision) != Some(hashed.index) {
         return Ok(false);
@@ -161,7 +160,7 @@ pub(super) fn answer(tx: &mut Tx<'_>, node: u64, hashed: &Hashed) -> Result<bool
     Ok(true)
 }
 
-/// Characters that are kept of a storage error's text.
+/// Maximum number of characters stored from a storage error message.
 const MAX_WHY: usize = 512;
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Committed log entries, for the time between two copies of the state.
+//! Copies of committed log entries, which cover the time between two copies of the state.
 
 use std::io;
 
@@ -11,13 +11,13 @@ use crate::convert::record_to;
 use crate::disk::LogStore;
 use crate::types::Entry;
 
-/// Why no entries can be read.
+/// An error from copying log entries.
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
-    /// They were purged.
-    #[error("the log begins after entry {0}: what follows it was purged")]
+    /// The requested entries were purged.
+    #[error("the log entries directly after entry {0} were purged")]
     Purged(u64),
-    /// The disk.
+    /// Reading the disk failed.
     #[error(transparent)]
     Io(#[from] io::Error),
 }
@@ -31,13 +31,13 @@ pub struct LogCopy {
     pub last: u64,
     /// Term of the last entry.
     pub term: u64,
-    /// Cluster time of the first and last transaction, ms. `None`: there is no transaction among them.
+    /// The cluster time of the first and last transaction, in ms; `None` if the entries include no transaction.
     pub times_ms: Option<(u64, u64)>,
-    /// The entries, in the form of `plain.rs`.
+    /// The entries, as length-prefixed parts.
     pub plain: Vec<u8>,
 }
 
-/// Cluster time of an entry, ms.
+/// Returns the cluster time of an entry, in ms.
 pub(crate) fn stamp_of(entry: &Entry) -> Option<u64> {
     match &entry.payload {
         EntryPayload::Normal(proposal) => decode(&proposal.0).map(|entry| entry.stamp_ms),

@@ -1,4 +1,4 @@
-//! Reads for backups: a copy of the state at one log index, and the log after it, while the node goes on.
+//! Reads for backups from a running node: a copy of the state at one log index, and the log entries after it.
 
 mod log;
 mod log_retention;
@@ -20,25 +20,25 @@ use crate::recovery::INCARNATION_BITS;
 use crate::trust::cluster_key::KEY_BYTES;
 use crate::trust::{ClusterKey, earlier_keys};
 
-/// A key that is derived from a cluster key, for backups alone.
+/// A key derived from a cluster key, used only for backups.
 pub type BackupSecret = Zeroizing<[u8; KEY_BYTES]>;
 
-/// Where a copy of the state stands.
+/// The log position of a copy of the state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CopyPosition {
-    /// The cluster's id.
+    /// The cluster ID.
     pub cluster: String,
-    /// The number of this life of the state.
+    /// The incarnation of the state.
     pub incarnation: u64,
     /// The node that made the copy.
     pub node: u64,
-    /// The cluster's level.
+    /// The cluster level.
     pub level: u32,
-    /// The last log entry in it.
+    /// The index of the last log entry included.
     pub index: u64,
     /// That entry's term.
     pub term: u64,
-    /// Cluster time then, ms.
+    /// The cluster time at that entry, in ms.
     pub time_ms: u64,
 }
 
@@ -53,10 +53,10 @@ impl BackupSource {
         Self { cluster }
     }
 
-    /// A copy of the state, which holds everything that was acknowledged before this call.
+    /// Copies the state, including everything acknowledged before this call.
     ///
     /// # Errors
-    /// When no quorum answers in time, or the disk fails.
+    /// When no quorum responds in time, or the disk fails.
     pub async fn state(&self, cx: &Request) -> Result<StateCopy, StoreError> {
         self.cluster.inside.view(cx, Freshness::Linearizable, |_| Ok(())).await?;
         let shared = Arc::clone(&self.cluster.shared);
@@ -68,8 +68,8 @@ impl BackupSource {
         })
     }
 
-    /// Committed entries that follow the one at index `after`, at most about so many bytes of them. `None`: there are
-    /// none yet.
+    /// Copies up to about `max_bytes` of the committed entries after index `after`. Returns `None` if there are none
+    /// yet.
     ///
     /// # Errors
     /// See [`LogError`].
@@ -78,28 +78,28 @@ impl BackupSource {
         self.cluster.env.blocking(move || LogCopy::read(&log, after, applied, max_bytes)).await?
     }
 
-    /// The cluster's id.
+    /// Returns the cluster ID.
     #[must_use]
     pub fn cluster_id(&self) -> &str {
         &self.cluster.id_text
     }
 
-    /// The index that this node has applied, and its incarnation.
+    /// Returns this node's last applied index and its incarnation.
     #[must_use]
     pub fn applied(&self) -> (u64, u64) {
         let applied = self.cluster.shared.applied_index().0;
         (applied, applied >> INCARNATION_BITS)
     }
 
-    /// The secrets of backups: that of the present cluster key, under which new ones are sealed, then those of earlier
-    /// keys. `None` on a node that has no cluster key.
+    /// Returns the backup secrets: first that of the current cluster key, which seals new backups, then those of
+    /// previous keys. Returns `None` on a node without a cluster key.
     #[must_use]
     pub fn secrets(&self) -> Option<Vec<BackupSecret>> {
         Some(self.cluster_keys()?.iter().map(ClusterKey::backup_secret).collect())
     }
 
-    /// The cluster key, then earlier ones: they open whatever a backup holds, and must not leave this machine. `None` on a
-    /// node that has no cluster key.
+    /// Returns the current cluster key, followed by previous ones. They decrypt everything in a backup and must not
+    /// leave this machine. Returns `None` on a node without a cluster key.
     #[must_use]
     pub fn cluster_keys(&self) -> Option<Vec<ClusterKey>> {
         let held = self.cluster.sealer.cluster_key()?;
@@ -110,8 +110,9 @@ impl BackupSource {
         Some(std::iter::once((*held).clone()).chain(earlier).collect())
     }
 
-    /// Keeps log entries above `after` from being purged, as long as they take no more than `at_most` bytes. `None`:
-    /// nobody needs them. Forgotten at a restart, after which no entry is purged for some minutes.
+    /// Keeps log entries above `after` from being purged, as long as they take no more than the given number of bytes.
+    /// `None` means that backups need no entries. The setting is lost at a restart, after which no entry is purged for
+    /// a few minutes.
     pub fn keep_log(&self, keep: Option<KeepLog>) {
         *self.cluster.keep_log.lock() = keep;
     }

@@ -1,9 +1,9 @@
-//! How copies are written: parts, each with its length before it (8 bytes, big endian). For the state that is the very
-//! text over which replicas compute their digest.
+//! The encoding of copies: a sequence of parts, each prefixed with its length (8 bytes, big-endian). For the state,
+//! these are exactly the bytes over which replicas compute their digest.
 
 use std::io::{self, Read};
 
-/// Bytes of one part: more than any record or log entry may have.
+/// Maximum size of a part, in bytes. It exceeds the size limit of any record or log entry.
 const MAX_PART: u64 = 16 * 1024 * 1024;
 
 /// Appends a part.
@@ -12,10 +12,10 @@ pub(crate) fn push(out: &mut Vec<u8>, part: &[u8]) {
     out.extend_from_slice(part);
 }
 
-/// The next part; `None` at the end.
+/// Reads the next part. Returns `None` at the end.
 ///
 /// # Errors
-/// When it ends within a part, or announces one that is too long.
+/// When the input ends within a part, or declares a part that is too long.
 pub(crate) fn next(from: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
     let malformed = |what: &str| io::Error::new(io::ErrorKind::InvalidData, format!("the copy {what}"));
     let mut length = [0; 8];
@@ -23,7 +23,7 @@ pub(crate) fn next(from: &mut dyn Read) -> io::Result<Option<Vec<u8>>> {
     while let Some(rest) = length.get_mut(filled..).filter(|rest| !rest.is_empty()) {
         match from.read(rest) {
             Ok(0) if filled == 0 => return Ok(None),
-            Ok(0) => return Err(malformed("ends within a length")),
+            Ok(0) => return Err(malformed("ends within a length prefix")),
             Ok(read) => filled += read,
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             Err(error) => return Err(error),

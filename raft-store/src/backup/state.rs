@@ -9,21 +9,21 @@ use crate::proto::snapshot_chunk::Part;
 use crate::recovery::INCARNATION_BITS;
 use crate::types::Vote;
 
-/// Some records of a copy, in the form of `plain.rs`.
+/// A batch of records from a copy, as length-prefixed parts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece {
     /// `state` or `outcomes`.
     pub section: &'static str,
-    /// Keys and values in turn.
+    /// Alternating keys and values.
     pub plain: Vec<u8>,
 }
 
-/// A copy that is read piece by piece. It lies on disk as a checkpoint, which goes when this is dropped, so that a slow
-/// reader holds up nothing but some disk space.
+/// A copy of the state that is read in pieces. It is a RocksDB checkpoint on disk, deleted when this value is dropped,
+/// so a slow reader ties up only some disk space.
 pub struct StateCopy {
     chunks: Chunks,
     position: CopyPosition,
-    /// As the database estimates it.
+    /// The number of records, as estimated by the database.
     records: u64,
 }
 
@@ -49,19 +49,20 @@ impl StateCopy {
         Ok(Self { chunks: Chunks::open(&snapshot.snapshot, &heading)?, position, records })
     }
 
-    /// Where it stands.
+    /// Returns the log position of the copy.
     #[must_use]
     pub const fn position(&self) -> &CopyPosition {
         &self.position
     }
 
-    /// How many records were read up to now, and about how many there are.
+    /// Returns the number of records read so far and the estimated total.
     #[must_use]
     pub fn progress(&self) -> (u64, u64) {
         (self.chunks.pairs(), self.records.max(self.chunks.pairs()))
     }
 
-    /// The next records, about 1 MiB; `None` at the end. Reads the disk, so don't call it on an async runtime's thread.
+    /// Reads the next records, about 1 MiB. Returns `None` at the end. This blocks on the disk, so do not call it on an
+    /// async runtime thread.
     ///
     /// # Errors
     /// When the disk fails.

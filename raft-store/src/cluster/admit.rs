@@ -1,4 +1,4 @@
-//! Admits new nodes. This is the only peer call without a certificate: the caller proves a join token, and can do
+//! Admits new nodes. This is the only peer call that needs no certificate: the caller presents a join token and can do
 //! nothing else.
 
 use std::io;
@@ -26,7 +26,7 @@ use crate::trust::{
     JoinToken, NodeKey, PeerAddress, PeerIdentity, TokenId, TokenSecret, WallClock, ca, join_tls, join_tokens, rotation,
 };
 
-/// How long a joining node waits for one member to accept the connection, and then for its answer.
+/// How long a joining node waits for one member to accept the connection, and then for its response.
 const JOIN_WAIT: Duration = Duration::from_secs(8);
 
 static FAILURES: LazyLock<Throttle> = LazyLock::new(|| Throttle::new(FAILED_JOINS));
@@ -34,12 +34,12 @@ static PLACES: Semaphore = Semaphore::const_new(JOINS);
 
 fn store_status(error: &StoreError) -> Status {
     match error {
-        StoreError::Sealed => Status::unavailable("this member is sealed; ask another"),
+        StoreError::Sealed => Status::unavailable("this member is sealed; try another member"),
         _ => Status::unavailable(error.to_string()),
     }
 }
 
-/// The text of the audit event about a new node.
+/// Formats the detail of the audit event for a new node.
 fn joined_as(address: &PeerAddress, newcomer: Newcomer) -> String {
     let reader = if newcomer.reader { " reader" } else { "" };
     let replaces = newcomer.replaces.map(|node| format!(" replaces={node}")).unwrap_or_default();
@@ -47,14 +47,14 @@ fn joined_as(address: &PeerAddress, newcomer: Newcomer) -> String {
 }
 
 impl Cluster {
-    /// Answers a join request.
+    /// Handles a join request.
     pub(crate) async fn admit(
         &self,
         request: proto::JoinRequest,
         from: Option<IpAddr>,
     ) -> Result<proto::JoinResponse, Status> {
         let Ok(_place) = PLACES.try_acquire() else {
-            return Err(Status::unavailable("many nodes join at once; ask another member"));
+            return Err(Status::unavailable("too many concurrent join requests; try another member"));
         };
         let source = from.map_or(Source::Local, Source::of);
         let credential = FAILURES.credential(request.token_id.as_bytes(), &request.secret);
@@ -72,7 +72,7 @@ impl Cluster {
     }
 
     async fn let_in(&self, request: proto::JoinRequest, from: Option<IpAddr>) -> Result<proto::JoinResponse, Status> {
-        let refused = || Status::permission_denied("the join token is unknown, expired, used, or not this node's");
+        let refused = || Status::permission_denied("the join token is unknown, expired, used, or issued for another node");
         let id: TokenId = request.token_id.parse().map_err(|_| refused())?;
         let secret = TokenSecret::from_bytes(&request.secret).ok_or_else(refused)?;
         let address: PeerAddress =
@@ -80,11 +80,11 @@ impl Cluster {
         if request.supported_level < self.shared.progress.lock().position.level.0 {
             let level = self.shared.progress.lock().position.level.0;
             return Err(Status::failed_precondition(format!(
-                "the cluster is at level {level}, this node's version understands {}: install a newer version",
+                "the cluster is at level {level}, this node's version supports only level {}: install a newer version",
                 request.supported_level
             )));
         }
-        let key = self.sealer.cluster_key().ok_or_else(|| Status::unavailable("this member is sealed; ask another"))?;
+        let key = self.sealer.cluster_key().ok_or_else(|| Status::unavailable("this member is sealed; try another member"))?;
         let mut serial = [0; 16];
         self.env.fill_random(&mut serial);
         let wall = Timestamp(u64::try_from(self.env.wall_ms()).unwrap_or_default());
@@ -92,7 +92,7 @@ impl Cluster {
         let admitted = self
             .store
             .transact(&Request::new("join"), |tx| {
-                // The level may have risen since the check above.
+                // The cluster level may have been raised since the check above.
                 if request.supported_level < tx.level().0 {
                     return Ok(TxDecision::NoWrite(Err("its version is older than the cluster's level".to_owned())));
                 }
@@ -122,11 +122,11 @@ impl Cluster {
             .await
             .map_err(|error| store_status(&error))?;
         let (node, certificate, authorities) = admitted.answer.map_err(|why| {
-            tracing::warn!(%why, %address, "a join was refused");
+            tracing::warn!(%why, %address, "a join request was rejected");
             self.refused.note(RefusedPeers::JOIN, from);
             refused()
         })?;
-        tracing::info!(node, %address, "a node was let in");
+        tracing::info!(node, %address, "a node was admitted");
         let members = self.members().into_iter();
         Ok(proto::JoinResponse {
             node,
@@ -139,8 +139,8 @@ impl Cluster {
     }
 }
 
-/// Asks the members that the token names, in turn, to let this node in. A member must present a certificate of the
-/// authority that the token pins.
+/// Sends a join request to each member listed in the token, in turn. A member must present a certificate from the CA
+/// that the token pins.
 pub(crate) async fn ask_to_join(
     token: &JoinToken,
     key: &NodeKey,
@@ -156,7 +156,7 @@ pub(crate) async fn ask_to_join(
         peer_address: address.to_string(),
         supported_level: Level::SUPPORTED.0,
     };
-    let mut last = String::from("the token names no member");
+    let mut last = String::from("the token lists no member");
     for member in &token.addresses {
         let (tls, to) = (tls.clone(), member.to_string());
         let endpoint = Endpoint::from_static("http://peer.woad.invalid").connect_timeout(JOIN_WAIT);
@@ -192,7 +192,7 @@ pub(crate) async fn ask_to_join(
     Err(JoinRefused::Unreachable(last))
 }
 
-/// An error with its causes.
+/// Formats an error with its chain of causes.
 fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

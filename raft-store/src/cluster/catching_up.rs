@@ -1,5 +1,6 @@
-//! Members that were sent a snapshot, until they have what followed it. That part of the log stays for them: if it were
-//! purged while the snapshot is on its way, they would need the next one, and on a slow line the one after it, for ever.
+//! Tracks members that were sent a snapshot until they have replicated the log that follows it. That part of the log is
+//! retained for them: if it were purged during the transfer, they would need the next snapshot, and on a slow link
+//! another one after that, indefinitely.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,16 +9,18 @@ use parking_lot::Mutex;
 
 use crate::types::LogId;
 
-/// Bytes of log that stay for them at most. Who is further behind is sent another snapshot.
+/// Maximum number of log bytes retained for these members. A member that is further behind is sent another snapshot.
 pub(crate) const MOST_BYTES: u64 = 4 * 1024 * 1024 * 1024;
-/// Who lacks no more entries than this has caught up: the log that is kept for all followers serves it from here on.
+/// A member that lacks at most this many entries has caught up. From then on, the log that is retained for all
+/// followers is enough for it.
 const CAUGHT_UP: u64 = 100;
 
-/// The last entry of the snapshot that each of them was sent. Each `Arc` identifies one transfer.
+/// The last log index of the snapshot sent to each member. Each `Arc` identifies one transfer.
 #[derive(Default)]
 pub(crate) struct CatchingUp(Mutex<BTreeMap<u64, Arc<u64>>>);
 
-/// Keeps the log for the receiver of a snapshot. Dropping it releases the log, because the next attempt sends the newest snapshot.
+/// Retains the log for the receiver of a snapshot. Dropping it releases the log, because the next attempt sends the
+/// latest snapshot.
 #[must_use]
 pub(crate) struct LogRetention {
     catching_up: Arc<CatchingUp>,
@@ -27,7 +30,7 @@ pub(crate) struct LogRetention {
 }
 
 impl LogRetention {
-    /// The member has installed the snapshot, and needs the log that follows it.
+    /// Records that the member has installed the snapshot and needs the log that follows it.
     pub(crate) fn complete(mut self) {
         self.is_complete = true;
     }
@@ -45,19 +48,19 @@ impl Drop for LogRetention {
 }
 
 impl CatchingUp {
-    /// Keeps the log after `index` for a member that is being sent a snapshot up to that entry.
+    /// Retains the log after `index` for a member that is being sent a snapshot up to that entry.
     pub(crate) fn start_transfer(self: &Arc<Self>, member: u64, index: u64) -> LogRetention {
         let index = Arc::new(index);
         self.0.lock().insert(member, Arc::clone(&index));
         LogRetention { catching_up: Arc::clone(self), member, index, is_complete: false }
     }
 
-    /// Up to where none of them needs the log, which ends with `last`. `replicated` is what each member has; only a leader
-    /// knows.
+    /// Returns the index up to which no tracked member needs the log, which ends at `last`. `replicated` holds each
+    /// member's matched log ID, which only the leader knows.
     pub(crate) fn spare(&self, replicated: Option<&BTreeMap<u64, Option<LogId>>>, last: u64) -> u64 {
         let mut sent = self.0.lock();
         let reached = |member: &u64| replicated?.get(member).map(|id| id.map_or(0, |id| id.index));
-        // Who is no longer a member needs nothing, nor does anybody of a node that leads no more.
+        // A former member needs no log, and a node that is no longer the leader retains it for no member.
         sent.retain(|member, sent| reached(member).is_some_and(|it| it < **sent || it + CAUGHT_UP < last));
         let needed = sent.iter().map(|(member, sent)| reached(member).unwrap_or_default().max(**sent));
         needed.min().unwrap_or(u64::MAX)

@@ -1,4 +1,4 @@
-//! [`ClusterControl`] for operators.
+//! The implementation of [`ClusterControl`] for operators.
 
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver;
@@ -22,17 +22,17 @@ use super::rotate::Bundle;
 use crate::trust::{JoinToken, PeerAddress, cluster_record, join_tokens, rotation};
 use crate::types::members_until_removal;
 
-/// Time between two checks whether the authority is still being rotated.
+/// Interval between checks whether the CA is still being rotated.
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 impl Cluster {
-    /// Waits until the authority is no longer being rotated, because a join token pins one authority.
+    /// Waits until the CA is no longer being rotated, because a join token pins a single CA.
     async fn authority_settled(&self, within: Duration) -> Result<(), ClusterError> {
         let since = self.env.boot();
         while self.rotates_authority() {
             if self.env.boot().saturating_sub(since) > within {
-                let why = "the authority is being rotated, and a join token pins one: make it when that has ended \
-                    (woadctl cluster status)";
+                let why = "the CA is being rotated, and a join token pins a single CA: create the token after the \
+                    rotation has finished (woadctl cluster status)";
                 return Err(ClusterError::Unsafe(why.to_owned()));
             }
             tokio::time::sleep(LOOK_AGAIN).await;
@@ -46,7 +46,7 @@ impl Cluster {
             self.members().into_iter().filter_map(|(_, peer)| peer.address.parse().ok()).collect();
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let shared = self.store.view(cx, raft_store_core::Freshness::Linearizable, |view| {
-            // The authority that issues certificates comes first.
+            // The issuing CA comes first.
             Ok(rotation::trusted(view)?.first().and_then(crate::trust::CaPin::of))
         });
         let pin = shared.await?.answer.ok_or(StoreError::Stopped)?;
@@ -63,14 +63,14 @@ impl Cluster {
     }
 }
 
-/// Whether a node votes, however a membership change that is under way ends. Of the two halves of a joint membership
-/// only the first, the old one, counts: the change may still fail to commit for want of a vote there.
+/// Returns whether a node is a voter regardless of how a membership change in progress ends. Only the first (old)
+/// configuration of a joint membership counts, because the change may still fail to commit for lack of a vote there.
 fn votes(halves: &[BTreeSet<u64>], node: u64) -> bool {
     halves.first().is_some_and(|before| before.contains(&node))
 }
 
-/// The members whose promotion has begun and is not committed. Raft already needs their votes, but the cluster cannot rely
-/// on them to survive a failure.
+/// Returns the members whose promotion has started but is not committed. Raft already needs their votes, but the
+/// cluster cannot rely on them to survive a failure.
 pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeConfig>) -> Vec<u64> {
     let halves = metrics.committed_membership_config.membership().get_joint_config();
     let (committed, pending): (Vec<u64>, Vec<u64>) =
@@ -81,7 +81,7 @@ pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeC
 }
 
 impl Cluster {
-    /// Whether an operator has confirmed the custody of the recovery bundle, according to this replica.
+    /// Returns whether an operator has confirmed custody of the recovery bundle, according to this replica.
     fn custody_confirmed(&self) -> bool {
         let confirmed = || -> Option<bool> {
             let kv = self.shared.view().ok()?;
@@ -91,7 +91,7 @@ impl Cluster {
         confirmed().unwrap_or(false)
     }
 
-    /// The records of all nodes, according to this replica.
+    /// Returns the records of all nodes, according to this replica.
     pub(crate) fn records(&self) -> Vec<KnownNode> {
         let read = || -> Option<Vec<KnownNode>> {
             let kv = self.shared.view().ok()?;

@@ -1,5 +1,6 @@
-//! Checks before a membership change or a leadership transfer that the members it depends on can write to their disks.
-//! A member whose disk hangs still responds to heartbeats, and in an idle cluster it does not notice the fault itself.
+//! Checks, before a membership change or leadership transfer, that the members it depends on can write to their disks.
+//! A member whose disk hangs still responds to heartbeats, and in an idle cluster it does not notice the failure
+//! itself.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,13 +12,13 @@ use tonic::{Code, Status};
 use super::{Cluster, NodeState};
 use crate::proto;
 
-/// A disk that takes longer for one small write counts as hung.
+/// A disk that takes longer than this for one small write counts as hung.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// How long a promotion is postponed after a failed probe, for each node that waits for one. It exceeds [`PROBE_TIMEOUT`],
-/// so that other membership changes proceed however many disks hang.
+/// How long a promotion is postponed after a failed probe, per node that awaits promotion. It exceeds
+/// [`PROBE_TIMEOUT`], so that other membership changes proceed however many disks hang.
 const PROMOTION_RETRY: Duration = Duration::from_secs(5);
 
-/// The reason to give for nodes that failed the probe.
+/// Formats the error message for nodes that failed the probe.
 pub(super) fn describe_failure(nodes: &[u64]) -> String {
     let names: Vec<String> = nodes.iter().map(|node| format!("node {node}")).collect();
     format!("{} did not complete a test write (unreachable, or the disk hangs)", names.join(" and "))
@@ -51,7 +52,8 @@ impl Cluster {
         })
     }
 
-    /// Whether a member completes a test write in time. One of release 0.3 or earlier cannot be probed, and passes.
+    /// Returns whether a member completes a test write in time. A member running release 0.3 or earlier cannot be
+    /// probed, and passes.
     pub(super) async fn can_write(&self, node: u64) -> bool {
         // The members of a simulation have no file to write to.
         if !self.log.has_sentinel() {
@@ -68,10 +70,10 @@ impl Cluster {
         tokio::time::timeout(PROBE_TIMEOUT, probe).await.unwrap_or(false)
     }
 
-    /// Probes `nodes` concurrently until those that can write are enough.
+    /// Probes `nodes` concurrently until enough of them have completed a write.
     ///
     /// # Errors
-    /// The nodes that cannot write, if the others are not enough.
+    /// The nodes that cannot write, if the remaining ones are not enough.
     pub(super) async fn probe_disks(
         &self,
         nodes: &[u64],

@@ -1,4 +1,4 @@
-//! The files beside a node's database: certificate, authority, cluster key.
+//! The files stored next to a node's database: peer certificate, CA certificates and cluster key.
 
 use std::fs;
 use std::io::{self, Write};
@@ -9,7 +9,7 @@ use rustls_pki_types::CertificateDer;
 
 use crate::trust::{ClusterKey, FileError, NodeIdentity, split_certificates};
 
-/// The files of one data folder.
+/// The files of one data directory.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeFiles {
     folder: PathBuf,
@@ -26,7 +26,7 @@ impl NodeFiles {
         self.folder.join("peer")
     }
 
-    /// Makes the folder, for its owner alone.
+    /// Creates the data directory, accessible only to its owner.
     pub(crate) fn create(&self) -> io::Result<()> {
         fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.folder)
     }
@@ -40,7 +40,7 @@ impl NodeFiles {
         NodeIdentity::load(&self.peer())
     }
 
-    /// Keeps the trusted authorities, one certificate behind the other, the one that issues first.
+    /// Stores the trusted CA certificates, concatenated, with the issuing CA first.
     pub(crate) fn store_cas(&self, authorities: &[CertificateDer<'_>]) -> io::Result<()> {
         fs::create_dir_all(&self.folder)?;
         let temporary = self.folder.join("ca.der.tmp");
@@ -66,14 +66,14 @@ impl NodeFiles {
         ClusterKey::load(&self.key)
     }
 
-    /// Where a new cluster key lies until the old one counts no more.
+    /// Returns the path that holds a new cluster key until the old one is retired.
     fn next_key(&self) -> PathBuf {
         let mut path = self.key.clone().into_os_string();
         path.push(".next");
         path.into()
     }
 
-    /// Keeps a new cluster key beside the present one: whichever opens the keyring is the right one.
+    /// Stores a new cluster key next to the current one. Whichever opens the keyring is the right one.
     pub(crate) fn store_next_key(&self, key: &ClusterKey) -> Result<(), FileError> {
         key.save(&self.next_key())
     }
@@ -82,14 +82,14 @@ impl NodeFiles {
         self.next_key().exists()
     }
 
-    /// The present cluster key and the new one, as far as they are there.
+    /// Loads the current and the new cluster key, where they exist.
     pub(crate) fn load_keys(&self) -> Result<Vec<ClusterKey>, FileError> {
         let (present, next) = (self.load_key()?, ClusterKey::load(&self.next_key())?);
         Ok(present.into_iter().chain(next).collect())
     }
 
-    /// Called when no rotation is under way: removes the new key's file, or puts it in the old one's place if that key
-    /// is in use.
+    /// Removes the new key's file, after replacing the old key with the one in use if they differ. Called when no
+    /// rotation is in progress.
     pub(crate) fn settle_keys(&self, in_use: &ClusterKey) -> Result<(), FileError> {
         let next = self.next_key();
         if !next.exists() {

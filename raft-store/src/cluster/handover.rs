@@ -1,4 +1,4 @@
-//! When a leader leaves the lead to another member.
+//! Decides when a leader should transfer leadership to another member.
 
 use std::time::Duration;
 
@@ -6,29 +6,31 @@ use raft_store_core::cluster::DiskSpace;
 
 use super::Cluster;
 
-/// A leader hands over when its oldest append has waited longer than this for its sync.
+/// A leader steps down when its oldest append has waited longer than this for its sync.
 pub(crate) const SYNC_STALL: Duration = Duration::from_secs(1);
 
 impl Cluster {
-    /// Why this leader should hand over, and to whom; 0: to the voter that is furthest.
+    /// Returns why this leader should step down, and the node to transfer leadership to; 0 means the most up-to-date
+    /// voter.
     pub(crate) fn unfit_to_lead(&self) -> Option<(&'static str, u64)> {
         if self.sync.stalled_for() > SYNC_STALL {
-            return Some(("the disk does not answer", 0));
+            return Some(("the disk does not respond", 0));
         }
         let somebody_can = || !self.candidates().is_empty();
         if self.space.seen().space == DiskSpace::Exhausted && somebody_can() {
             return Some(("the disk is full", 0));
         }
         if self.is_unreached() && somebody_can() {
-            return Some(("the other members don't reach this leader", 0));
+            return Some(("the other members cannot reach this leader", 0));
         }
         let newer = self.proposer.take_newer_origin()?;
         let to = self.newer_candidate(newer)?;
         Some(("another member writes records of a table that this version does not know", to))
     }
 
-    /// The voter to hand over to when `origin` writes what this node doesn't know: that one, or another one that runs another
-    /// version than this node. Members of one version know the same, so what they don't know is a mistake.
+    /// Returns the voter to transfer leadership to when `origin` writes to a table that this node does not know:
+    /// `origin` itself, or another voter that runs a different version than this node. Members of the same version know
+    /// the same tables, so an unknown table from one of them is a bug.
     fn newer_candidate(&self, origin: u64) -> Option<u64> {
         let now = self.env.boot();
         let mut candidates = self.candidates();

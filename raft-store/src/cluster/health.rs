@@ -1,4 +1,4 @@
-//! Health reports, which members exchange so that each of them can judge the whole cluster.
+//! Health reports, which members exchange so that each can evaluate the whole cluster.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,12 +13,12 @@ use super::control::pending_voters;
 use super::peer_status::disk_space;
 use crate::proto;
 
-/// Reports that are taken from one message at most: more than a cluster has members.
+/// Maximum number of reports accepted from one message. It exceeds the size of any cluster.
 const MOST: usize = 64;
-/// Characters of a fault's text that are kept.
+/// Maximum number of characters kept from a failure message.
 const FAULT_CHARACTERS: usize = 500;
 
-/// The newest report of each other member, with the boot time of this node at which it was made.
+/// The latest report of each other member, with the time it was created, in this node's boot time.
 pub(crate) struct Reports {
     newest: Mutex<BTreeMap<u64, (Duration, MemberReport)>>,
     /// When this node started, in boot time.
@@ -30,7 +30,7 @@ impl Reports {
         Self { newest: Mutex::default(), started }
     }
 
-    /// Keeps a report if none that is newer is known.
+    /// Stores a report unless a newer one is known.
     fn take(&self, now: Duration, node: u64, report: MemberReport) {
         let made = now.saturating_sub(report.age);
         let mut all = self.newest.lock();
@@ -86,7 +86,7 @@ impl Cluster {
         let fault = fault.or_else(|| self.sealer.is_sealed().then(|| "it lacks the cluster key".to_owned()));
         let stalls = || self.sync.stalled_for() > super::SYNC_STALL;
         let others = self.members().into_iter().map(|(id, _)| (id, self.reach.silent_seconds(id)));
-        // A node that has just started is not cut off yet.
+        // A node that has just started does not count as cut off yet.
         let age = self.freshness.age().unwrap_or_else(|| self.env.boot().saturating_sub(self.reports.started));
         MemberReport {
             age: Duration::ZERO,
@@ -94,12 +94,12 @@ impl Cluster {
             leader: metrics.current_leader,
             disk: self.space.seen().space,
             clock_offset_ms: self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default(),
-            fault: fault.or_else(|| stalls().then(|| "its disk does not answer".to_owned())),
+            fault: fault.or_else(|| stalls().then(|| "its disk does not respond".to_owned())),
             unanswered: others.filter(|(_, missed)| *missed > 0).collect(),
         }
     }
 
-    /// The newest report of every member that was heard lately, directly or through others.
+    /// Returns the latest report of every member heard from recently, directly or through others.
     fn reports(&self) -> BTreeMap<u64, MemberReport> {
         let mut all = self.reports.newest(self.env.boot());
         all.retain(|_, report| report.age < SILENT_AFTER);
@@ -107,12 +107,12 @@ impl Cluster {
         all
     }
 
-    /// The reports to pass on to other members.
+    /// Returns the reports to forward to other members.
     pub(super) fn told_reports(&self) -> Vec<proto::MemberReport> {
         self.reports().into_iter().map(|(node, report)| to_message(node, report)).collect()
     }
 
-    /// Takes what the member `from` has told. An older version tells nothing but that it is there.
+    /// Stores the reports received from the member `from`. An older version sends none, which shows only that it is up.
     pub(super) fn take_reports(&self, from: u64, disk: DiskSpace, told: Vec<proto::MemberReport>) {
         let now = self.env.boot();
         if told.is_empty() {
@@ -123,7 +123,7 @@ impl Cluster {
         }
     }
 
-    /// The verdict on the whole cluster, from what this node knows. Never waits.
+    /// Evaluates the health of the whole cluster from this node's information. Never waits.
     pub(crate) fn cluster_health(&self) -> ClusterHealth {
         let metrics = self.raft.metrics().borrow_watched().clone();
         let (config, pending) = (&metrics.membership_config, pending_voters(&metrics));

@@ -1,4 +1,4 @@
-//! The cluster itself: who is in it, who may come in, who leads.
+//! Cluster management: membership, admission of new nodes, and leadership.
 
 mod admit;
 mod ask;
@@ -52,10 +52,10 @@ use crate::tasks::TrackedTasks;
 use crate::trust::{ClusterId, ClusterKeyId, KeyringSealer};
 use crate::types::{LogId, PeerNode};
 
-/// How long an operator's change waits for one that is under way.
+/// How long an operator's change waits for a change in progress.
 const CHANGE_WAIT: std::time::Duration = std::time::Duration::from_secs(5);
 
-/// What a node knows of its cluster.
+/// A node's handle on its cluster.
 pub(crate) struct Cluster {
     pub(crate) id: ClusterId,
     pub(crate) id_text: String,
@@ -74,7 +74,7 @@ pub(crate) struct Cluster {
     pub(crate) reach: Arc<Reach>,
     pub(crate) catching_up: Arc<CatchingUp>,
     pub(crate) reports: Reports,
-    /// Answers other members' questions.
+    /// Handles queries from other members.
     pub(crate) answerer: std::sync::OnceLock<Arc<Answerer>>,
     pub(crate) log: LogStore,
     pub(crate) space: Arc<DiskMonitor>,
@@ -84,22 +84,22 @@ pub(crate) struct Cluster {
     pub(crate) version: String,
     pub(crate) refused: Arc<RefusedPeers>,
     pub(crate) quarantine: Arc<Quarantine>,
-    /// The store for this node's own tasks, see [`crate::origin::InternalStore`].
+    /// The store handle for this node's own tasks; see [`crate::origin::InternalStore`].
     pub(crate) inside: Store,
     pub(crate) files: NodeFiles,
     /// `None` in a simulation, where peers have no certificates.
     pub(crate) credentials: Option<Credentials>,
     pub(crate) certificate_life_ms: u64,
     pub(crate) observer: Arc<dyn Observer>,
-    /// What was already logged about peer addresses: each message is logged once.
+    /// Messages about peer addresses that have been logged, so that each is logged only once.
     pub(crate) said: parking_lot::Mutex<BTreeSet<String>>,
-    /// Until when, in boot time, each node that failed a disk probe is not promoted.
+    /// For each node that failed a disk probe, the boot time until which its promotion is postponed.
     pub(crate) postponed_promotions: parking_lot::Mutex<BTreeMap<u64, std::time::Duration>>,
-    /// What part of the log is kept for backups.
+    /// The part of the log that is retained for backups.
     pub(crate) keep_log: parking_lot::Mutex<Option<crate::backup::KeepLog>>,
-    /// The cluster key that this node last made for a rotation, and when.
+    /// The cluster key that this node last generated for a rotation, and when.
     pub(crate) new_key: parking_lot::Mutex<Option<(ClusterKeyId, tokio::time::Instant)>>,
-    /// One change of membership or leadership at a time.
+    /// Serialises membership and leadership changes.
     pub(crate) change: tokio::sync::Mutex<()>,
     pub(crate) tasks: TrackedTasks,
     /// The highest vote that this node has granted to others since it started.
@@ -116,8 +116,8 @@ impl Cluster {
         &self.id_text
     }
 
-    /// The last entry that this member has, in its log or in a snapshot. Never less than what it has applied, although
-    /// the log ends earlier between the installation of a snapshot and the purge that follows it.
+    /// Returns the ID of the last entry that this member has, in its log or in a snapshot. It is never below the last
+    /// applied entry, although the log ends earlier between a snapshot installation and the purge that follows it.
     pub(crate) fn last_held(&self) -> Option<LogId> {
         let installed = self.shared.installed.lock().filter(|_| !Mutant::InstalledForgotten.lives());
         self.log.last().max(installed)
@@ -129,13 +129,13 @@ impl Cluster {
         tokio::time::timeout(CHANGE_WAIT, self.change.lock()).await.map_err(|_| ClusterError::Busy)
     }
 
-    /// Whether this node has heard the clocks of a majority of the voters.
+    /// Returns whether this node has clock readings from a majority of the voters.
     pub(crate) fn knows_the_time(&self) -> bool {
         self.offsets.median(self.node, &self.voters()).is_some()
     }
 
-    /// The wall clock, corrected to the voters' median if this node's clock is visibly off: all nodes would refuse a
-    /// certificate that was made under a wrong clock.
+    /// Returns the wall-clock time, corrected to the voters' median if this node's clock is clearly off. All nodes
+    /// would reject a certificate issued with a wrong clock.
     pub(crate) fn true_time(&self) -> Timestamp {
         let skew = self.offsets.skew_ms(self.node, &self.voters()).unwrap_or_default();
         let wall = self.env.wall_ms();
@@ -143,7 +143,7 @@ impl Cluster {
         Timestamp(u64::try_from(time).unwrap_or_default())
     }
 
-    /// If the node is sealed, checks whether its cluster key has been put in place.
+    /// If the node is sealed, checks whether its cluster key has been installed.
     pub(crate) fn try_unseal(&self) {
         if self.sealer.is_sealed()
             && let Ok(view) = self.shared.view()
@@ -152,7 +152,7 @@ impl Cluster {
         }
     }
 
-    /// The members as openraft sees them here.
+    /// Returns the members in this node's Raft membership.
     pub(crate) fn members(&self) -> Vec<(u64, PeerNode)> {
         let metrics = self.raft.server_metrics();
         let metrics = metrics.borrow_watched();
@@ -163,7 +163,7 @@ impl Cluster {
         self.raft.voter_ids().collect()
     }
 
-    /// The leader and its address, unless this node leads.
+    /// Returns the leader and its address, unless this node is the leader.
     pub(crate) fn other_leader(&self) -> Option<(u64, PeerNode)> {
         let leader = self.raft.server_metrics().borrow_watched().current_leader?;
         let node = self.members().into_iter().find(|(id, _)| *id == leader)?;
@@ -175,7 +175,7 @@ impl Cluster {
     }
 }
 
-/// Turns another member's refusal into an error.
+/// Converts another member's gRPC error status into an error.
 pub(crate) fn refused(status: &tonic::Status) -> ClusterError {
     match status.code() {
         tonic::Code::FailedPrecondition => ClusterError::Unsafe(status.message().to_owned()),
@@ -184,7 +184,7 @@ pub(crate) fn refused(status: &tonic::Status) -> ClusterError {
     }
 }
 
-/// Turns an error into the refusal that is sent to another member.
+/// Converts an error into the gRPC status that is sent to another member.
 pub(crate) fn status(error: &ClusterError) -> tonic::Status {
     match error {
         ClusterError::Busy => tonic::Status::aborted(error.to_string()),

@@ -1,6 +1,6 @@
-//! A member whose peer address has changed (docs/adr/0038). The others would go on calling it at the old one, so it
-//! tells the new address to any member that it can reach. That member checks that the new address answers before the
-//! cluster records it.
+//! Handles a change of a member's peer address (docs/adr/0038). The other members would keep calling the old address,
+//! so the member announces the new one to any member it can reach. That member checks that the new address responds
+//! before the cluster records it.
 
 use std::time::Duration;
 
@@ -15,20 +15,19 @@ use crate::trust::PeerAddress;
 const ANSWERS: Duration = Duration::from_secs(7);
 
 impl Cluster {
-    /// This node's peer address, by its configuration.
+    /// Returns this node's configured peer address.
     pub(crate) fn own_address(&self) -> Option<&PeerAddress> {
         Some(&self.credentials.as_ref()?.renewal.address)
     }
 
-    /// This node's own address, and the one that the cluster has recorded, if they differ.
+    /// Returns this node's configured address and the one that the cluster has recorded, if they differ.
     fn moved(&self) -> Option<(PeerAddress, String)> {
         let own = self.own_address()?.clone();
         let (_, known) = self.members().into_iter().find(|(id, _)| *id == self.node)?;
         (known.address.parse().as_ref() != Ok(&own)).then_some((own, known.address))
     }
 
-    /// Records new addresses that other members have announced to this node. It may be the only one that they can
-    /// reach.
+    /// Records new addresses that other members have announced to this node, which may be the only one they can reach.
     pub(crate) async fn note_addresses(&self) {
         for (id, peer) in self.members().into_iter().filter(|(id, _)| *id != self.node) {
             let Some(heard) = self.peers.lately(id, self.env.boot()) else { continue };
@@ -36,27 +35,27 @@ impl Cluster {
                 && heard.address != peer.address
                 && let Err(status) = self.hear_address(id, &heard.address).await
             {
-                self.say(format!("node {id} is called at {}: {}", peer.address, status.message()));
+                self.say(format!("node {id} is still contacted at {}: {}", peer.address, status.message()));
             }
         }
     }
 
-    /// Tells another member this node's address, if the cluster has recorded a different one.
+    /// Announces this node's address to another member, if the cluster has recorded a different one.
     pub(crate) async fn tell_address(&self) {
         let Some((own, known)) = self.moved() else { return };
-        self.say(format!("this node is at {own}, the cluster calls it at {known}: it is told"));
+        self.say(format!("this node is at {own}, but the cluster has recorded {known}: announcing the new address"));
         let request = proto::MovedRequest { address: own.to_string() };
         let mut others = self.members();
         others.retain(|(id, _)| *id != self.node);
         if others.is_empty() {
-            // Who joins is told this address.
+            // Joining nodes are given this address.
             self.record_own_address(&own).await;
         }
         for (id, peer) in others {
             let mut client = self.client(id, &peer.address);
             match tokio::time::timeout(ANSWERS, client.moved(request.clone())).await {
                 Ok(Ok(_)) => {
-                    // If this node leads, the member that was told can't reach the leader to record the address.
+                    // If this node is the leader, the notified member cannot reach it to record the address.
                     self.record_own_address(&own).await;
                     return;
                 }
@@ -68,12 +67,12 @@ impl Cluster {
         }
     }
 
-    /// Records this node's own address, if it leads.
+    /// Records this node's own address, if it is the leader.
     async fn record_own_address(&self, own: &PeerAddress) {
         if self.raft.as_leader().is_ok()
             && let Err(status) = self.take_address(self.node, own).await
         {
-            tracing::warn!(error = status.message(), "this node's new peer address was not written");
+            tracing::warn!(error = status.message(), "failed to record this node's new peer address");
         }
     }
 
@@ -92,7 +91,7 @@ impl Cluster {
         let malformed = |_| Status::invalid_argument("the peer address is not host:port");
         let address: PeerAddress = address.parse().map_err(malformed)?;
         if !self.channels.finds(node, &address.to_string()).await {
-            let why = format!("node {} does not reach node {node} at {address} (peer.advertise)", self.node);
+            let why = format!("node {} cannot reach node {node} at {address} (peer.advertise)", self.node);
             return Err(Status::failed_precondition(why));
         }
         let leads = self.other_leader().is_some_and(|(leader, _)| leader == node);

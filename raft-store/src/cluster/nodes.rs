@@ -1,4 +1,4 @@
-//! Records of every node that the cluster has ever had. Ids are never reused, and removed nodes stay recorded.
+//! Records of every node that the cluster has ever had. IDs are never reused, and removed nodes stay recorded.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,14 @@ use crate::trust::events;
 /// The intended state of a node. The leader changes Raft's membership accordingly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NodeState {
-    /// It has its certificate; it becomes a learner, and a voter once caught up.
+    /// The node has its certificate. It becomes a learner, and a voter once it has caught up.
     Joining,
-    /// It votes.
+    /// The node is a voter.
     Active,
-    /// It was removed, and all nodes refuse it.
+    /// The node was removed, and all nodes reject it.
     Removed,
-    /// It is a learner for good: it reads, and never votes. Written from [`Level::READERS`](raft_store_core::Level::READERS) on.
+    /// The node is a permanent learner: it serves reads and never votes. Written from
+    /// [`Level::READERS`](raft_store_core::Level::READERS) on.
     Reader,
 }
 
@@ -42,10 +43,10 @@ impl NodeState {
     }
 }
 
-/// One record for each node id that was ever assigned.
+/// One record for each node ID that was ever assigned.
 pub(crate) struct Nodes;
 
-/// The fields.
+/// The stored fields of a node record.
 #[derive(Clone, PartialEq, Message)]
 pub(crate) struct NodeRow {
     #[prost(string, tag = "1")]
@@ -54,12 +55,13 @@ pub(crate) struct NodeRow {
     pub(crate) state: i32,
     #[prost(uint64, tag = "3")]
     pub(crate) since_ms: u64,
-    /// The node whose place it was let in to take; 0: nobody's. Written from [`Level::READERS`](raft_store_core::Level::READERS) on.
+    /// The node that this one was admitted to replace; 0 for none. Written from
+    /// [`Level::READERS`](raft_store_core::Level::READERS) on.
     #[prost(uint64, tag = "4")]
     pub(crate) replaces: u64,
 }
 
-/// The set of all nodes. Joining reads it to find the highest id, so concurrent joins run one after the other.
+/// The set of all nodes. A join reads it to find the highest ID, so concurrent joins are serialised.
 pub(crate) struct AllNodes;
 
 impl Set for AllNodes {
@@ -81,7 +83,7 @@ impl Table for Nodes {
     const NAME: &'static str = "nodes";
 }
 
-/// A node as the state records it.
+/// A node as recorded in the replicated state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct KnownNode {
     pub(crate) id: u64,
@@ -99,12 +101,12 @@ fn known(stored: &Stored<Nodes>) -> Result<KnownNode, Abort> {
     })
 }
 
-/// Every node there ever was.
+/// Lists all nodes, including removed ones.
 pub(crate) fn all_nodes(read: &impl Read) -> Result<Vec<KnownNode>, Abort> {
     read.all::<AllNodes>(&())?.iter().map(known).collect()
 }
 
-/// The ids of removed nodes, with which no node communicates any more.
+/// Returns the IDs of removed nodes, with which no node communicates any more.
 pub(crate) fn removed_nodes(view: &View<'_>) -> Result<BTreeSet<u64>, Abort> {
     let nodes = all_nodes(view)?;
     Ok(nodes.into_iter().filter(|node| node.state == NodeState::Removed).map(|node| node.id).collect())
@@ -137,13 +139,14 @@ pub(crate) fn leave_only(tx: &mut Tx<'_>, id: u64, address: &str) -> Result<(), 
     put(tx, id, address, NodeState::Active)
 }
 
-/// Ids of the nodes that are members or are joining.
+/// Returns the IDs of the nodes that are members or are joining.
 pub(crate) fn present_nodes(read: &impl Read) -> Result<Vec<u64>, Abort> {
     let nodes = all_nodes(read)?;
     Ok(nodes.into_iter().filter(|node| node.state != NodeState::Removed).map(|node| node.id).collect())
 }
 
-/// Assigns the next id. Ids rise and are never reused. `newcomer` says something only from [`Level::READERS`](raft_store_core::Level::READERS) on.
+/// Records a new node under the next ID and returns that ID. IDs increase and are never reused. `newcomer` may differ
+/// from the default only from [`Level::READERS`](raft_store_core::Level::READERS) on.
 pub(crate) fn allocate(tx: &mut Tx<'_>, address: &str, newcomer: Newcomer) -> Result<u64, Abort> {
     let id = all_nodes(tx)?.iter().map(|node| node.id).max().unwrap_or_default() + 1;
     let state = if newcomer.reader { NodeState::Reader } else { NodeState::Joining };
@@ -163,7 +166,8 @@ pub(crate) fn set_address(tx: &mut Tx<'_>, id: u64, address: &str) -> Result<boo
     Ok(true)
 }
 
-/// Records that a joining node votes. Returns whether that is news: an operator may have decided otherwise meanwhile.
+/// Records that a joining node has become a voter. Returns whether the record changed: an operator may have decided
+/// otherwise in the meantime.
 pub(crate) fn settle(tx: &mut Tx<'_>, id: u64) -> Result<bool, Abort> {
     let joining = tx.get::<Nodes>(&id)?.is_some_and(|stored| stored.row.state == NodeState::Joining.number());
     Ok(joining && set_state(tx, id, NodeState::Active)?)

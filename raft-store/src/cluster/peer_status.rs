@@ -8,16 +8,16 @@ use raft_store_core::Level;
 use raft_store_core::cluster::DiskSpace;
 use raft_store_core::health::SILENT_AFTER;
 
-/// What a peer said last.
+/// The information that a peer last reported.
 #[derive(Clone)]
 pub(crate) struct Heard {
-    /// When, in boot time of this node.
+    /// When it was received, in this node's boot time.
     pub(super) at: Duration,
     pub(crate) disk: DiskSpace,
-    /// The highest cluster level that it understands.
+    /// The highest cluster level that the peer supports.
     pub(crate) supports: Level,
     pub(crate) version: String,
-    /// Where it is, by its own word. An older version says nothing.
+    /// The address that the peer reports for itself. Empty for an older version.
     pub(crate) address: String,
 }
 
@@ -33,7 +33,7 @@ impl Heard {
     }
 }
 
-/// What each peer said last.
+/// The latest information from each peer.
 #[derive(Default)]
 pub(crate) struct Peers(Mutex<BTreeMap<u64, Heard>>);
 
@@ -42,23 +42,23 @@ impl Peers {
         self.0.lock().insert(node, heard);
     }
 
-    /// What a peer said, if that was lately.
+    /// Returns a peer's information, if it was received recently.
     pub(crate) fn lately(&self, node: u64, now: Duration) -> Option<Heard> {
         self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.at) < SILENT_AFTER).cloned()
     }
 
-    /// What a peer has said since then.
+    /// Returns a peer's information, if it was received at or after the given boot time.
     pub(crate) fn since(&self, node: u64, then: Duration) -> Option<Heard> {
         self.0.lock().get(&node).filter(|heard| heard.at >= then).cloned()
     }
 
-    /// How much room a peer's disk has, if it was heard lately.
+    /// Returns a peer's disk state, if the peer was heard from recently.
     pub(crate) fn disk(&self, node: u64, now: Duration) -> Option<DiskSpace> {
         Some(self.lately(node, now)?.disk)
     }
 }
 
-/// A state that a newer version has added counts as worse than all known ones.
+/// Decodes a disk state. A state added by a newer version is treated as the worst known state.
 pub(super) fn disk_space(number: u32) -> DiskSpace {
     let known = usize::try_from(number).ok().and_then(|number| DiskSpace::ALL.get(number));
     known.copied().unwrap_or(DiskSpace::Exhausted)

@@ -1,4 +1,4 @@
-//! What members tell each other once a second: clocks, versions, how far they are.
+//! The hello exchange, in which members share their clocks, versions and log progress once a second.
 
 use std::error::Error as _;
 use std::time::Duration;
@@ -11,17 +11,17 @@ use crate::convert::log_id_to;
 use crate::fault::Fault;
 use crate::proto;
 
-/// A peer's answer takes no longer.
+/// How long to wait for a peer's response.
 const HELLO_WAIT: Duration = Duration::from_millis(800);
 
 impl Cluster {
-    /// Whether a member was heard lately. This node itself always is.
+    /// Returns whether a member was heard from recently. Always true for this node.
     pub(crate) fn alive(&self, node: u64) -> bool {
         node == self.node || self.peers.lately(node, self.env.boot()).is_some()
     }
 
-    /// Greets the members, and returns those that respond now, including this node. [`alive`](Self::alive) also counts one
-    /// that failed a few seconds ago.
+    /// Sends a hello to all members and returns those that respond now, including this node. [`alive`](Self::alive)
+    /// also counts a member that failed a few seconds ago.
     pub(crate) async fn responding(&self) -> Vec<u64> {
         let start = self.env.boot();
         self.greet().await;
@@ -29,7 +29,7 @@ impl Cluster {
         members.filter(|id| *id == self.node || self.peers.since(*id, start).is_some()).collect()
     }
 
-    /// Answers a peer's hello.
+    /// Handles a peer's hello.
     pub(crate) fn hello(&self, from: &proto::HelloRequest) -> proto::HelloResponse {
         let heard = Heard::new(self.env.boot(), from.disk, from.supported_level, &from.version, &from.address);
         self.take_reports(from.node, heard.disk, from.reports.clone());
@@ -47,7 +47,7 @@ impl Cluster {
         }
     }
 
-    /// Says hello to every other member at once.
+    /// Sends a hello to all other members concurrently.
     pub(crate) async fn greet(&self) {
         let last = self.last_held();
         let request = proto::HelloRequest {
@@ -68,7 +68,7 @@ impl Cluster {
             async move {
                 let sent = self.env.boot();
                 let answer = tokio::time::timeout(HELLO_WAIT, client.hello(request)).await;
-                // Any word of its own will do.
+                // Any response from the peer counts, even an error status. A transport error does not.
                 let answered =
                     answer.as_ref().is_ok_and(|answer| !answer.as_ref().is_err_and(|it| it.source().is_some()));
                 self.reach.called(id, sent, answered);
@@ -76,13 +76,13 @@ impl Cluster {
                     Ok(Ok(answer)) => answer,
                     Ok(Err(status)) if crate::net::says_removed(&status) => {
                         if !self.freshness.has_ended() {
-                            tracing::error!(told_by = id, "this node was removed from the cluster; it serves no more");
+                            tracing::error!(told_by = id, "this node was removed from the cluster and no longer serves requests");
                         }
                         self.freshness.end();
                         return;
                     }
                     Ok(Err(status)) if crate::net::says_behind(&status) => {
-                        let why = format!("node {id} says: {}", status.message());
+                        let why = format!("node {id} reports: {}", status.message());
                         self.shared.database.faults.report(Fault::Behind(why));
                         return;
                     }

@@ -1,6 +1,7 @@
-//! Finds a leader that can call the others and is not reached by them. Its heartbeats would keep its followers for
-//! ever, while their reads and writes never arrive. They say so in their answers, and it hands over. The next leader
-//! may not reach it either, so the old one asks who leads.
+//! Detects a leader that can call the other members but that they cannot reach. Its heartbeats would keep them as
+//! followers indefinitely, while their reads and writes never arrive. Followers report this in their heartbeat
+//! responses, and the leader steps down. The next leader may not reach it either, so the old leader asks who the leader
+//! is.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,12 +16,12 @@ use crate::convert::{vote_from, vote_to};
 use crate::proto;
 use crate::types::Vote;
 
-/// A member says within it who leads.
+/// How long to wait for a member to report the leader.
 const SAYS: Duration = Duration::from_millis(800);
-/// For how long a follower's word counts.
+/// How long a follower's complaint stays valid.
 const FRESH: Duration = Duration::from_secs(1);
 
-/// Consecutive calls that a member did not answer.
+/// Consecutive calls that a member did not respond to.
 struct MissedCalls {
     count: u32,
     /// When the first and the last of them were sent, in boot time.
@@ -28,12 +29,12 @@ struct MissedCalls {
     last: Duration,
 }
 
-/// What this node knows of it.
+/// This node's view of the connectivity between itself and the other members.
 #[derive(Default)]
 pub(crate) struct Reach {
-    /// Calls in a row that each member did not answer.
+    /// The consecutive calls that each member did not respond to.
     missed: Mutex<BTreeMap<u64, MissedCalls>>,
-    /// When each follower last said that it does not reach this leader, in boot time.
+    /// When each follower last reported that it cannot reach this leader, in boot time.
     complaints: Mutex<BTreeMap<u64, Duration>>,
 }
 
@@ -50,13 +51,13 @@ impl Reach {
         }
     }
 
-    /// How many calls a member has left unanswered since it last answered one.
+    /// Returns the number of calls that a member has missed since it last responded.
     fn missed(&self, node: u64) -> u32 {
         self.missed.lock().get(&node).map_or(0, |calls| calls.count)
     }
 
-    /// For how many seconds a member has not responded. Members are called once a second, but more often at startup and
-    /// during a membership change, so at most one call per second counts.
+    /// Returns for how many seconds a member has not responded. Members are called once a second, but more often at
+    /// startup and during a membership change, so at most one call per second counts.
     pub(crate) fn silent_seconds(&self, node: u64) -> u32 {
         self.missed.lock().get(&node).map_or(0, |calls| {
             let rounded = (calls.last.saturating_sub(calls.first) + Duration::from_millis(500)).as_secs();
@@ -64,12 +65,12 @@ impl Reach {
         })
     }
 
-    /// Whether a member does not answer calls.
+    /// Returns whether a member has stopped responding to calls.
     pub(crate) fn misses(&self, node: u64) -> bool {
         self.missed(node) >= MISSED_CALLS
     }
 
-    /// What a follower said in its answer to a heartbeat.
+    /// Records whether a follower's heartbeat response said that it cannot reach this leader.
     pub(crate) fn told(&self, by: u64, now: Duration, unreached: bool) {
         let mut complaints = self.complaints.lock();
         if unreached {
@@ -79,7 +80,7 @@ impl Reach {
         }
     }
 
-    /// Whether so many voters don't reach this leader that those who do are no quorum with it.
+    /// Returns whether so many voters cannot reach this leader that the rest, including the leader, are not a quorum.
     fn serves_no_quorum(&self, voters: &[u64], now: Duration) -> bool {
         let complaints = self.complaints.lock();
         let complains = |voter: &&u64| complaints.get(voter).is_some_and(|at| now.saturating_sub(*at) < FRESH);
@@ -89,12 +90,13 @@ impl Reach {
 }
 
 impl Cluster {
-    /// Whether this leader should leave the lead to one that is reached.
+    /// Returns whether this leader should step down in favour of a reachable one.
     pub(crate) fn is_unreached(&self) -> bool {
         self.reach.serves_no_quorum(&self.voters(), self.env.boot())
     }
 
-    /// Asks the others who leads while this node doesn't know: a leader tells, but may not reach it.
+    /// Asks the other voters for the leader while this node knows none. A leader announces itself, but may be unable to
+    /// reach this node.
     pub(crate) async fn learn_leader(&self) {
         for member in self.voters().into_iter().filter(|member| *member != self.node) {
             if self.raft.metrics().borrow_watched().current_leader.is_some() {
@@ -104,16 +106,16 @@ impl Cluster {
         }
     }
 
-    /// Takes a member's word for who leads.
+    /// Asks a member who the leader is, and adopts its response.
     pub(crate) async fn ask_who_leads(&self, member: u64) {
         let Some((_, peer)) = self.members().into_iter().find(|(id, _)| *id == member) else { return };
-        // A pre-vote changes nothing, and its answer has the vote that the member holds.
+        // A pre-vote changes nothing, and its response contains the member's current vote.
         let nobody = Vote::new(0, self.node);
         let request = proto::VoteRequest { vote: Some(vote_to(&nobody)), ..proto::VoteRequest::default() };
         let mut client = self.client(member, &peer.address);
         let Ok(Ok(answer)) = tokio::time::timeout(SAYS, client.pre_vote(request)).await else { return };
         let Ok(vote) = vote_from(answer.into_inner().vote) else { return };
-        // A committed vote is that of an elected leader, whoever tells of it.
+        // A committed vote identifies an elected leader, no matter which node reports it.
         if vote.committed && vote.leader_id.node_id != self.node && vote > self.raft.metrics().borrow_watched().vote {
             let word = AppendEntriesRequest { vote, prev_log_id: None, entries: Vec::new(), leader_commit: None };
             drop(self.raft.append_entries(word).await);

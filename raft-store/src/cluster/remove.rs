@@ -1,4 +1,4 @@
-//! Removing a member. First its node record is changed: from then on every node refuses its calls. Then the leader
+//! Removes a member. Its node record is changed first, after which every node rejects its calls. The leader then
 //! changes Raft's membership, for which the member may still be needed.
 
 use openraft::async_runtime::WatchReceiver;
@@ -19,9 +19,9 @@ use crate::trust::events;
 use crate::trust::rotation::JoinTokensNotBefore;
 use crate::types::members_until_removal;
 
-/// How long a change of membership may take.
+/// How long a membership change may take.
 pub(super) const TAKES: Duration = Duration::from_secs(10);
-/// Time between two checks whether a change has taken effect.
+/// Interval between checks whether a change has taken effect.
 pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 impl Cluster {
@@ -29,11 +29,11 @@ impl Cluster {
         members_until_removal(&self.raft.metrics().borrow_watched()).contains_key(&node)
     }
 
-    /// Fails if there is no quorum now, or if too few of the voters that would be left respond and can write.
+    /// Fails if there is no quorum now, or if too few of the remaining voters respond and can write.
     pub(super) async fn check_quorum_without(&self, node: u64) -> Result<(), ClusterError> {
         self.check_quorum_among(node, |voter| self.alive(voter))?;
         let mut responding = self.responding().await;
-        // A busy node may miss one greeting.
+        // A busy node may miss one hello.
         if self.check_quorum_among(node, |voter| responding.contains(&voter)).is_err() {
             responding = self.responding().await;
         }
@@ -41,7 +41,7 @@ impl Cluster {
         self.check_disks_without(node).await
     }
 
-    /// Fails if the voters that can write to their disks are no quorum, with or without `node`.
+    /// Fails if the voters that can write to their disks are not a quorum, with or without `node`.
     async fn check_disks_without(&self, node: u64) -> Result<(), ClusterError> {
         let is_quorum =
             |writable: &BTreeSet<u64>| self.check_quorum_among(node, |voter| writable.contains(&voter)).is_ok();
@@ -50,7 +50,7 @@ impl Cluster {
             .map_err(|failed| ClusterError::Unsafe(format!("{}: there would be no quorum", describe_failure(&failed))))
     }
 
-    /// The error for a change that may still take effect, so that it must not be reported as rejected.
+    /// Returns the error for a change that may still take effect, and so must not be reported as rejected.
     pub(super) fn outcome_unknown(&self) -> ClusterError {
         ClusterError::Store(StoreError::Unknown { attempt: AttemptId(self.env.random_id()) })
     }
@@ -59,7 +59,7 @@ impl Cluster {
         let voters = self.voters();
         let now = voters.iter().filter(|voter| responds(**voter)).count();
         if now <= voters.len() / 2 {
-            let why = format!("of {} voters only {now} answer: there is no quorum to agree on it", voters.len());
+            let why = format!("of {} voters only {now} respond: there is no quorum to commit the change", voters.len());
             return Err(ClusterError::Unsafe(why));
         }
         let left: Vec<u64> = voters.into_iter().filter(|voter| *voter != node).collect();
@@ -68,7 +68,7 @@ impl Cluster {
         }
         let alive = left.iter().filter(|voter| responds(**voter)).count();
         if alive <= left.len() / 2 {
-            let why = format!("of the {} voters left only {alive} answer: there would be no quorum", left.len());
+            let why = format!("of the {} remaining voters only {alive} respond: there would be no quorum", left.len());
             return Err(ClusterError::Unsafe(why));
         }
         Ok(())
@@ -85,7 +85,7 @@ impl Cluster {
         }
         self.check_quorum_without(node).await?;
         if node == self.node {
-            return Err(ClusterError::Unsafe("it leads; leadership is handed over first".to_owned()));
+            return Err(ClusterError::Unsafe("it is the leader; leadership must be transferred first".to_owned()));
         }
         let _change = self.changing().await?;
         let request = Request { id: "cluster remove".to_owned(), within: TAKES };
@@ -94,7 +94,7 @@ impl Cluster {
             if !nodes::set_state(tx, node, NodeState::Removed)? {
                 return Ok(TxDecision::NoWrite(Ok(false)));
             }
-            // Invalidates all join tokens: the removed node may have one, and could bring another node in.
+            // Invalidates all join tokens: the removed node may have one, and could use it to admit another node.
             tx.touch::<JoinTokensNotBefore>(&());
             if let Some(fresh) = &fresh
                 && let Err(under_way) = self.begin_both(tx, fresh)?
@@ -107,8 +107,8 @@ impl Cluster {
         });
         let news = removed.await?.answer.map_err(|_| ClusterError::Unsafe(UNDER_WAY.to_owned()))?;
         let is_expelled = self.expelled(node).await;
-        // If another request has removed the node meanwhile, that one returned the valid bundle. This one belongs to no
-        // rotation.
+        // If another request has removed the node in the meantime, that request returned the valid bundle. This bundle
+        // belongs to no rotation.
         match fresh.filter(|_| news) {
             // The keys rotate even if the membership changes only later, and this is the only copy of their bundle.
             Some(fresh) => self.bundle_of(fresh).map(Some),
@@ -117,14 +117,13 @@ impl Cluster {
         }
     }
 
-    /// Waits until a recorded removal has taken effect in Raft's membership. While this node leads it makes the change
-    /// itself; any later leader does so by its own background tasks.
-    /// Returns whether that happened in time.
+    /// Waits until a recorded removal has taken effect in Raft's membership, and returns whether that happened in time.
+    /// While this node is the leader it makes the change itself; any later leader does so in its background tasks.
     async fn expelled(&self, node: u64) -> bool {
         let since = self.env.boot();
         loop {
             if self.raft.as_leader().is_ok() {
-                // A failed attempt is repeated.
+                // A failed attempt is retried.
                 drop(self.expel(node).await);
             }
             if !self.known(node) {
@@ -151,7 +150,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Makes one membership change and waits for its commit. `retain`: voters that lose their vote stay as learners.
+    /// Makes one membership change and waits for its commit. With `retain`, voters that lose their vote stay as
+    /// learners.
     pub(crate) async fn change_members(
         &self,
         change: ChangeMembers<u64, crate::types::PeerNode>,
@@ -161,14 +161,15 @@ impl Cluster {
         match changed {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => {
-                tracing::warn!(%error, "membership was not changed");
+                tracing::warn!(%error, "membership change failed");
                 Err(ClusterError::Busy)
             }
             Err(_) => Err(ClusterError::Store(StoreError::NotDone { retry: Duration::from_secs(1) })),
         }
     }
 
-    /// Removes a member, whichever node leads. If the member itself leads, leadership is transferred first.
+    /// Removes a member, whichever node is the leader. If the member itself is the leader, leadership is transferred
+    /// first.
     pub(super) async fn remove_anywhere(&self, node: NodeId, rotate: bool) -> Result<Option<Bundle>, ClusterError> {
         if !self.known(node.0) {
             return Err(ClusterError::NoSuchMember(node));

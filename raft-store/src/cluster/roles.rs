@@ -1,5 +1,5 @@
-//! Voters and readers. A node's record says which it is to be, and the leader changes Raft's membership accordingly
-//! (`duties.rs`).
+//! Promotion and demotion between voter and read replica. A node's record holds its intended role, and the leader
+//! changes Raft's membership accordingly (`duties.rs`).
 
 use openraft::async_runtime::WatchReceiver as _;
 use raft_store_core::cluster::ClusterError;
@@ -10,11 +10,11 @@ use super::nodes::{self, KnownNode, NodeState};
 use super::remove::{LOOK_AGAIN, TAKES};
 use crate::trust::events;
 
-/// Why nothing is written that members of an earlier version don't know.
-pub(super) const NOT_YET: &str = "members of an earlier version know neither readers nor replacements: run \
-    `woadctl upgrade finalise` once all are upgraded";
+/// The error for a write that members running an earlier version would not understand.
+pub(super) const NOT_YET: &str = "members running an earlier version support neither read replicas nor replacements: \
+    run `woadctl upgrade finalise` once all are upgraded";
 
-/// Failures that so many voters tolerate.
+/// Returns how many failures this number of voters tolerates.
 const fn tolerated(voters: usize) -> usize {
     voters.saturating_sub(1) / 2
 }
@@ -28,7 +28,7 @@ fn failures(count: usize) -> String {
 }
 
 impl Cluster {
-    /// Lets a reader vote. Says whether it does so already: it has to catch up first.
+    /// Promotes a read replica to a voter. Returns whether it is a voter yet: it has to catch up first.
     pub(super) async fn let_vote(&self, cx: &Request, node: NodeId) -> Result<bool, ClusterError> {
         let noted = self.store.transact(cx, |tx| {
             let found = nodes::all_nodes(tx)?.into_iter().find(|known| known.id == node.0);
@@ -47,7 +47,7 @@ impl Cluster {
         Ok(self.comes_to_vote(node.0, true).await)
     }
 
-    /// Makes a voter a reader, and waits until it votes no more.
+    /// Demotes a voter to a read replica, and waits until it no longer votes.
     pub(super) async fn let_read_only(&self, cx: &Request, node: NodeId, anyway: bool) -> Result<(), ClusterError> {
         if !self.known(node.0) {
             return Err(ClusterError::NoSuchMember(node));
@@ -60,9 +60,10 @@ impl Cluster {
             if tx.level() < Level::READERS {
                 return Ok(TxDecision::NoWrite(Err(ClusterError::Unsafe(NOT_YET.to_owned()))));
             }
-            // Reads the set of nodes, so of two voters that are demoted at once the second one is judged after the first.
+            // Reading the set of nodes serialises concurrent demotions, so the second is checked against the result of
+            // the first.
             let known = nodes::all_nodes(tx)?;
-            // A node that has just come to vote is noted as active a moment later.
+            // A node that has just become a voter is recorded as active slightly later.
             let votes = |known: &&KnownNode| match known.state {
                 NodeState::Active => true,
                 NodeState::Joining => voting.contains(&known.id),
@@ -82,7 +83,7 @@ impl Cluster {
             }
             if tolerated(left) < tolerated(voters) && !anyway {
                 let (now, then) = (failures(tolerated(voters)), failures(tolerated(left)));
-                let why = format!("{voters} voters tolerate {now}, the {left} that would be left {then}");
+                let why = format!("{voters} voters tolerate {now}; the remaining {left} would tolerate {then}");
                 return Ok(TxDecision::NoWrite(Err(ClusterError::TolerateLess(why))));
             }
             nodes::set_state(tx, node.0, NodeState::Reader)?;
@@ -90,11 +91,12 @@ impl Cluster {
             Ok(TxDecision::Commit(Ok(())))
         });
         noted.await?.answer?;
-        // The record is what counts: a change that takes longer goes on by itself.
+        // The record is authoritative: a change that takes longer continues in the background.
         if self.comes_to_vote(node.0, false).await { Ok(()) } else { Err(self.outcome_unknown()) }
     }
 
-    /// Waits until the node votes, or no longer does, in the committed membership. Returns whether it came to that in time.
+    /// Waits until the node is, or no longer is, a voter in the committed membership. Returns whether that happened in
+    /// time.
     async fn comes_to_vote(&self, node: u64, vote: bool) -> bool {
         let since = self.env.boot();
         let metrics = self.raft.metrics();

@@ -1,4 +1,4 @@
-//! Rotation of the cluster key and of the authority: each node's part and the leader's (store.md 22).
+//! Rotation of the cluster key and the CA: the steps of each node and of the leader (store.md 22).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -19,17 +19,17 @@ use crate::trust::{CaPin, ClusterCa, ClusterKey, RecoveryBundle, cluster_record,
 
 /// Time limit for a read of the state and for a step.
 const WITHIN: Duration = Duration::from_secs(2);
-/// How long to wait for a peer's answer when asking it for the new cluster key.
+/// How long to wait for a peer's response when requesting the new cluster key.
 const KEY_WAIT: Duration = Duration::from_millis(800);
 
-/// How long a new cluster key is kept although no rotation is in the state: longer than the transaction that begins one can
-/// take. If the key went, no node would have it when the rotation begins.
+/// How long a new cluster key is kept although the state shows no rotation. This exceeds the time that the transaction
+/// starting a rotation can take. If the key were deleted, no node would have it when the rotation starts.
 const BEGINNING: Duration = Duration::from_secs(30);
 
 /// The printable recovery bundle. A secret.
 pub(super) type Bundle = Zeroizing<String>;
 
-/// What the state says of rotations.
+/// The rotations recorded in the replicated state.
 struct Seen {
     trusted: Vec<CertificateDer<'static>>,
     key: Option<RotationRow>,
@@ -37,7 +37,7 @@ struct Seen {
     noted: ConfirmationRow,
     /// Whether all nodes are ready for the leader's next step.
     ready: bool,
-    /// Whether the authority's key is sealed under a data key that is no longer used for sealing.
+    /// Whether the CA's key is sealed with a data key that is no longer used for sealing.
     reseal: bool,
 }
 
@@ -67,21 +67,22 @@ impl Seen {
     }
 }
 
-/// The key material of a new rotation, made before its transaction.
+/// The key material for a new rotation, generated before its transaction.
 pub(super) struct Fresh {
-    /// The present cluster key.
+    /// The current cluster key.
     held: Arc<ClusterKey>,
     key: ClusterKey,
-    /// The key of a rotation under way that ends unfinished by this one. Nodes that had it already have sealed backups under it.
+    /// The key of an unfinished rotation that this one supersedes. Nodes that already had it have sealed backups with
+    /// it.
     given_up: Option<ClusterKey>,
-    /// What the new recovery bundle carries beside it.
+    /// The previous keys that the new recovery bundle also contains.
     earlier: Vec<ClusterKey>,
     wrappings: Vec<(u32, keyring::Wrapping)>,
     authority: ClusterCa,
 }
 
 fn stopped(error: impl std::fmt::Display) -> ClusterError {
-    tracing::error!(%error, "a rotation was not begun");
+    tracing::error!(%error, "failed to start a rotation");
     ClusterError::Unsafe(error.to_string())
 }
 
@@ -96,7 +97,7 @@ impl Cluster {
         Seen::of(&view, self.node, self.sealer.sealing()).ok()
     }
 
-    /// Brings this node's authorities and cluster key in line with the state. A cheap read of this replica tells
+    /// Brings this node's trusted CAs and cluster key in line with the replicated state. A cheap local read shows
     /// whether there is anything to do. If so, a linearizable read decides what, because a replica that is catching up
     /// still shows old rotations.
     pub(crate) async fn keep_trust(&self, credentials: &Credentials) {
@@ -115,11 +116,11 @@ impl Cluster {
             return;
         }
         if let Err(error) = tokio::task::block_in_place(|| self.follow_authorities(credentials, &seen)) {
-            tracing::error!(%error, "the cluster's authorities cannot be kept");
+            tracing::error!(%error, "failed to install the cluster's CA certificates");
             return;
         }
         if let Err(error) = self.follow_key(&seen).await {
-            tracing::error!(%error, "the new cluster key cannot be kept; the rotation waits for this node");
+            tracing::error!(%error, "failed to store the new cluster key; the rotation waits for this node");
             return;
         }
         self.note(credentials, &seen).await;
@@ -128,24 +129,26 @@ impl Cluster {
         }
     }
 
-    /// Stores and trusts the cluster's authorities. Once the new one issues certificates, gets one from it.
+    /// Stores and trusts the cluster's CAs. Once the new CA issues certificates, renews this node's certificate from
+    /// it.
     fn follow_authorities(&self, credentials: &Credentials, seen: &Seen) -> Result<(), Box<dyn std::error::Error>> {
         let tls = &credentials.tls;
         if !tls.trusts(&seen.trusted) {
             self.files.store_cas(&seen.trusted)?;
             tls.trust(&seen.trusted)?;
-            tracing::info!(authorities = seen.trusted.len(), "the trusted authorities have changed");
+            tracing::info!(authorities = seen.trusted.len(), "the trusted CAs have changed");
         }
         if seen.authority.as_ref().is_some_and(|row| row.issues)
             && seen.trusted.first().and_then(CaPin::of) != tls.presented_by()
         {
             credentials.renew(self.true_time())?;
-            tracing::info!("the peer certificate is of the new authority");
+            tracing::info!("the peer certificate was renewed from the new CA");
         }
         Ok(())
     }
 
-    /// Gets the new cluster key and stores it beside the old one. Once the rotation has ended, it replaces the old one.
+    /// Fetches the new cluster key and stores it next to the old one. Once the rotation has finished, it replaces the
+    /// old one.
     async fn follow_key(&self, seen: &Seen) -> Result<(), crate::trust::FileError> {
         let held = self.sealer.cluster_key();
         let Some(row) = &seen.key else {
@@ -179,7 +182,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Asks the members for the new cluster key, first the one that made it.
+    /// Requests the new cluster key from the members, starting with the one that generated it.
     async fn fetch_key(&self, row: &RotationRow) -> Option<ClusterKey> {
         let mut members = self.members();
         members.retain(|(id, _)| *id != self.node);
@@ -196,12 +199,12 @@ impl Cluster {
         None
     }
 
-    /// Gives the new cluster key to a member, if this node has it and the authority is not being rotated.
+    /// Returns the new cluster key to a member, if this node has it and the CA is not being rotated.
     pub(crate) fn give_key(&self, request: &proto::ClusterKeyRequest) -> Result<proto::ClusterKeyResponse, Status> {
         let seen = self.seen_here().ok_or_else(|| Status::unavailable("the state cannot be read"))?;
         let rotating = seen.key.is_some_and(|row| row.cluster_key == request.id) && seen.authority.is_none();
         if !rotating {
-            return Err(Status::failed_precondition("that key is not handed out now"));
+            return Err(Status::failed_precondition("that key is not being distributed now"));
         }
         let keys = tokio::task::block_in_place(|| self.files.load_keys());
         let keys = keys.map_err(|_| Status::unavailable("this node's keys cannot be read"))?;
@@ -229,7 +232,7 @@ impl Cluster {
             Ok(if news { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
         });
         if let Err(error) = noted.await {
-            tracing::debug!(%error, "not noted yet");
+            tracing::debug!(%error, "rotation progress not recorded yet");
         }
     }
 
@@ -260,9 +263,9 @@ impl Cluster {
             return;
         };
         match done {
-            Ok(done) if done.answer => tracing::info!("a rotation has gone a step further"),
+            Ok(done) if done.answer => tracing::info!("a rotation advanced by one step"),
             Ok(_) => {}
-            Err(error) => tracing::warn!(%error, "a step of a rotation failed; it will be tried again"),
+            Err(error) => tracing::warn!(%error, "a rotation step failed and will be retried"),
         }
     }
 
@@ -275,7 +278,7 @@ impl Cluster {
         keyring::wrapped(&key, &*self.sealer.cluster_key()?, &fill).ok().map(|wrapping| (number, wrapping))
     }
 
-    /// Makes new key material. The new cluster key is in this node's file when this returns.
+    /// Generates new key material. The new cluster key is stored in this node's key file when this returns.
     pub(super) async fn fresh(&self, cx: &Request, with_key: bool) -> Result<Fresh, ClusterError> {
         let fill = |buffer: &mut [u8]| self.env.fill_random(buffer);
         let held = self.sealer.cluster_key().ok_or(StoreError::Sealed)?;
@@ -305,14 +308,14 @@ impl Cluster {
         Ok(Fresh { held, key, given_up, earlier, wrappings, authority })
     }
 
-    /// The new key of a rotation, from this node's files or another member.
+    /// Returns the new key of a rotation, from this node's files or from another member.
     async fn key_of(&self, row: &RotationRow) -> Option<ClusterKey> {
         let right = |key: &ClusterKey| key.id().0 == row.cluster_key.as_slice();
         let kept = tokio::task::block_in_place(|| self.files.load_keys()).unwrap_or_default().into_iter().find(right);
         if kept.is_some() { kept } else { self.fetch_key(row).await.filter(right) }
     }
 
-    /// Begins a rotation of the cluster key, as part of a larger transaction.
+    /// Starts a rotation of the cluster key, as part of a larger transaction.
     fn begin_key(&self, tx: &mut raft_store_core::Tx<'_>, fresh: &Fresh) -> Result<(), Abort> {
         if let Some(key) = &fresh.given_up {
             earlier_keys::remember(tx, key)?;
@@ -320,7 +323,7 @@ impl Cluster {
         rotation::begin_key(tx, &fresh.held, fresh.key.id(), self.node, &fresh.wrappings)
     }
 
-    /// Begins both rotations, as part of a larger transaction.
+    /// Starts rotations of both the CA and the cluster key, as part of a larger transaction.
     pub(super) fn begin_both(
         &self,
         tx: &mut raft_store_core::Tx<'_>,
@@ -339,7 +342,7 @@ impl Cluster {
         RecoveryBundle { cluster: self.id, created, cluster_key, earlier, ca }.to_text().map_err(stopped)
     }
 
-    /// Begins a rotation of the cluster key.
+    /// Starts a rotation of the cluster key.
     pub(super) async fn rotate_key_here(&self, cx: &Request) -> Result<Bundle, ClusterError> {
         let _one = self.changing().await?;
         let fresh = self.fresh(cx, true).await?;
@@ -351,7 +354,7 @@ impl Cluster {
         self.bundle_of(Fresh { authority, ..fresh })
     }
 
-    /// Begins a rotation of the authority.
+    /// Starts a rotation of the CA.
     pub(super) async fn rotate_authority_here(&self, cx: &Request) -> Result<Bundle, ClusterError> {
         let _one = self.changing().await?;
         let fresh = self.fresh(cx, false).await?;
@@ -363,13 +366,13 @@ impl Cluster {
         self.bundle_of(fresh)
     }
 
-    /// Lets the rotations go on without the nodes that they wait for and that do not answer. Returns those nodes.
+    /// Lets the rotations continue without the unresponsive nodes that they are waiting for. Returns those nodes.
     pub(super) async fn finish_rotations(&self, cx: &Request) -> Result<Vec<NodeId>, ClusterError> {
         let waiting: std::collections::BTreeSet<u64> =
             self.rotations().into_iter().flat_map(|rotation| rotation.waiting_for).map(|node| node.0).collect();
         let gone: Vec<u64> = waiting.into_iter().filter(|node| !self.alive(*node)).collect();
         if gone.is_empty() {
-            let why = "no rotation waits for a node that does not answer".to_owned();
+            let why = "no rotation is waiting for an unresponsive node".to_owned();
             return Err(ClusterError::Unsafe(why));
         }
         let left = self.store.transact(cx, |tx| {
@@ -380,12 +383,12 @@ impl Cluster {
         Ok(gone.into_iter().map(NodeId).collect())
     }
 
-    /// Whether the authority is being rotated, according to this replica.
+    /// Returns whether the CA is being rotated, according to this replica.
     pub(super) fn rotates_authority(&self) -> bool {
         self.seen_here().is_some_and(|seen| seen.authority.is_some())
     }
 
-    /// The rotations under way, as this replica knows them.
+    /// Returns the rotations in progress, according to this replica.
     pub(super) fn rotations(&self) -> Vec<RotationStatus> {
         let look = || -> Option<Vec<RotationStatus>> {
             let kv = self.shared.view().ok()?;
@@ -413,6 +416,6 @@ impl Cluster {
     }
 }
 
-/// The message when a rotation of the authority can't begin.
-pub(super) const UNDER_WAY: &str = "the authority is being rotated and issues already: let that end first, or leave \
-    behind whom it waits for (woadctl cluster finish-rotation)";
+/// The error message when a CA rotation cannot start.
+pub(super) const UNDER_WAY: &str = "the CA is being rotated and the new one already issues certificates: wait for \
+    that rotation to finish, or skip the nodes that it is waiting for (woadctl cluster finish-rotation)";

@@ -1,4 +1,5 @@
-//! Handing leadership over (store.md 19). A failed transfer stops writes until the next election, so the target is checked first.
+//! Leadership transfer (store.md 19). A failed transfer stops writes until the next election, so the target is checked
+//! first.
 
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver;
@@ -13,17 +14,17 @@ use super::{Cluster, SYNC_STALL, status};
 use crate::proto;
 use crate::types::Vote;
 
-/// A target further behind than this is refused.
+/// A target that lags by more entries than this is rejected.
 const NEARLY: u64 = 1_000;
-/// A target must have answered the leader this lately: a heartbeat and a half.
+/// A target must have responded to the leader within this time: one and a half heartbeat intervals.
 const HEARD: Duration = Duration::from_millis(375);
 /// How long a candidate's disk probe may take before the next candidate is probed as well.
 const PROBE_HEAD_START: Duration = Duration::from_millis(100);
-/// How long proposals under way may take to reach the target.
+/// How long in-flight proposals may take to reach the target.
 const DRAINS: Duration = Duration::from_millis(500);
-/// How long the target may take to lead.
+/// How long the target may take to become the leader.
 const TAKES: Duration = Duration::from_secs(2);
-/// Between two questions to the target whether it leads. Most often it has told by then.
+/// Interval between queries to the target whether it is the leader. Usually it has announced itself by then.
 const ASKED: Duration = Duration::from_millis(100);
 
 fn not_taken_over() -> ClusterError {
@@ -31,10 +32,11 @@ fn not_taken_over() -> ClusterError {
 }
 
 impl Cluster {
-    /// The voters this leader could hand over to, best first.
+    /// Returns the voters that this leader could transfer leadership to, best first.
     pub(crate) fn candidates(&self) -> Vec<u64> {
         let now = self.env.boot();
-        // A copy: `voters` takes the same read lock, and would deadlock behind Raft's next update if it were still held.
+        // Cloned, because `voters` takes the same read lock and would deadlock behind Raft's next update if it were
+        // still held.
         let metrics = self.raft.metrics().borrow_watched().clone();
         let last = metrics.last_log_index.unwrap_or_default();
         let Some(replication) = metrics.replication.as_ref() else { return Vec::new() };
@@ -57,12 +59,13 @@ impl Cluster {
         near.into_iter().rev().map(|(_, id)| id).collect()
     }
 
-    /// Hands leadership over, as the leader. Zero: to the voter that is furthest.
+    /// Transfers leadership, as the leader. A target of zero means the most up-to-date voter.
     pub(crate) async fn transfer_as_leader(&self, to: u64) -> Result<u64, Status> {
         self.hand_over((to != 0).then_some(to)).await.map_err(|error| status(&error))
     }
 
-    /// Waits a little for candidates, or for `to` to be one: right after a start or election nothing has been heard yet.
+    /// Waits briefly for candidates, or for `to` to become one: right after startup or an election, no follower has
+    /// responded yet.
     async fn wait_for_candidates(&self, to: Option<u64>) -> Result<Vec<u64>, ClusterError> {
         for _ in 0..8 {
             let mut candidates = self.candidates();
@@ -72,7 +75,7 @@ impl Cluster {
             }
             tokio::time::sleep(Duration::from_millis(40)).await;
         }
-        Err(ClusterError::Unsafe("no voter that was just heard is caught up".to_owned()))
+        Err(ClusterError::Unsafe("no recently responding voter is caught up".to_owned()))
     }
 
     /// Picks the best candidate that can write to its disk: it cannot win the election without storing its vote.
@@ -95,12 +98,13 @@ impl Cluster {
         }
         if let Some(to) = to.filter(|to| !self.voters().contains(to)) {
             if self.known(to) {
-                return Err(ClusterError::Unsafe(format!("node {to} does not vote, so it can't lead")));
+                return Err(ClusterError::Unsafe(format!("node {to} does not vote, so it cannot lead")));
             }
             return Err(ClusterError::NoSuchMember(NodeId(to)));
         }
         let to = self.pick(to).await?;
-        // Drained first: a target that lacks an entry would refuse, and until the next election nothing is written.
+        // Drain first: a target that lacks an entry would reject the transfer, and nothing would be written until the
+        // next election.
         let _paused = self.proposer.pause();
         self.drained(to).await?;
         let failed = |_| ClusterError::Store(raft_store_core::StoreError::Stopped);
@@ -117,7 +121,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until everything proposed is at the target.
+    /// Waits until all proposed entries are replicated to the target.
     async fn drained(&self, to: u64) -> Result<(), ClusterError> {
         let behind = || {
             let metrics = self.raft.metrics();
@@ -128,14 +132,15 @@ impl Cluster {
         let since = self.env.boot();
         while behind() {
             if self.env.boot().saturating_sub(since) > DRAINS {
-                return Err(ClusterError::Unsafe("the target does not catch up".to_owned()));
+                return Err(ClusterError::Unsafe("the target did not catch up in time".to_owned()));
             }
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
         Ok(())
     }
 
-    /// Waits until the node leads, as seen here. A new leader tells so itself; one that does not reach this node is asked.
+    /// Waits until this node sees `to` as the leader. A new leader announces itself, but is also queried in case it
+    /// cannot reach this node.
     pub(super) async fn wait_leader(&self, to: u64) -> Result<u64, ClusterError> {
         let mut metrics = self.raft.server_metrics();
         let waited = tokio::time::timeout(TAKES, async {
@@ -160,7 +165,7 @@ impl Cluster {
         Ok(to)
     }
 
-    /// Hands leadership over, wherever it is.
+    /// Transfers leadership, whichever node is the leader.
     pub(super) async fn transfer_anywhere(&self, to: Option<NodeId>) -> Result<NodeId, ClusterError> {
         let to = to.map(|to| to.0);
         let Some((leader, peer)) = self.other_leader() else {

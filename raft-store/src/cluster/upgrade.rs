@@ -1,4 +1,4 @@
-//! Raising the cluster's level, once every member understands the next one.
+//! Raises the cluster level once every member supports the next one.
 
 use std::time::Duration;
 
@@ -10,11 +10,12 @@ use super::Cluster;
 use super::nodes::present_nodes;
 use crate::trust::events;
 
-/// Between two questions to members that have not answered.
+/// Interval between requests to members that have not responded.
 const ASK_AGAIN: Duration = Duration::from_millis(200);
 
 impl Cluster {
-    /// How far the level can rise, if `nodes` are all nodes of the cluster, by what each has said since then.
+    /// Computes how far the level can be raised, from what each node has reported since the boot time `since`. `nodes`
+    /// must be all nodes of the cluster.
     fn plan(&self, level: Level, nodes: &[u64], since: Duration) -> UpgradePlan {
         let newest = Level::SUPPORTED;
         let mut possible = newest;
@@ -24,8 +25,8 @@ impl Cluster {
             let Some(heard) = self.peers.since(*node, since) else {
                 unheard = true;
                 hindrances.push(format!(
-                    "node {node} does not answer, so nobody knows what it understands: start it, or take it out with \
-                     `woadctl cluster remove {node}`"
+                    "node {node} does not answer, so its supported level is unknown: start it, or remove it \
+                     with `woadctl cluster remove {node}`"
                 ));
                 continue;
             };
@@ -33,7 +34,7 @@ impl Cluster {
             if heard.supports < newest {
                 let (version, supports) = (heard.version, heard.supports);
                 hindrances.push(format!(
-                    "node {node} has version {version}, which understands level {supports}: install {} there",
+                    "node {node} has version {version}, which supports level {supports}: install {} there",
                     self.version
                 ));
             }
@@ -52,8 +53,8 @@ impl Cluster {
         seen().unwrap_or_default()
     }
 
-    /// Asks every member for its version, and says when that began. A member may have been stopped since it last spoke, and
-    /// be started as an older version.
+    /// Asks every member for its version, and returns the boot time at which it started asking. A member may have been
+    /// restarted with an older version since its last report.
     async fn ask_versions(&self) -> Duration {
         let since = self.env.boot();
         loop {
@@ -66,8 +67,8 @@ impl Cluster {
         }
     }
 
-    /// Raises the level as far as all nodes allow. The transaction reads the set of nodes, so it starts over if a node
-    /// joins meanwhile.
+    /// Raises the level as far as all nodes support. The transaction reads the set of nodes, so it is retried if a node
+    /// joins in the meantime.
     pub(super) async fn finalise_upgrade(&self, cx: &Request) -> Result<u32, ClusterError> {
         let since = self.ask_versions().await;
         let raised = self.store.transact(cx, |tx| {

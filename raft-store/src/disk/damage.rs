@@ -1,18 +1,18 @@
-//! Reads RocksDB's refusals to open: is it damage, and in which file?
+//! Classifies RocksDB's errors at open: whether the cause is corruption, and in which file.
 
 use std::fs;
 use std::path::Path;
 
-/// Why a database can't be opened.
+/// The reason a database cannot be opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Refusal {
-    /// A file does not have the contents that were written.
+    /// A file is corrupt: it does not have the contents that were written.
     Damaged(String),
-    /// The disk fails, is full or read-only.
+    /// The disk is failing, full or read-only.
     Disk(String),
 }
 
-/// Messages that mean a fault of the disk, not of the files.
+/// Error messages that indicate a problem with the disk, not with the files.
 const OF_THE_DISK: [&str; 6] = [
     "No space left on device",
     "Disk quota exceeded",
@@ -22,12 +22,12 @@ const OF_THE_DISK: [&str; 6] = [
     "db/LOCK",
 ];
 
-/// Whether it is the disk that refuses, and not what is on it.
+/// Returns whether an error message indicates a problem with the disk, not with the data on it.
 pub(crate) fn is_of_the_disk(words: &str) -> bool {
     OF_THE_DISK.iter().any(|known| words.contains(known))
 }
 
-/// Judges RocksDB's words. A file that they don't name is named: the write-ahead log.
+/// Classifies a RocksDB error message. If it mentions no file, the write-ahead log is named as the corrupt one.
 pub(crate) fn judge(folder: &Path, words: &str) -> Refusal {
     let database = folder.join("db");
     if is_of_the_disk(words) {
@@ -38,7 +38,7 @@ pub(crate) fn judge(folder: &Path, words: &str) -> Refusal {
     Refusal::Damaged(format!("the database does not open: {words} ({file})"))
 }
 
-/// The write-ahead logs, as one text.
+/// Formats the paths of the write-ahead log files.
 fn logs(database: &Path) -> String {
     let entries = fs::read_dir(database).into_iter().flatten().flatten().map(|entry| entry.path());
     let mut logs: Vec<String> = entries

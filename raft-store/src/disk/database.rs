@@ -1,4 +1,4 @@
-//! An open data folder: meta records, families, generations.
+//! An open data directory: meta records, column families and generations.
 
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -15,76 +15,77 @@ use super::rocks::Rocks;
 use super::sentinel;
 use crate::fault::Faults;
 
-/// Vote, committed and purged log id, current generation, who this node is.
+/// The column family for the vote, the purged log ID, the current generation and this node's identity.
 pub(crate) const META: &str = "meta";
-/// The Raft log.
+/// The column family for the Raft log.
 pub(crate) const LOG: &str = "log";
-/// The families that log writes go to: the log is [`Of::First`], meta [`Of::Second`].
+/// The column families that log writes go to: the log is [`Of::First`], meta is [`Of::Second`].
 pub(crate) const LOG_AND_META: [&str; 2] = [LOG, META];
-/// RocksDB's folder in the data folder.
+/// RocksDB's subdirectory of the data directory.
 pub(super) const DATABASE: &str = "db";
-/// Families of a new database.
+/// The column families of a new database.
 const FRESH: [&str; 4] = [META, LOG, "data.1", "outcomes.1"];
-/// Versions of the folder's layout that are read.
+/// The data directory formats that this version can read.
 const READ: RangeInclusive<u8> = 1..=1;
-/// The one that a new folder gets. An older folder keeps its own until the cluster's level is raised, so that the version
-/// before can be installed again.
+/// The format of a new data directory. An older directory keeps its format until the cluster level is raised, so that
+/// the previous version can be reinstalled.
 const WRITTEN: u8 = 1;
 
-/// Why a data folder cannot be opened.
+/// An error from opening a data directory.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// RocksDB refuses it. Damage inside the synced part is refused, not repaired.
+    /// RocksDB failed to open the database. Corruption within the synced part is rejected, not repaired.
     #[error("the database in {folder} does not open: {source}")]
     Database {
-        /// Which.
+        /// The data directory.
         folder: PathBuf,
-        /// RocksDB's words.
+        /// The RocksDB error.
         source: rocksdb::Error,
     },
-    /// Its write-ahead log is damaged where it had been synced; the text names the file. RocksDB was not let near it.
+    /// The write-ahead log is corrupt within its synced part; the message names the file. The database was not opened
+    /// with RocksDB.
     #[error("{0}")]
     Log(String),
-    /// It was written by a newer version.
-    #[error("the data folder has format {found}; this version reads {} to {}", READ.start(), READ.end())]
+    /// The data directory was written by a newer version.
+    #[error("the data directory has format {found}; this version reads {} to {}", READ.start(), READ.end())]
     Newer {
-        /// What was found.
+        /// The format found.
         found: u8,
     },
-    /// The file system.
+    /// A file system error.
     #[error(transparent)]
     Io(#[from] io::Error),
 }
 
-/// The record of a position, and the engine's sequence number when it was read.
+/// The encoded apply position, with the engine's sequence number at the time it was read.
 #[derive(Debug)]
 pub(crate) struct PositionAt {
     pub sequence: u64,
     pub record: Vec<u8>,
 }
 
-/// The current pair of state families. A snapshot is installed into a fresh pair.
+/// The current pair of state column families. A snapshot is installed into a new pair.
 #[derive(Debug)]
 pub(crate) struct Generation {
-    /// Counts up.
+    /// The generation number, which increases with each new pair.
     pub number: u64,
-    /// Values that were read of it lately.
+    /// The cache of recently read values.
     pub recent: Arc<Recent>,
-    /// Which of its records were written lately.
+    /// The keys of recently written records.
     pub changed: Arc<ChangedKeys>,
-    /// Its position as it was read last.
+    /// The apply position as last read.
     pub position: ArcSwapOption<PositionAt>,
     families: [String; 2],
 }
 
 impl Generation {
-    /// One of which nothing was read yet.
+    /// Creates a generation with an empty cache.
     #[must_use]
     pub(crate) fn new(number: u64) -> Self {
         Self::keeping(number, RECENT_BYTES)
     }
 
-    /// The same, with a limit for what is kept of it, bytes.
+    /// Creates a generation whose cache holds at most `bytes` bytes.
     #[must_use]
     pub(crate) fn keeping(number: u64, bytes: u64) -> Self {
         let families = [format!("data.{number}"), format!("outcomes.{number}")];
@@ -92,27 +93,27 @@ impl Generation {
         Self { number, recent, changed: Arc::default(), position: ArcSwapOption::empty(), families }
     }
 
-    /// The one after it.
+    /// Returns the next generation.
     #[must_use]
     pub(crate) fn next(&self) -> Self {
         Self::new(self.number + 1)
     }
 
-    /// Names of the families of records and of outcomes.
+    /// Returns the names of the column families for records and outcomes.
     #[must_use]
     pub(crate) fn families(&self) -> [&str; 2] {
         let [state, outcomes] = &self.families;
         [state, outcomes]
     }
 
-    /// Name of the family of records.
+    /// Returns the name of the column family for records.
     #[must_use]
     pub(crate) fn state(&self) -> &str {
         let [state, _] = &self.families;
         state
     }
 
-    /// Name of the family of outcomes.
+    /// Returns the name of the column family for outcomes.
     #[must_use]
     pub(crate) fn outcomes(&self) -> &str {
         let [_, outcomes] = &self.families;
@@ -124,10 +125,10 @@ fn of_state(family: &str) -> bool {
     family.starts_with("data.") || family.starts_with("outcomes.")
 }
 
-/// An open data folder.
+/// An open data directory.
 pub(crate) struct Database {
     pub(crate) engine: Box<dyn Engine>,
-    /// Where checkpoints and sorted runs lie.
+    /// The volume that holds checkpoints and sorted runs.
     pub(crate) volume: SharedVolume,
     pub(crate) folder: PathBuf,
     pub(crate) generation: ArcSwap<Generation>,
@@ -165,7 +166,7 @@ impl Database {
         Self::over(Box::new(disk.open(&FRESH)), Arc::new(disk.clone()), folder)
     }
 
-    /// Opens the database that an engine and a volume hold.
+    /// Opens the database on the given engine and volume.
     ///
     /// # Errors
     /// See [`OpenError`].
@@ -200,7 +201,7 @@ impl Database {
         self.engine.get(META, key.as_bytes())
     }
 
-    /// Writes a meta record, synced.
+    /// Writes a meta record and syncs it.
     ///
     /// # Errors
     /// When the storage fails.
@@ -210,7 +211,7 @@ impl Database {
         batch.commit(true)
     }
 
-    /// An empty batch over [`LOG_AND_META`].
+    /// Returns an empty batch over [`LOG_AND_META`].
     pub(crate) fn log_batch(&self) -> io::Result<Box<dyn Batch + '_>> {
         self.engine.batch(LOG_AND_META)
     }
@@ -218,12 +219,12 @@ impl Database {
     /// Makes everything written so far durable.
     ///
     /// # Errors
-    /// When the disk cannot promise it.
+    /// When the sync fails.
     pub(crate) fn flush(&self) -> io::Result<()> {
         self.engine.sync()
     }
 
-    /// Creates the families of a generation, empty.
+    /// Creates empty column families for a generation.
     pub(crate) fn create_generation(&self, generation: &Generation) -> io::Result<()> {
         let present = self.engine.families()?;
         for name in generation.families() {
@@ -232,12 +233,13 @@ impl Database {
             }
             self.engine.create(name)?;
         }
-        // RocksDB notes with a family which log is written at its birth. If an older log lost its end in a power cut, and the
-        // family had been filled, it would take the family for damaged and not open.
+        // RocksDB records with each column family the WAL file that was current at its creation. If an older WAL lost
+        // its tail in a power failure after the family had been filled, RocksDB would consider the family corrupt and
+        // fail to open.
         self.flush()
     }
 
-    /// Removes what an interrupted or finished snapshot install left.
+    /// Drops the column families left over from an interrupted or completed snapshot installation.
     pub(crate) fn drop_other_generations(&self) {
         let current = self.generation.load();
         let Ok(names) = self.engine.families() else { return };
@@ -247,12 +249,12 @@ impl Database {
                 && name != current.outcomes()
                 && let Err(error) = self.engine.remove(&name)
             {
-                tracing::warn!(%name, %error, "an old generation could not be dropped");
+                tracing::warn!(%name, %error, "failed to drop an old generation");
             }
         }
     }
 
-    /// A RocksDB integer property summed over the state and log families.
+    /// Returns a RocksDB integer property, summed over the state and log column families.
     #[must_use]
     pub(crate) fn property(&self, name: &str) -> u64 {
         let generation = self.generation.load();
@@ -261,10 +263,11 @@ impl Database {
         families.iter().filter_map(|family| self.engine.property(family, name)).sum()
     }
 
-    /// Stops the engine's own threads. Called once nothing reads or writes any more, before the database is dropped.
+    /// Stops the engine's background threads. Called after all reads and writes have ended, before the database is
+    /// dropped.
     pub(crate) fn close(&self) {
         if let Err(error) = self.flush() {
-            tracing::error!(%error, "the last sync failed");
+            tracing::error!(%error, "the final sync failed");
         }
         self.engine.close();
     }

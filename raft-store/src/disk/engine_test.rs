@@ -1,4 +1,4 @@
-//! Both engines against each other: the same operations leave the same families, through reopening and crashes.
+//! Compares the two engines: the same operations must leave the same column families, across reopening and crashes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ enum Step {
     DeleteRange(bool, u8, u8),
     Sync,
     Checkpoint,
-    /// The process ends without a word, the machine stays: nothing is lost.
+    /// The process is killed but the machine stays up, so nothing is lost.
     Kill,
 }
 
@@ -136,7 +136,7 @@ fn both_engines_ingest_runs_and_drop_generations_alike() {
     }
 }
 
-/// Otherwise a power cut may leave what RocksDB does not open: see the tests of `wal`.
+/// Otherwise a power failure can leave a database that RocksDB fails to open: see the tests of `wal`.
 #[test]
 fn the_families_of_a_generation_are_there_before_the_log_is_synced() {
     let disk = FakeDisk::default();
@@ -173,7 +173,7 @@ fn a_crash_leaves_what_was_synced_and_a_prefix_of_the_rest() {
     assert_eq!(dump(&*fake(&disk).engine).len(), 3);
 }
 
-/// As the engine is used: shared between threads.
+/// Asserts at compile time that the database can be shared between threads.
 const _: () = {
     const fn shared<T: Send + Sync>() {}
     shared::<Arc<Database>>();

@@ -1,4 +1,4 @@
-//! A disk in memory that forgets at a crash what was not synced (store.md 16), for the simulation.
+//! An in-memory disk for the simulation, which loses unsynced writes in a crash (store.md 16).
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
@@ -14,7 +14,7 @@ use super::engine::{Batch, Engine, Frozen, Of, Pairs, RawPair, Reader};
 
 mod volume;
 
-/// A family's pairs. Views and checkpoints share them until the next write.
+/// The pairs of a column family. Snapshots and checkpoints share them until the next write.
 type Map = Arc<BTreeMap<Bytes, Bytes>>;
 type Families = BTreeMap<String, Map>;
 
@@ -29,7 +29,7 @@ type BeforeSync = Arc<dyn Fn() + Send + Sync>;
 
 fn apply(families: &mut Families, writes: &Writes) {
     for (family, write) in writes {
-        // Families go at once, the batches before may still be on their way.
+        // Dropping a column family takes effect immediately, while earlier batches may still be pending.
         let Some(map) = families.get_mut(family) else { continue };
         let map = Arc::make_mut(map);
         match write {
@@ -65,14 +65,14 @@ fn gone(what: &dyn fmt::Display) -> io::Error {
 
 #[derive(Default)]
 struct Inner {
-    /// The state that certainly survives a crash.
+    /// The state that is guaranteed to survive a crash.
     durable: Families,
     /// The state that reads see.
     current: Families,
-    /// Batches that are in `current` alone, oldest first.
+    /// Batches that are only in `current`, oldest first.
     pending: VecDeque<Writes>,
     files: BTreeMap<PathBuf, volume::File>,
-    /// Counts crashes: who opened it before reaches it no more.
+    /// The number of crashes. An engine opened before a crash can no longer access the disk.
     life: u64,
     syncs: u64,
     before_sync: Option<BeforeSync>,
@@ -87,7 +87,7 @@ impl Inner {
     }
 }
 
-/// The disk of one simulated node. It outlives the node's crashes. Cheap to clone; all clones are one disk.
+/// The disk of one simulated node, which outlives the node's crashes. Cheap to clone; all clones share one disk.
 #[derive(Clone, Default)]
 pub struct FakeDisk(Arc<Mutex<Inner>>);
 
@@ -98,8 +98,8 @@ impl fmt::Debug for FakeDisk {
 }
 
 impl FakeDisk {
-    /// Loses what was not synced, except for the batches that `kept`, given their number, lets through: a prefix.
-    /// Returns how many batches were lost.
+    /// Simulates a crash. `kept` receives the number of unsynced batches and returns how many of the oldest survive.
+    /// Returns the number of batches lost.
     pub fn crash(&self, kept: impl FnOnce(usize) -> usize) -> usize {
         let mut inner = self.0.lock();
         let kept = kept(inner.pending.len()).min(inner.pending.len());
@@ -112,19 +112,19 @@ impl FakeDisk {
         lost
     }
 
-    /// How often it was synced.
+    /// Returns the number of syncs so far.
     #[must_use]
     pub fn syncs(&self) -> u64 {
         self.0.lock().syncs
     }
 
-    /// Has this called at the beginning of each sync, which goes on when it returns.
+    /// Sets a hook that runs at the start of each sync. The sync continues when the hook returns.
     #[cfg(test)]
     pub(crate) fn before_sync(&self, before: impl Fn() + Send + Sync + 'static) {
         self.0.lock().before_sync = Some(Arc::new(before));
     }
 
-    /// Opens the disk's database, with `fresh` families in a new one.
+    /// Opens the disk's database. A new one gets the column families in `fresh`.
     pub(crate) fn open(&self, fresh: &[&str]) -> FakeEngine {
         let mut inner = self.0.lock();
         if inner.current.is_empty() {
@@ -137,7 +137,7 @@ impl FakeDisk {
     }
 }
 
-/// The database on a [`FakeDisk`], until the next crash.
+/// The database on a [`FakeDisk`], usable until the next crash.
 pub(crate) struct FakeEngine {
     disk: FakeDisk,
     life: u64,
@@ -285,7 +285,7 @@ impl Engine for FakeEngine {
         self.with(|inner| {
             let map = volume::take_run(&mut inner.files, run)?;
             if inner.current.get(family).is_none_or(|known| !known.is_empty()) {
-                return Err(io::Error::other("only an empty family takes a sorted run"));
+                return Err(io::Error::other("a sorted run can be ingested only into an empty column family"));
             }
             inner.current.insert(family.to_owned(), Arc::clone(&map));
             inner.durable.insert(family.to_owned(), map);

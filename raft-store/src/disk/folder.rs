@@ -1,4 +1,5 @@
-//! A real folder as a [`Volume`]: checkpoints are read-only databases, sorted runs are folders of tables.
+//! The local file system as a [`Volume`]: checkpoints are read-only databases, and sorted runs are directories of SST
+//! files.
 
 use std::fs;
 use std::io;
@@ -9,11 +10,11 @@ use super::io_error;
 use super::rocks::{self, Db};
 use super::run::RunFolder;
 
-/// The machine's own file system.
+/// The local file system.
 #[derive(Debug)]
 pub(crate) struct Folder;
 
-/// A database opened for reading alone.
+/// A database opened read-only.
 struct Checkpoint(Db);
 
 impl Reader for Checkpoint {
@@ -52,7 +53,7 @@ impl Volume for Folder {
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
         fs::rename(from, to)?;
-        let parent = to.parent().ok_or_else(|| io::Error::other("a folder without parent"))?;
+        let parent = to.parent().ok_or_else(|| io::Error::other("the directory has no parent"))?;
         fs::File::open(parent)?.sync_all()
     }
 

@@ -13,35 +13,35 @@ use super::engine::{Frozen, Of, Pairs, RawPair};
 use super::recent::{Recent, RecentStats};
 use crate::fault::Faults;
 
-/// One consistent view over the families of one generation.
+/// A consistent view of the column families of one generation.
 pub(crate) struct StateView<'a> {
     frozen: Box<dyn Frozen + 'a>,
-    /// Reads that fail are reported here, which ends the node's service. `None` for a checkpoint.
+    /// Failed reads are reported here, which takes the node out of service. `None` for a checkpoint.
     faults: Option<&'a Faults>,
-    /// None for a checkpoint, and for a state without a position.
+    /// `None` for a checkpoint, and for a state without an apply position.
     known: Option<Known<'a>>,
 }
 
-/// Cached values of a snapshot, which save reads of the database.
+/// Cached values of a snapshot, which avoid database reads.
 struct Known<'a> {
     values: Arc<Recent>,
     changed: Arc<ChangedKeys>,
     stats: &'a RecentStats,
-    /// The record of its position, which every view asks for first.
+    /// The encoded apply position, which every view reads first.
     position: Vec<u8>,
-    /// The revision it shows.
+    /// The snapshot's revision.
     at: u64,
 }
 
-/// The record of the position in a view that was opened when the engine had this sequence number or a later one. Between two
-/// batches it is read once, not for each view.
+/// Returns the encoded apply position of a snapshot that was opened at this engine sequence number or later. It is read
+/// once between two batches, not once per view.
 fn position(
     frozen: &dyn Frozen,
     database: &Database,
     generation: &Generation,
     sequence: Option<u64>,
 ) -> io::Result<Option<Vec<u8>>> {
-    // If nothing was written meanwhile, the view shows what was written up to that number, and no more.
+    // If nothing was written in the meantime, the snapshot shows exactly the writes up to that sequence number.
     let Some(sequence) = sequence.filter(|sequence| database.engine.sequence() == Some(*sequence)) else {
         return frozen.get(Of::First, &POSITION);
     };
@@ -81,7 +81,7 @@ pub(super) const fn of(space: Keyspace) -> Of {
 }
 
 impl<'a> StateView<'a> {
-    /// Opens a view of the present state.
+    /// Opens a view of the current state.
     ///
     /// # Errors
     /// When the current generation is missing.
@@ -89,7 +89,7 @@ impl<'a> StateView<'a> {
         loop {
             let generation = database.generation.load();
             let opened = Self::of(database, &generation);
-            // A snapshot install may have replaced and dropped the generation between the two steps.
+            // A snapshot installation may have replaced and dropped the generation between the two steps.
             if opened.is_ok() || database.generation.load().number == generation.number {
                 return opened;
             }
@@ -99,7 +99,7 @@ impl<'a> StateView<'a> {
     /// Opens a view of one generation.
     ///
     /// # Errors
-    /// When it is missing.
+    /// When the generation is missing.
     pub(crate) fn of(database: &'a Database, generation: &Generation) -> io::Result<Self> {
         let sequence = database.engine.sequence();
         let frozen = database.engine.freeze(generation.families())?;
@@ -108,12 +108,12 @@ impl<'a> StateView<'a> {
         Ok(Self { frozen, faults: Some(&database.faults), known })
     }
 
-    /// A view of the two families of a checkpoint.
+    /// Creates a view of the two column families of a checkpoint.
     pub(crate) const fn frozen(frozen: Box<dyn Frozen + 'a>) -> Self {
         Self { frozen, faults: None, known: None }
     }
 
-    /// Reports a failed read, which must never count as "absent".
+    /// Reports a failed read, which must never be treated as an absent key.
     fn failed(&self, error: &io::Error) -> KvError {
         if let Some(faults) = self.faults {
             faults.storage(error);
@@ -121,7 +121,7 @@ impl<'a> StateView<'a> {
         failed(error)
     }
 
-    /// Every pair of one of its families, in order, read to find damage.
+    /// Iterates over all pairs of one keyspace in order, to detect corruption.
     pub(crate) fn scrub(&self, space: Keyspace) -> Pairs<'_> {
         self.frozen.scrub(of(space))
     }
@@ -159,10 +159,11 @@ impl ReadKv for StateView<'_> {
     }
 }
 
-/// Must be called before the batch is written, so that every view that includes the batch knows what it changed.
+/// Invalidates the cached values of a batch's keys. Must be called before the batch is written, so that every view that
+/// includes the batch knows what it changed.
 fn note_changes(recent: &Recent, batch: &Batch) {
-    // Without a position the revision after the batch is unknown. With the highest one, its keys are always read from
-    // disk.
+    // Without a position, the revision after the batch is unknown. Using the highest revision makes its keys always be
+    // read from disk.
     let revision = Position::after(batch).map_or(u64::MAX, |applied| applied.0);
     for write in &batch.writes {
         match write {
@@ -180,7 +181,7 @@ impl Kv for Database {
         StateView::open(self).map_err(failed)
     }
 
-    /// Writes to the current generation without a sync: that of the next log append makes it durable as well.
+    /// Writes to the current generation without a sync. The sync of the next log append makes this write durable too.
     fn write(&self, batch: Batch) -> Result<(), KvError> {
         let generation = self.generation.load();
         note_changes(&generation.recent, &batch);

@@ -1,4 +1,4 @@
-//! Keeps two processes from using one data folder.
+//! Prevents two processes from using the same data directory.
 
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -6,15 +6,15 @@ use std::path::Path;
 
 use rustix::fs::{FlockOperation, flock};
 
-/// Held while a process uses a data folder.
+/// An exclusive lock, held while a process uses a data directory.
 #[derive(Debug)]
 pub(crate) struct DataLock {
-    /// The lock goes with it.
+    /// Closing the file releases the lock.
     _file: File,
 }
 
 impl DataLock {
-    /// Takes the lock without waiting.
+    /// Acquires the lock without waiting.
     ///
     /// # Errors
     /// `WouldBlock` when another process holds it.

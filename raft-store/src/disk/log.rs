@@ -1,4 +1,4 @@
-//! The Raft log and vote.
+//! Storage of the Raft log and vote.
 
 use std::fmt::Debug;
 use std::io;
@@ -24,7 +24,8 @@ use crate::convert::{log_id_from, log_id_to, malformed, record_from, record_to, 
 use crate::proto;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
-/// Bytes of entries in one append, one entry at least. Appends are pipelined, and small ones lose little when a slow link breaks.
+/// Maximum size of the entries in one append, in bytes; an append always has at least one entry. Appends are pipelined,
+/// and small ones lose little when a slow link breaks.
 const MAX_APPEND_BYTES: usize = 256 * 1024;
 
 struct Ends {
@@ -34,19 +35,19 @@ struct Ends {
 }
 
 impl Ends {
-    /// The least index that was not purged.
+    /// Returns the lowest index that has not been purged.
     fn floor(&self) -> u64 {
         self.purged.map_or(0, |purged| purged.index + 1)
     }
 }
 
-/// The log. Cheap to clone; all clones are one log.
+/// The Raft log. Cheap to clone; all clones share one log.
 #[derive(Clone)]
 pub(crate) struct LogStore {
     database: Arc<Database>,
     sync: Arc<SyncThread>,
     ends: Arc<Mutex<Ends>>,
-    /// Bytes appended since the start, for the snapshot policy.
+    /// Bytes appended since startup, for the snapshot policy.
     appended: Arc<AtomicU64>,
     sentinel: Option<Arc<Sentinel>>,
 }
@@ -55,7 +56,7 @@ impl LogStore {
     /// Opens the log.
     ///
     /// # Errors
-    /// When stored ids cannot be read.
+    /// When the stored log IDs cannot be read.
     pub(crate) fn open(database: Arc<Database>, sync: Arc<SyncThread>) -> io::Result<Self> {
         let purged = read_id(&database, "purged")?;
         let last = last_entry(&database)?;
@@ -63,22 +64,22 @@ impl LogStore {
         Ok(Self { database, sync, ends: Arc::new(Mutex::new(ends)), appended: Arc::default(), sentinel: None })
     }
 
-    /// What the database holds of what a sentinel knows.
+    /// Reads the generation, vote and last log ID from the database, for comparison with the sentinel.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// When the database cannot be read.
     pub(crate) fn present(database: &Database) -> io::Result<Present> {
         let last = last_entry(database)?.max(read_id(database, "purged")?);
         Ok(Present { generation: database.generation.load().number, vote: read_vote(database)?, last })
     }
 
-    /// With a sentinel that is told of votes before they are answered, and of what was flushed.
+    /// Attaches a sentinel, which records each vote before the response is sent, and how far the log is synced.
     #[must_use]
     pub(crate) fn watched_by(self, sentinel: Arc<Sentinel>) -> Self {
         Self { sentinel: Some(sentinel), ..self }
     }
 
-    /// Tells the sentinel how far the log is flushed, if that has moved.
+    /// Records in the sentinel how far the log is synced, if that has changed.
     ///
     /// # Errors
     /// When the disk fails.
@@ -94,7 +95,7 @@ impl LogStore {
         blocking(move || sentinel.synced(mark)).await
     }
 
-    /// Whether there is a sentinel, which [`probe_disk`](Self::probe_disk) writes to.
+    /// Returns whether there is a sentinel, which [`probe_disk`](Self::probe_disk) writes to.
     pub(crate) const fn has_sentinel(&self) -> bool {
         self.sentinel.is_some()
     }
@@ -102,19 +103,19 @@ impl LogStore {
     /// Makes one durable write that changes nothing.
     ///
     /// # Errors
-    /// When the disk fails, or an earlier write does not end within `timeout`.
+    /// When the disk fails, or an earlier write does not complete within `timeout`.
     pub(crate) async fn probe_disk(&self, timeout: Duration) -> io::Result<()> {
         let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
         blocking(move || sentinel.rewrite(timeout)).await
     }
 
-    /// The last log id, flushed or not.
+    /// Returns the last log ID, synced or not.
     #[must_use]
     pub(crate) fn last(&self) -> Option<LogId> {
         self.ends.lock().last
     }
 
-    /// The vote, flushed or not.
+    /// Returns the vote, synced or not.
     ///
     /// # Errors
     /// When it cannot be read.
@@ -122,25 +123,25 @@ impl LogStore {
         read_vote(&self.database)
     }
 
-    /// Bytes of entries appended by this process.
+    /// Returns the number of entry bytes appended by this process.
     #[must_use]
     pub(crate) fn appended_bytes(&self) -> u64 {
         self.appended.load(Ordering::Relaxed)
     }
 
-    /// The least index that was not purged.
+    /// Returns the lowest index that has not been purged.
     pub(crate) fn floor(&self) -> u64 {
         self.ends.lock().floor()
     }
 
-    /// What was purged last, and the last entry.
+    /// Returns the last purged log ID and the last log ID.
     #[cfg(feature = "simulation")]
     pub(crate) fn ends(&self) -> (Option<LogId>, Option<LogId>) {
         let ends = self.ends.lock();
         (ends.purged, ends.last)
     }
 
-    /// An entry above one that may be purged, for [`Mutant::EarlyPurge`].
+    /// Returns a log ID beyond the one that may be purged, for [`Mutant::EarlyPurge`].
     fn beyond(&self, log_id: LogId) -> io::Result<LogId> {
         let above = self.read(log_id.index + 1, None, MAX_APPEND_BYTES)?;
         Ok(above.iter().rev().nth(1).map_or(log_id, |entry| entry.log_id))
@@ -152,7 +153,7 @@ impl LogStore {
         receiver.await.map_err(|_| io::Error::other("the sync thread has stopped"))?
     }
 
-    /// Entries from `from` on and below `to`, for a copy of the log.
+    /// Reads the entries with `from <= index < to`, for a copy of the log.
     ///
     /// # Errors
     /// When they cannot be read.
@@ -181,7 +182,8 @@ impl LogStore {
             let entry = decode(&value)?;
             let follows = match out.last() {
                 Some(last) => last.log_id.index + 1 == entry.log_id.index,
-                // Gone meanwhile, or a log that has not begun at zero: nothing but a purge takes from the front.
+                // A gap at the front is valid if the entries were purged in the meantime, or if the log did not start
+                // at zero. Only a purge removes entries from the front.
                 None => entry.log_id.index == first || first == 0 || entry.log_id.index <= self.floor(),
             };
             if !follows {
@@ -247,8 +249,8 @@ impl RaftLogReader<TypeConfig> for LogStore {
     }
 }
 
-/// The committed log id is not stored. The state says itself how far it is, in the same write-ahead log, and is written right after
-/// openraft would have it stored.
+/// The committed log ID is not stored. The state records its own applied position in the same write-ahead log, and is
+/// written right after openraft would store the committed ID.
 impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
@@ -321,7 +323,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
-        // The simulation has no sentinel that could be busy writing. It waits for its disk instead.
+        // The simulation has no sentinel that could be busy writing, so it waits for its disk instead.
         #[cfg(feature = "simulation")]
         if self.sentinel.is_none() {
             self.durable().await?;
@@ -329,7 +331,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let _changing = self.sentinel.as_ref().map(|sentinel| sentinel.changing());
         let log_id = if Mutant::EarlyPurge.lives() { self.beyond(log_id)? } else { log_id };
         {
-            // Before the entries go: a reader that misses them must find out that they were purged.
+            // Update the bounds before deleting the entries: a reader that misses them must see that they were purged.
             let mut ends = self.ends.lock();
             ends.purged = Some(log_id);
             ends.newest.purge(log_id.index);
@@ -340,12 +342,13 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         {
             let mut batch = self.database.log_batch()?;
             batch.put(Of::Second, b"purged", &log_id_to(&log_id).encode_to_vec());
-            // From the beginning: files that were reclaimed may have taken older deletions with them, and what those hid in
-            // files that stayed shows again.
+            // Delete from index zero: reclaimed files may have contained older tombstones, and the entries that those
+            // covered in the remaining files would reappear.
             batch.delete_range(Of::First, &0_u64.to_be_bytes(), &(log_id.index + 1).to_be_bytes());
             batch.commit(false)?;
         }
-        // Files go at once and for good, so what is said of them must be durable first: else a power cut leaves a hole.
+        // Reclaiming files is immediate and irreversible, so the purge must be durable first. Otherwise a power failure
+        // would leave a hole in the log.
         self.durable().await?;
         self.database.engine.reclaim(LOG, &log_id.index.to_be_bytes())
     }

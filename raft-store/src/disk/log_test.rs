@@ -1,4 +1,4 @@
-//! The log across restarts, crashes and damage.
+//! Tests of the Raft log across restarts, crashes and corruption.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -64,7 +64,7 @@ fn id(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId::new(term, 1), index)
 }
 
-/// Writes one record, its own, so that the state tells which entries it holds.
+/// Builds an entry that writes a record of its own, so that the state shows which entries were applied.
 fn entry(term: u64, index: u64) -> Entry {
     let key = layout::row_key(TableId(900), &index.to_be_bytes());
     let put = wire::mutation::Kind::Put(wire::Put { key, fields: index.to_be_bytes().to_vec(), expires_ms: 0 });
@@ -119,7 +119,7 @@ async fn what_was_truncated_stays_gone_and_what_replaced_it_stays() {
     disk.close();
 }
 
-/// Reclaiming a file takes away the deletions in it, and what they hid in files that stay shows again.
+/// Reclaiming a file removes the tombstones in it, so the entries that they covered in the remaining files reappear.
 #[tokio::test]
 async fn a_purged_entry_that_shows_again_is_not_the_end_of_the_log() {
     let folder = tempfile::tempdir().unwrap();
@@ -204,7 +204,7 @@ async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
     };
     remove(12);
     remove(6);
-    // One that has none of them in memory.
+    // A log store with no cached entries.
     let mut reader = LogStore::open(Arc::clone(&disk.database), Arc::clone(&disk.sync)).unwrap();
     assert!(reader.try_get_log_entries(10..15).await.is_err());
     assert!(reader.try_get_log_entries(6..8).await.is_err());
@@ -213,7 +213,8 @@ async fn a_hole_in_the_log_is_an_error_and_never_skipped() {
     disk.close();
 }
 
-/// A life of appends, applies, a purge and votes, as it lies in the write-ahead log, unflushed.
+/// Runs appends, applies, purges and votes, and returns a copy of the directory in which they are only in the
+/// write-ahead log, not flushed to SST files.
 async fn life() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     let mut disk = Disk::open(folder.path()).unwrap();
@@ -233,7 +234,7 @@ async fn life() -> TempDir {
     copied
 }
 
-/// The digest of the state after each index, from a replica that nothing happens to.
+/// Returns the digest of the state after each index, from a replica without failures.
 async fn prefixes(to: u64) -> Vec<(Revision, [u8; 32])> {
     let folder = tempfile::tempdir().unwrap();
     let mut disk = Disk::open(folder.path()).unwrap();
@@ -251,7 +252,7 @@ async fn whatever_tail_of_the_write_ahead_log_is_lost_a_consistent_prefix_is_lef
     let lived = life().await;
     let states = prefixes(101).await;
     let length = fs::metadata(wal(lived.path())).unwrap().len();
-    // Odd steps hit every kind of record at every kind of place.
+    // Irregular offsets cut every kind of record at every kind of position.
     for cut in (0..=24).map(|step| length * step / 24 + step % 7).filter(|cut| *cut <= length) {
         let folder = tempfile::tempdir().unwrap();
         copy(lived.path(), folder.path());
@@ -266,7 +267,7 @@ async fn whatever_tail_of_the_write_ahead_log_is_lost_a_consistent_prefix_is_lef
         let wanted: Vec<(u64, u64)> = (purged + 1..=last).map(|index| (1, index)).collect();
         assert_eq!(disk.entries().await, wanted, "cut at {cut}");
         assert_eq!(found, states[usize::try_from(applied).unwrap()], "cut at {cut}");
-        // And it goes on from there.
+        // The log continues from there.
         disk.append(2, last + 1, last + 3).await;
         assert_eq!(disk.state().await.last_log_id, Some(id(2, last + 2)));
         disk.close();

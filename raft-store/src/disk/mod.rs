@@ -1,5 +1,5 @@
-//! One RocksDB with one write-ahead log for vote, log and state, so that a crash leaves a prefix of what was written
-//! (store.md 15).
+//! Storage: one RocksDB database with one write-ahead log for vote, Raft log and state, so that a crash leaves a prefix
+//! of what was written (store.md 15).
 
 mod damage;
 mod database;

@@ -1,7 +1,7 @@
-//! Free space on the disk of a data folder: two watermarks and a reserve (store.md 17).
+//! Monitors free space on the disk of a data directory, with two watermarks and a reserve (store.md 17).
 //!
-//! The reserve is a file of real blocks, the *ballast*. It is never counted as free, so that releasing it at the hard
-//! watermark gives room to work in without lifting the watermark.
+//! The reserve is a file of allocated blocks, the *ballast*. It is never counted as free, so releasing it at the hard
+//! watermark provides working space without clearing the watermark.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -11,26 +11,27 @@ use parking_lot::Mutex;
 use raft_store_core::cluster::DiskSpace;
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
-/// Its name in the data folder.
+/// The name of the ballast file in the data directory.
 const BALLAST: &str = "ballast";
-/// The reserve is at most this part of the disk: one fiftieth.
+/// The reserve takes at most one fiftieth of the disk.
 const RESERVE_PART: u64 = 50;
-/// Once the free space was below a watermark, it must rise a fourth above it to count as above it. Otherwise the state
-/// could change with every compaction.
+/// Once free space has fallen below a watermark, it must rise a quarter above the watermark to clear it. Otherwise the
+/// state could change with every compaction.
 const HYSTERESIS: u64 = 4;
 
-/// Where the watermarks are. Of percent and bytes the smaller counts: percent on small disks, bytes on large ones.
+/// The free-space watermarks. Of each percentage and byte limit the smaller applies: the percentage on small disks, the
+/// bytes on large ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Watermarks {
-    /// With less free than this part of the disk, writes that create records are refused.
+    /// Below this percentage of free space, writes that create records are rejected.
     pub soft_percent: u8,
-    /// The same in bytes.
+    /// The soft watermark in bytes.
     pub soft_bytes: u64,
-    /// With less free than this part of the disk, the node is unready and does not lead.
+    /// Below this percentage of free space, the node is not ready and does not lead.
     pub hard_percent: u8,
-    /// The same in bytes.
+    /// The hard watermark in bytes.
     pub hard_bytes: u64,
-    /// Bytes of the reserve; a fiftieth of the disk at most.
+    /// The size of the reserve in bytes, capped at a fiftieth of the disk.
     pub reserve_bytes: u64,
 }
 
@@ -65,7 +66,7 @@ impl Marks {
         }
     }
 
-    /// The state that follows `now` when `free` bytes are free beside the reserve.
+    /// Returns the state that follows `now` when `free` bytes are free, excluding the reserve.
     fn next(self, now: DiskSpace, free: u64) -> DiskSpace {
         let left = |mark: u64| free > mark.saturating_add(mark / HYSTERESIS);
         let past_hard = free < self.hard || (matches!(now, DiskSpace::Exhausted) && !left(self.hard));
@@ -77,25 +78,25 @@ impl Marks {
         }
     }
 
-    /// Whether there is so much room that the reserve can be taken again.
+    /// Returns whether there is enough free space to allocate the reserve again.
     const fn may_reserve(self, free_beside: u64) -> bool {
         free_beside > self.soft.saturating_add(self.soft / HYSTERESIS)
     }
 }
 
-/// The last measurement.
+/// A measurement of free disk space.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Seen {
     pub(crate) space: DiskSpace,
-    /// Bytes free beside the reserve.
+    /// Free bytes, excluding the reserve.
     pub(crate) free: u64,
-    /// Whether the reserve is on the disk.
+    /// Whether the ballast file exists.
     pub(crate) reserved: bool,
 }
 
-/// The room on the disk of a data folder.
+/// Monitors free space on the disk of a data directory.
 pub(crate) struct DiskMonitor {
-    /// `None`: a disk that never fills up.
+    /// `None` for a disk that never fills up.
     folder: Option<PathBuf>,
     wanted: Watermarks,
     seen: Mutex<Seen>,
@@ -107,10 +108,10 @@ fn free_of(folder: &Path) -> io::Result<(u64, u64)> {
 }
 
 impl DiskMonitor {
-    /// Checks the disk before anything else is written there, and takes or releases the reserve.
+    /// Checks the disk before anything else is written to it, and allocates or releases the reserve.
     ///
     /// # Errors
-    /// When the folder cannot be looked at.
+    /// When the directory's file system cannot be queried.
     pub(crate) fn open(folder: &Path, wanted: Watermarks) -> io::Result<Self> {
         let seen = Mutex::new(Seen { reserved: folder.join(BALLAST).exists(), ..Seen::default() });
         let space = Self { folder: Some(folder.to_owned()), wanted, seen };
@@ -118,27 +119,28 @@ impl DiskMonitor {
         Ok(space)
     }
 
-    /// A disk that never fills up, for simulations.
+    /// Returns a monitor for a disk that never fills up, for simulations.
     #[cfg(feature = "simulation")]
     pub(crate) fn endless() -> Self {
         Self { folder: None, wanted: Watermarks::default(), seen: Mutex::default() }
     }
 
-    /// Whether there is a real disk, which can fill up.
+    /// Returns whether there is a real disk, which can fill up.
     pub(crate) const fn ends(&self) -> bool {
         self.folder.is_some()
     }
 
-    /// The last measurement. Never waits for the disk.
+    /// Returns the last measurement. Never blocks on the disk.
     #[must_use]
     pub(crate) fn seen(&self) -> Seen {
         *self.seen.lock()
     }
 
-    /// Looks at the disk, and releases the reserve at the hard watermark or takes it again. May wait for the disk.
+    /// Measures free space, and releases the reserve at the hard watermark or allocates it again. May block on the
+    /// disk.
     ///
     /// # Errors
-    /// When the disk cannot be looked at.
+    /// When the file system cannot be queried.
     pub(crate) fn look(&self) -> io::Result<Seen> {
         let before = self.seen();
         let Some(folder) = &self.folder else { return Ok(before) };
@@ -169,7 +171,7 @@ fn reserve(folder: &Path, bytes: u64) -> bool {
         file.sync_all()
     });
     if let Err(error) = &taken {
-        tracing::debug!(%error, "no reserve could be taken");
+        tracing::debug!(%error, "failed to allocate the disk reserve");
         drop(fs::remove_file(path));
     }
     taken.is_ok()
@@ -177,10 +179,10 @@ fn reserve(folder: &Path, bytes: u64) -> bool {
 
 fn say(space: DiskSpace, free: u64) {
     match space {
-        DiskSpace::Ample => tracing::warn!(free, "the disk has room again"),
-        DiskSpace::Low => tracing::error!(free, "the disk is nearly full: what makes records is refused"),
+        DiskSpace::Ample => tracing::warn!(free, "the disk has enough free space again"),
+        DiskSpace::Low => tracing::error!(free, "the disk is nearly full: writes that create records are rejected"),
         DiskSpace::Exhausted => {
-            tracing::error!(free, "the disk is full: this node is unready and does not lead; its reserve is released");
+            tracing::error!(free, "the disk is full: this node is not ready and does not lead; its reserve is released");
         }
     }
 }

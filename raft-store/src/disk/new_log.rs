@@ -1,4 +1,4 @@
-//! Begins a new log from the present state, for recovery after a lost quorum.
+//! Starts a new log from the current state, for recovery after a lost quorum.
 
 use std::io;
 
@@ -13,12 +13,12 @@ use super::kv::{StateView, of};
 const COPY: usize = 1024 * 1024;
 
 impl Database {
-    /// Copies a view, with checksums verified, into a fresh generation and adds `changes`. Then one synced write makes
-    /// that the state, empties the log, and sets (or removes) the `meta` records. A crash leaves either the old state
-    /// and log or the new ones. Takes as long as the state is large.
+    /// Copies a view into a new generation, verifying checksums, and adds `changes`. One synced write then makes that
+    /// generation the state, empties the log, and sets or removes the `meta` records. A crash leaves either the old
+    /// state and log or the new ones. The duration is proportional to the size of the state.
     ///
     /// # Errors
-    /// When the storage fails; the old state is in force then.
+    /// When the storage fails. The old state then remains in effect.
     pub(crate) fn begin_new_log(
         &self,
         view: &StateView<'_>,

@@ -1,15 +1,15 @@
-//! The newest entries of the log, in memory. Each is read again within moments of its append, once for every follower and once to
-//! be applied, and RocksDB would make an iterator and copies each time.
+//! An in-memory cache of the newest log entries. Each entry is read again shortly after its append, once per follower
+//! and once for apply, and RocksDB would create an iterator and copy the data each time.
 
 use std::collections::VecDeque;
 
 use crate::types::Entry;
 
-/// Bytes kept at most. What is under way in a busy cluster is a fraction of it; followers that are behind are sent what is on
-/// disk.
+/// Maximum size of the cache, in bytes. The entries in flight in a busy cluster take a fraction of this; lagging
+/// followers are served from disk.
 const MOST: usize = 1024 * 1024;
 
-/// Entries without a gap, the oldest first, each with the length of its record on disk.
+/// Consecutive entries, oldest first, each with the size of its record on disk.
 #[derive(Default)]
 pub(super) struct NewestEntries {
     entries: VecDeque<(Entry, usize)>,
@@ -35,21 +35,22 @@ impl NewestEntries {
         self.bytes -= self.entries.pop_front().map_or(self.bytes, |(_, bytes)| bytes);
     }
 
-    /// Forgets the entries from this index on.
+    /// Removes the entries from this index on.
     pub(super) fn truncate(&mut self, from: u64) {
         while self.entries.back().is_some_and(|(last, _)| last.log_id.index >= from) {
             self.bytes -= self.entries.pop_back().map_or(0, |(_, bytes)| bytes);
         }
     }
 
-    /// Forgets the entries up to and including this index.
+    /// Removes the entries up to and including this index.
     pub(super) fn purge(&mut self, through: u64) {
         while self.entries.front().is_some_and(|(first, _)| first.log_id.index <= through) {
             self.forget_oldest();
         }
     }
 
-    /// The entries from `from` on and below `to`, of so many bytes at most but one at least. `None`: not all of them are here.
+    /// Returns the entries with `from <= index < to`, limited to `max_bytes` but at least one. Returns `None` if the
+    /// range is not fully cached.
     pub(super) fn read(&self, from: u64, to: u64, max_bytes: usize) -> Option<Vec<Entry>> {
         let (first, _) = self.entries.front()?;
         let start = usize::try_from(from.checked_sub(first.log_id.index)?).ok()?;

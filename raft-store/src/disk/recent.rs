@@ -1,12 +1,12 @@
-//! Values read lately, so that records that every request asks for (a realm, its keys, a client) are not looked for in
-//! RocksDB each time: a lookup there is one in memtables, filters and blocks.
+//! A cache of recently read values, so that the records that every request needs (a realm, its keys, a client) are not
+//! looked up in RocksDB each time. A lookup there searches memtables, filters and blocks.
 //!
-//! A value kept here is what one snapshot said. It counts for another snapshot when nothing was written to its key between
-//! the two, and this is known without a list of keys: each key falls into one of many stripes, and before a batch is
-//! written, each stripe that it touches takes the batch's revision. So a value read at `a` counts at `b` while its stripe
-//! was last changed at or before both. Keys that share a stripe only cost each other a lookup.
+//! A cached value comes from one snapshot. It is valid for another snapshot if its key was not written between the two.
+//! This is known without a list of keys: each key hashes to one of many stripes, and before a batch is written, each
+//! stripe that it touches takes the batch's revision. A value read at `a` is therefore valid at `b` if its stripe last
+//! changed at or before both. Keys that share a stripe only cost each other a lookup.
 //!
-//! Whatever is asked, the answer is the one that RocksDB would give (store.md 6): a test applies one log with and without.
+//! Every read returns what RocksDB would return (store.md 6). A test applies the same log with and without the cache.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
@@ -17,18 +17,19 @@ use prometheus::core::Collector;
 use quick_cache::Weighter;
 use quick_cache::sync::{Cache, DefaultLifecycle};
 
-/// The limit for all cached values together, bytes.
+/// Maximum total size of the cached values, in bytes.
 pub(crate) const RECENT_BYTES: u64 = 8 * 1024 * 1024;
-/// Larger values are not cached: a logo would push out thousands of records.
+/// Larger values are not cached: a logo would evict thousands of records.
 const LARGEST: usize = 8 * 1024;
-/// Memory for each entry beside its bytes: the table, the key's box and the value's counters.
+/// Memory per entry in addition to its bytes: the hash table slot, the key's box and the value's reference counts.
 const OVERHEAD: usize = 96;
-/// Half a mebibyte of revisions: at 5,000 transactions a second of ten keys each, a stripe is touched in vain every 1.3 s.
+/// The stripe revisions take 0.5 MiB. At 5,000 transactions per second with ten keys each, a stripe is invalidated
+/// needlessly every 1.3 s.
 const STRIPES: u64 = 1 << 16;
-/// For the size of the table alone.
+/// Used only to size the hash table.
 const TYPICAL_WEIGHT: u64 = 512;
 
-/// Without a seed, so that a simulated run can be run again. Whoever makes keys collide makes a bounded table slower.
+/// Unseeded, so that a simulation is reproducible. Deliberate key collisions can only slow down a bounded table.
 type Hasher = BuildHasherDefault<DefaultHasher>;
 
 #[derive(Clone)]
@@ -46,7 +47,7 @@ impl Weighter<Box<[u8]>, Known> for Weight {
     }
 }
 
-/// How often a value was known, and how often it was looked for.
+/// Cache hit and miss counters.
 #[derive(Clone)]
 pub(crate) struct RecentStats {
     pub(crate) known: IntCounter,
@@ -57,8 +58,8 @@ impl RecentStats {
     pub(crate) fn new() -> prometheus::Result<Self> {
         let count = |name: &str, help: &str| IntCounter::new(name, help);
         Ok(Self {
-            known: count("woad_record_cache_hits_total", "Point reads answered by what was read lately.")?,
-            looked_up: count("woad_record_cache_misses_total", "Point reads that RocksDB answered.")?,
+            known: count("woad_record_cache_hits_total", "Point reads served from the record cache.")?,
+            looked_up: count("woad_record_cache_misses_total", "Point reads that missed the record cache and were served by RocksDB.")?,
         })
     }
 
@@ -67,7 +68,7 @@ impl RecentStats {
     }
 }
 
-/// The values of one generation of the state.
+/// The cached values of one generation of the state.
 pub(crate) struct Recent {
     values: Cache<Box<[u8]>, Known, Weight, Hasher>,
     changed: Box<[AtomicU64]>,
@@ -80,7 +81,7 @@ impl std::fmt::Debug for Recent {
 }
 
 impl Recent {
-    /// Keeps up to `bytes`; with none, nothing.
+    /// Creates a cache of up to `bytes` bytes. Zero disables caching.
     pub(crate) fn new(bytes: u64) -> Self {
         let items = usize::try_from(bytes / TYPICAL_WEIGHT).unwrap_or_default();
         let values = Cache::with(items, bytes, Weight, Hasher::default(), DefaultLifecycle::default());
@@ -92,29 +93,31 @@ impl Recent {
         self.changed.get(usize::try_from(stripe).ok()?)
     }
 
-    /// The value that a snapshot at revision `at` has for `key`, if that is known here; inside, `None` where it has none.
-    #[expect(clippy::option_option, reason = "known to be absent is not unknown")]
+    /// Returns the cached value of `key` for a snapshot at revision `at`. The outer `None` is a cache miss; the inner
+    /// `None` means that the key is absent.
+    #[expect(clippy::option_option, reason = "a cached absence differs from a cache miss")]
     pub(crate) fn get(&self, key: &[u8], at: u64) -> Option<Option<Vec<u8>>> {
         let known = self.values.get(key)?;
         let changed = self.changed(key)?.load(Ordering::Acquire);
         (changed <= known.at.min(at)).then(|| known.value.as_deref().map(<[u8]>::to_vec))
     }
 
-    /// Keeps what a snapshot at revision `at` said.
+    /// Caches a value read from a snapshot at revision `at`.
     pub(crate) fn keep(&self, key: &[u8], value: Option<&[u8]>, at: u64) {
         if value.is_none_or(|value| value.len() <= LARGEST) {
             self.values.insert(key.into(), Known { at, value: value.map(Arc::from) });
         }
     }
 
-    /// To be said of every key of a batch before it is written, with the revision that the state has after it.
+    /// Invalidates a key. Must be called for every key of a batch before the batch is written, with the state's
+    /// revision after the batch.
     pub(crate) fn changing(&self, key: &[u8], revision: u64) {
         if let Some(changed) = self.changed(key) {
             changed.fetch_max(revision, Ordering::Release);
         }
     }
 
-    /// Forgets everything for good that was read before `revision`.
+    /// Permanently invalidates everything that was read before `revision`.
     pub(crate) fn changing_all(&self, revision: u64) {
         for changed in &self.changed {
             changed.fetch_max(revision, Ordering::Release);
@@ -141,7 +144,7 @@ mod tests {
         for at in [3, 5, 6, 7, 8] {
             assert_eq!(recent.get(b"k", at), None, "{at}");
         }
-        // A snapshot from before the write keeps what it read: it counts for nobody.
+        // A snapshot from before the write caches what it read. That value is valid for no snapshot.
         recent.keep(b"k", Some(b"old"), 6);
         assert_eq!(recent.get(b"k", 7), None);
         assert_eq!(recent.get(b"k", 6), None);

@@ -19,30 +19,30 @@ use super::{io_error, run};
 pub(super) type Db = DBWithThreadMode<MultiThreaded>;
 type Handle<'a> = Arc<BoundColumnFamily<'a>>;
 
-/// Bytes of cached blocks. Small: an empty node is to stay under 80 MiB.
+/// Size of the block cache, in bytes. It is small, because an empty node must stay under 80 MiB.
 const BLOCK_CACHE: usize = 32 * 1024 * 1024;
-/// The cache in four parts: in RocksDB's own choice of 64, no block of more than half a MiB would be kept.
+/// The cache has four shards. With RocksDB's default of 64, no block larger than 0.5 MiB would be cached.
 const CACHE_SHARD_BITS: i32 = 2;
-/// Bytes of a part of an index or filter: a block's.
+/// Size of an index or filter partition, in bytes: the same as a block.
 const METADATA_BLOCK: usize = 4096;
-/// Bytes of a memtable before it is flushed.
+/// Size at which a memtable is flushed, in bytes.
 const MEMTABLE: usize = 16 * 1024 * 1024;
-/// All column families are flushed when the write-ahead log is this long, so that no quiet one pins it.
+/// All column families are flushed when the write-ahead log reaches this size, so that an idle family does not pin it.
 const MAX_WAL: u64 = 128 * 1024 * 1024;
 
 pub(super) fn options(end: End) -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
     options.create_missing_column_families(true);
-    // The default, a point in time, rolls back silently past a damaged record, which un-acknowledges synced entries: it
-    // is for a log whose end may be anything.
+    // The default mode, point-in-time recovery, silently rolls back past a corrupt record, which would lose
+    // acknowledged, synced entries. It is used only for a WAL whose tail may be torn.
     options.set_wal_recovery_mode(if end == End::Torn || Mutant::DefaultRecovery.lives() {
         DBRecoveryMode::PointInTime
     } else {
         DBRecoveryMode::TolerateCorruptedTailRecords
     });
-    // While tables are written there are two logs. A short end of the older one would be taken for the end of a record,
-    // and the newer one replayed behind the hole.
+    // During a flush there are two WAL files. A truncated older file would be mistaken for an incomplete last record,
+    // and the newer file would be replayed after the hole.
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_atomic_flush(true);
     options.set_max_total_wal_size(MAX_WAL);
@@ -59,14 +59,14 @@ fn family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
     options.set_write_buffer_size(MEMTABLE);
     options.set_max_write_buffer_number(3);
     options.set_compression_type(if bloom { DBCompressionType::Lz4 } else { DBCompressionType::None });
-    // A write stall in any family stalls Raft appends.
+    // A write stall in any column family stalls Raft appends.
     options.set_level_zero_slowdown_writes_trigger(40);
     options.set_level_zero_stop_writes_trigger(80);
     let mut table = BlockBasedOptions::default();
     if let Some(cache) = cache {
         table.set_block_cache(cache);
-        // Index and filter count as cache, in parts of a block's size: whole ones grow with the file, and one that does
-        // not fit is read, and its checksum computed, for every get.
+        // Index and filter blocks are charged to the cache, in block-sized partitions. Unpartitioned ones grow with the
+        // file, and one that does not fit in the cache is read and checksummed on every get.
         table.set_cache_index_and_filter_blocks(true);
         table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
         table.set_partition_filters(true);
@@ -80,15 +80,15 @@ fn family(options: &mut Options, cache: Option<&Cache>, bloom: bool) {
     options.set_block_based_table_factory(&table);
 }
 
-/// Options for families that hold state, and for files made for them.
+/// Returns the options for column families that hold state, and for SST files written for them.
 pub(super) fn of_state(cache: &Cache) -> Options {
     let mut options = Options::default();
     family(&mut options, Some(cache), true);
     options
 }
 
-/// Options for a checkpoint that is only read. Its manifest may name logs, which RocksDB removes from it where they are
-/// not tracked: in a database that must not be written it crashes over that.
+/// Returns the options for a read-only checkpoint. Its manifest may list WAL files, which RocksDB removes from it
+/// unless WAL tracking is enabled. In a read-only database, that attempt crashes.
 pub(super) fn checkpoint() -> Options {
     let mut options = Options::default();
     options.set_track_and_verify_wals_in_manifest(true);
@@ -99,13 +99,13 @@ pub(super) fn checkpoint() -> Options {
 pub(crate) struct Rocks {
     pub(super) db: Db,
     path: PathBuf,
-    /// Of the families that hold state.
+    /// The options of the column families that hold state.
     data: Options,
 }
 
 impl Rocks {
-    /// Opens or creates the database at `path`, with `fresh` families in a new one. Those for which `holds_state` is true
-    /// are read at random, the others in order.
+    /// Opens or creates the database at `path`. A new one gets the column families in `fresh`. Families for which
+    /// `holds_state` is true are tuned for random reads, the others for sequential reads.
     pub(super) fn open(
         path: &Path,
         fresh: &[&str],
@@ -138,7 +138,7 @@ fn handle<'a>(db: &'a Db, name: &str) -> io::Result<Handle<'a>> {
     db.cf_handle(name).ok_or_else(|| io::Error::other(format!("no column family {name}")))
 }
 
-/// Both handles.
+/// The handles of two column families.
 struct Two<'a>([Handle<'a>; 2]);
 
 impl<'a> Two<'a> {
@@ -163,7 +163,7 @@ fn bounded(to: Option<&[u8]>) -> ReadOptions {
     options
 }
 
-/// Bytes read ahead of a scrub: many blocks a read, since it reads them all.
+/// Readahead for a scrub, in bytes: many blocks per read, because a scrub reads all of them.
 const SCRUB_AHEAD: usize = 1024 * 1024;
 
 fn scrubbing() -> ReadOptions {
@@ -229,7 +229,7 @@ impl Batch for RocksBatch<'_> {
     }
 }
 
-/// A database and its consistent views, whoever holds it.
+/// Opens a consistent snapshot of two column families of a live database or a checkpoint.
 pub(super) fn freeze<'a>(db: &'a Db, families: [&str; 2]) -> io::Result<Box<dyn Frozen + 'a>> {
     Ok(Box::new(RocksFrozen { families: Two::of(db, families)?, snapshot: db.snapshot() }))
 }

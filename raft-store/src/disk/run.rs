@@ -1,5 +1,5 @@
-//! A sorted run on disk: a folder of table files, written as the family that takes them would write them. RocksDB keeps
-//! a file as it came until compaction rewrites it, which for the lowest level may be never.
+//! A sorted run on disk: a directory of SST files, written with the options of the column family that will ingest them.
+//! RocksDB keeps an ingested file unchanged until compaction rewrites it, which may never happen at the bottom level.
 
 use std::fs;
 use std::io;
@@ -11,18 +11,18 @@ use rocksdb::{Cache, Options, SstFileWriter};
 use super::engine::SortedRun;
 use super::{io_error, rocks};
 
-/// Bytes after which the next file begins: what compaction makes of a table.
+/// Size at which the next file is started, in bytes. It matches the files that compaction produces.
 const FILE: u64 = 64 * 1024 * 1024;
 
 fn options() -> &'static Options {
     static OPTIONS: OnceLock<Options> = OnceLock::new();
-    // Writing caches nothing.
+    // Writing does not use the block cache.
     OPTIONS.get_or_init(|| rocks::of_state(&Cache::new_lru_cache(0)))
 }
 
 pub(super) struct RunFolder {
     path: PathBuf,
-    /// Bytes of a file.
+    /// The size at which the next file is started.
     full: u64,
     files: u32,
     open: Option<SstFileWriter<'static>>,
@@ -61,7 +61,7 @@ impl SortedRun for RunFolder {
     }
 }
 
-/// The files of a run.
+/// Lists the files of a run.
 pub(super) fn files(run: &Path) -> io::Result<Vec<PathBuf>> {
     fs::read_dir(run)?.map(|entry| Ok(entry?.path())).collect()
 }

@@ -1,11 +1,12 @@
-//! The sentinel: what this node has promised, in a file outside RocksDB (store.md 15).
+//! The sentinel: a file outside RocksDB that records what this node has promised to its peers (store.md 15).
 //!
-//! Two slots of 4 KiB are written in turn, each with a sequence number and a checksum, each write flushed by itself.
-//! A slot that is damaged, or was torn by a power cut, leaves the other: what it lacks was not answered yet.
+//! Two slots of 4 KiB are written alternately, each with a sequence number and a checksum, and each write is synced. If
+//! one slot is corrupt or was torn by a power failure, the other remains; what it lacks had not been acknowledged yet.
 //!
-//! The sentinel never runs ahead of the database: a vote is flushed there, then here, then answered; a log id is noted
-//! once the flush that covers it has ended; and before the log is cut back the note is. So a crash between the two
-//! writes leaves the database ahead, which is no fault, and a database that is *behind* has lost what was flushed.
+//! The sentinel never runs ahead of the database. A vote is synced to the database, then to the sentinel, and only then
+//! acknowledged. A log ID is recorded once the sync that covers it has completed. Before the log is truncated, the
+//! sentinel's log ID is lowered. A crash between the two writes therefore leaves the database ahead, which is harmless,
+//! whereas a database that is *behind* has lost synced data.
 
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -23,16 +24,16 @@ use crate::convert::{log_id_to, optional_log_id_from, vote_from, vote_to};
 use crate::proto;
 use crate::types::{LogId, Vote};
 
-/// Its name in the data folder.
+/// The sentinel's file name in the data directory.
 pub(crate) const FILE: &str = "sentinel";
-/// Bytes of a slot: a block of the disk, so that one write tears one slot at most.
+/// Size of a slot, in bytes: one disk block, so that a write can tear at most one slot.
 const SLOT: usize = 4096;
-/// A slot begins with it. The last letter is the layout's version.
+/// The magic bytes at the start of a slot. The last character is the layout version.
 const MAGIC: &[u8; 8] = b"woadsnt1";
-/// Characters kept of a fault's description: it must fit its slot.
+/// Maximum number of characters kept from a fatal error's message, which must fit in the slot.
 const FAULT_TEXT: usize = 1024;
 
-/// What a slot holds.
+/// The content of a slot.
 #[derive(Clone, PartialEq, Message)]
 struct Record {
     #[prost(uint64, tag = "1")]
@@ -47,61 +48,61 @@ struct Record {
     vote: Option<proto::Vote>,
     #[prost(message, optional, tag = "6")]
     last: Option<proto::LogId>,
-    /// Why this node must not serve again with this data; empty: nothing.
+    /// The reason this node must not serve with this data again; empty if there is none.
     #[prost(string, tag = "7")]
     fault: String,
-    /// The run of the kernel under which the database was written last.
+    /// The kernel boot ID under which the database was last written.
     #[prost(string, tag = "8")]
     boot: String,
-    /// How far the write-ahead log was synced when `last` was noted.
+    /// How far the write-ahead log was synced when `last` was recorded.
     #[prost(message, optional, tag = "9")]
     synced: Option<Synced>,
 }
 
-/// Why a data folder must not be served from.
+/// The reason a node must not serve from a data directory.
 #[derive(Debug, thiserror::Error)]
 pub enum SentinelError {
-    /// The file system.
+    /// A file system error.
     #[error("the sentinel {path}: {source}")]
     Io {
-        /// The file.
+        /// The sentinel's path.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: io::Error,
     },
-    /// There is none.
+    /// The sentinel does not exist.
     #[error("the sentinel {0} is missing")]
     Missing(PathBuf),
-    /// Nothing in it can be trusted.
+    /// Neither slot is valid.
     #[error("both slots of the sentinel {0} are damaged")]
     Damaged(PathBuf),
-    /// The folder is another node's.
-    #[error("the sentinel {path} is of node {found}")]
+    /// The data directory belongs to another node.
+    #[error("the sentinel {path} belongs to node {found}")]
     Owner {
-        /// The file.
+        /// The sentinel's path.
         path: PathBuf,
-        /// Whose it is.
+        /// The node and cluster that the sentinel belongs to.
         found: String,
     },
-    /// The database has lost what it had flushed.
+    /// The database has lost data that it had synced.
     #[error("the database is behind the sentinel {path}: {what}")]
     Behind {
-        /// The file.
+        /// The sentinel's path.
         path: PathBuf,
-        /// What was lost.
+        /// A description of the lost data.
         what: String,
     },
-    /// Damage was found before.
-    #[error("the sentinel {path} says: {fault}")]
+    /// A fatal error was recorded earlier.
+    #[error("the sentinel {path} records an earlier fatal error: {fault}")]
     Faulted {
-        /// The file.
+        /// The sentinel's path.
         path: PathBuf,
-        /// What was found.
+        /// The recorded error message.
         fault: String,
     },
 }
 
-/// What the database holds.
+/// The generation, vote and last log ID stored in the database.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Present {
     pub(crate) generation: u64,
@@ -109,10 +110,10 @@ pub(crate) struct Present {
     pub(crate) last: Option<LogId>,
 }
 
-/// What is to be noted once a flush that begins after it was taken has ended.
+/// A log position to record once a sync that starts after the mark was taken has completed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Mark {
-    /// Of [`Sentinel::changes`].
+    /// The value of [`Sentinel::changes`] when the mark was taken.
     change: u64,
     last: Option<LogId>,
     generation: u64,
@@ -120,17 +121,17 @@ pub(crate) struct Mark {
 }
 
 impl Mark {
-    /// With the length that the write-ahead log of a database has now.
+    /// Adds the current length of the database's write-ahead log.
     pub(super) fn with_log(self, database: &Path) -> Self {
         Self { synced: Synced::by_the_next_sync(database), ..self }
     }
 }
 
-/// The open sentinel of a data folder.
+/// The open sentinel of a data directory.
 pub(crate) struct Sentinel {
     path: PathBuf,
     written: Mutex<Written>,
-    /// Odd while the log is cut back or purged.
+    /// Odd while the log is being truncated or purged.
     changes: AtomicU64,
 }
 
@@ -139,7 +140,7 @@ struct Written {
     record: Record,
 }
 
-/// While it lives, the end of the log is not what it will be.
+/// While this guard is held, the end of the log is being changed.
 pub(crate) struct Changing<'a>(&'a Sentinel);
 
 impl Drop for Changing<'_> {
@@ -183,24 +184,25 @@ fn slots(file: &File) -> [io::Result<Option<Record>>; 2] {
     })
 }
 
-/// The newest record of a folder's sentinel, if it has one that can be read.
+/// Reads the latest valid record of a directory's sentinel, if there is one.
 fn newest_record(folder: &Path) -> Option<Record> {
     let file = File::open(folder.join(FILE)).ok()?;
     slots(&file).into_iter().filter_map(|slot| slot.ok().flatten()).max_by_key(|record| record.sequence)
 }
 
-/// How the write-ahead log may end beside this sentinel, and how far it was synced at least. To be asked before the
-/// database is opened. Without a sentinel to trust nothing is forgiven: the folder is a new one, or refused anyway.
+/// Returns what kind of tail the write-ahead log may have according to the sentinel, and how far it was at least
+/// synced. Call this before opening the database. Without a valid sentinel, a torn tail is not tolerated: the directory
+/// is either new or will be rejected anyway.
 pub(super) fn end_of_log(folder: &Path) -> (End, Option<Synced>) {
     match newest_record(folder) {
-        // A version that did not note it may have written until the power went.
+        // A version that did not record the boot ID may have been writing until the power failed.
         Some(record) if record.boot.is_empty() || record.boot != wal::boot_id() => (End::Torn, record.synced),
         _ => (End::Whole, None),
     }
 }
 
 impl Written {
-    /// Replaces the older slot, flushed. The record counts only once that has worked.
+    /// Overwrites the older slot and syncs it. The record takes effect only if that succeeds.
     fn write(&mut self, mut record: Record) -> io::Result<()> {
         record.sequence = self.record.sequence + 1;
         let slot = encode(&record)?;
@@ -216,7 +218,7 @@ impl Sentinel {
         Self { path, written: Mutex::new(Written { file, record }), changes: AtomicU64::new(0) }
     }
 
-    /// Makes the sentinel of a new member; replaces one that an interrupted join has left.
+    /// Creates the sentinel of a new member, replacing any left by an interrupted join.
     ///
     /// # Errors
     /// When it cannot be written.
@@ -240,7 +242,7 @@ impl Sentinel {
     /// Opens the sentinel of a member.
     ///
     /// # Errors
-    /// When it is missing or holds nothing that can be trusted.
+    /// When the sentinel is missing or has no valid slot.
     pub(crate) fn open(folder: &Path) -> Result<Self, SentinelError> {
         let path = folder.join(FILE);
         let failed = |source: io::Error| match source.kind() {
@@ -254,7 +256,7 @@ impl Sentinel {
                 tracing::error!(%error, slot = place, "a slot of the sentinel cannot be read");
             }
             if !matches!(slot, Ok(Some(_))) {
-                tracing::error!(path = %path.display(), slot = place, "a slot of the sentinel is damaged; the other one counts");
+                tracing::error!(path = %path.display(), slot = place, "a slot of the sentinel is damaged; using the other one");
             }
         }
         let record = slots.into_iter().filter_map(|slot| slot.ok().flatten()).max_by_key(|record| record.sequence);
@@ -262,15 +264,15 @@ impl Sentinel {
         Ok(Self::over(path, file, record))
     }
 
-    /// The index of the last log entry that a folder's sentinel has noted, if any.
+    /// Returns the index of the last log entry recorded in a directory's sentinel, if any.
     pub(crate) fn last_index(folder: &Path) -> Option<u64> {
         Some(optional_log_id_from(newest_record(folder)?.last).ok()??.index)
     }
 
-    /// Compares with what the database holds.
+    /// Verifies the database's state against the sentinel.
     ///
     /// # Errors
-    /// When the folder must not be served from.
+    /// When the node must not serve from this data directory.
     pub(crate) fn compare(&self, cluster: &str, node: u64, present: &Present) -> Result<(), SentinelError> {
         let record = self.written.lock().record.clone();
         if record.cluster != cluster || record.node != node {
@@ -288,8 +290,8 @@ impl Sentinel {
         }
     }
 
-    /// Notes that from here on the database is written under this run of the kernel. To be called once it is open and
-    /// was compared.
+    /// Records that the database is written under the current kernel boot ID from now on. Call this once the database
+    /// is open and verified.
     ///
     /// # Errors
     /// When the disk fails.
@@ -299,10 +301,10 @@ impl Sentinel {
         if record == written.record { Ok(()) } else { written.write(record) }
     }
 
-    /// Notes a vote that the database has flushed. Returns once it is flushed here, too.
+    /// Records a vote that the database has synced. Returns once the sentinel is synced too.
     ///
     /// # Errors
-    /// When the disk cannot promise it: the vote must not be answered.
+    /// When the write or sync fails. The vote must not be acknowledged then.
     pub(crate) fn voted(&self, vote: &Vote) -> io::Result<()> {
         let mut written = self.written.lock();
         let record = Record { vote: Some(vote_to(vote)), ..written.record.clone() };
@@ -312,26 +314,29 @@ impl Sentinel {
     /// Writes the current record again, to test the disk.
     ///
     /// # Errors
-    /// When the disk fails, or an earlier write does not end within `timeout`, so that threads do not pile up behind it.
+    /// When the disk fails, or an earlier write does not complete within `timeout`, so that threads do not pile up
+    /// behind it.
     pub(super) fn rewrite(&self, timeout: Duration) -> io::Result<()> {
         let mut written = self.written.try_lock_for(timeout).ok_or(io::ErrorKind::TimedOut)?;
         let record = written.record.clone();
         written.write(record)
     }
 
-    /// To be taken before a flush begins. `None` while the end of the log changes. `last` is read after the count.
+    /// Takes a mark before a sync starts. Returns `None` while the end of the log is being changed. `last` is called
+    /// after the change count is read.
     pub(crate) fn mark(&self, generation: u64, last: impl FnOnce() -> Option<LogId>) -> Option<Mark> {
         let change = self.changes.load(Ordering::SeqCst);
         change.is_multiple_of(2).then(|| Mark { change, last: last(), generation, synced: None })
     }
 
-    /// Whether noting it would change anything, as far as that can be told without waiting for the disk.
+    /// Returns whether recording the mark would change anything, as far as that is known without waiting for the disk.
     pub(crate) fn is_news(&self, mark: &Mark) -> bool {
         let Some(written) = self.written.try_lock() else { return false };
         written.record.last != mark.last.as_ref().map(log_id_to) || written.record.generation != mark.generation
     }
 
-    /// Notes that the flush has ended. Nothing is written when nothing moved, or the log was cut back meanwhile.
+    /// Records that the sync has completed. Writes nothing if the position is unchanged, or if the log was truncated in
+    /// the meantime.
     ///
     /// # Errors
     /// When the disk fails.
@@ -346,17 +351,19 @@ impl Sentinel {
         if record == written.record { Ok(()) } else { written.write(record) }
     }
 
-    /// To be held while the log is purged: its end may be set before that is written.
+    /// Returns a guard to hold while the log is purged, because the log's end may be updated before the purge is
+    /// written.
     pub(crate) fn changing(&self) -> Changing<'_> {
         let _written = self.written.lock();
         self.changes.fetch_add(1, Ordering::SeqCst);
         Changing(self)
     }
 
-    /// To be held while the log is cut back to `last`: what is noted beyond it is taken back first, flushed.
+    /// Returns a guard to hold while the log is truncated to `last`. A recorded log ID beyond `last` is first lowered
+    /// and synced.
     ///
     /// # Errors
-    /// When the disk fails: the log must stay as it is.
+    /// When the disk fails. The log must not be truncated then.
     pub(crate) fn truncating(&self, last: Option<LogId>) -> io::Result<Changing<'_>> {
         let changing = self.changing();
         let mut written = self.written.lock();
@@ -369,7 +376,7 @@ impl Sentinel {
         Ok(changing)
     }
 
-    /// Notes that this data must not be served from any more.
+    /// Records that the node must not serve from this data any more.
     ///
     /// # Errors
     /// When the disk fails.
@@ -381,7 +388,7 @@ impl Sentinel {
     }
 }
 
-/// What the database has lost, in words.
+/// Describes the data that the database has lost, if any.
 fn lost(record: &Record, present: &Present) -> Option<String> {
     let vote = record.vote.map(|vote| vote_from(Some(vote)));
     let last = optional_log_id_from(record.last);

@@ -18,7 +18,7 @@ fn present(term: u64, last: LogId) -> Present {
     Present { generation: 1, vote: Some(vote(term, true)), last: Some(last) }
 }
 
-/// A sentinel that has seen some of a node's life.
+/// Creates a sentinel that has recorded a vote and a synced log ID.
 fn lived() -> (TempDir, Present) {
     let folder = tempfile::tempdir().unwrap();
     let sentinel = Sentinel::create(folder.path(), "c", 3).unwrap();
@@ -110,12 +110,12 @@ fn a_log_that_is_cut_back_takes_the_note_with_it_first() {
     let early = sentinel.mark(1, || Some(log_id(4, 100))).unwrap();
     let changing = sentinel.truncating(Some(log_id(3, 90))).unwrap();
     assert!(sentinel.mark(1, || Some(log_id(4, 100))).is_none(), "no mark while the end changes");
-    // A crash here: the log is as it was, or cut back. Both are served from.
+    // After a crash here, the log is either unchanged or truncated. Both are accepted.
     compared(&folder, &present).unwrap();
     let cut = Present { last: Some(log_id(3, 90)), ..present };
     compared(&folder, &cut).unwrap();
     drop(changing);
-    // A flush that began before ends now: what it covered is gone.
+    // A sync that started earlier completes now, but the entries that it covered are gone.
     sentinel.synced(early).unwrap();
     compared(&folder, &cut).unwrap();
     let mark = sentinel.mark(1, || Some(log_id(5, 91))).unwrap();

@@ -1,4 +1,4 @@
-//! The one thread that makes appends and votes durable: group commit without timers.
+//! The single thread that makes appends and votes durable, by group commit without timers.
 
 use std::io;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use super::database::Database;
 use crate::types::TypeConfig;
 
-/// Someone who waits for durability.
+/// A caller that waits for durability.
 pub(crate) enum Waiter {
     Appended(IOFlushed<TypeConfig>),
     Saved(oneshot::Sender<io::Result<()>>),
@@ -34,18 +34,18 @@ impl Waiter {
 
 /// Counters of the sync thread, for metrics and readiness.
 pub(crate) struct SyncStats {
-    /// Seconds of a flush.
+    /// The duration of each sync, in seconds.
     pub(crate) seconds: Histogram,
-    /// Appends and votes that one flush made durable.
+    /// The number of appends and votes that each sync made durable.
     pub(crate) served: Histogram,
-    /// When the oldest unserved waiter came, in ms since the thread started, plus one; zero: none waits.
+    /// When the oldest pending waiter arrived, in ms since the thread started, plus one; zero if there is none.
     oldest: AtomicU64,
     failed: AtomicBool,
 }
 
-/// Upper bounds of a flush in seconds: from a write cache to a spinning disk and a hung one.
+/// Histogram buckets for the sync duration, in seconds: from a write cache to a spinning disk and a hung one.
 const SECONDS: [f64; 10] = [0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.005, 0.02, 0.1, 1.0, 5.0];
-/// Upper bounds of waiters a flush.
+/// Histogram buckets for the number of waiters per sync.
 const SERVED: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 1024.0];
 
 impl SyncStats {
@@ -54,7 +54,7 @@ impl SyncStats {
             Histogram::with_opts(HistogramOpts::new(name, help).buckets(bounds.to_vec()))
         };
         Ok(Self {
-            seconds: histogram("woad_wal_fsync_seconds", "A sync of the write-ahead log.", &SECONDS)?,
+            seconds: histogram("woad_wal_fsync_seconds", "Duration of a sync of the write-ahead log.", &SECONDS)?,
             served: histogram("woad_wal_fsync_callbacks", "Appends and votes that one sync made durable.", &SERVED)?,
             oldest: AtomicU64::new(0),
             failed: AtomicBool::new(false),
@@ -70,14 +70,14 @@ impl SyncStats {
         self.served.observe(f64::from(u32::try_from(served).unwrap_or(u32::MAX)));
     }
 
-    /// Whether a flush has failed; the node is to stop then.
+    /// Returns whether a sync has failed. The node must stop in that case.
     #[must_use]
     pub(crate) fn has_failed(&self) -> bool {
         self.failed.load(Ordering::Relaxed)
     }
 }
 
-/// A waiter, and when it came, as [`SyncStats::oldest`] counts.
+/// A waiter and its arrival time, in the units of [`SyncStats::oldest`].
 struct Queued {
     since: u64,
     waiter: Waiter,
@@ -92,10 +92,10 @@ pub(crate) struct SyncThread {
 }
 
 impl SyncThread {
-    /// Starts the thread. `delay` is slept after every flush, to stand for a disk that really flushes.
+    /// Starts the thread. It sleeps for `delay` after every sync, to simulate a disk that really syncs.
     ///
     /// # Errors
-    /// When the thread cannot be made.
+    /// When the thread cannot be spawned.
     pub(crate) fn start(database: Arc<Database>, delay: Option<Duration>) -> io::Result<Arc<Self>> {
         let (this, queue) = Self::new()?;
         let stats = Arc::clone(&this.stats);
@@ -117,7 +117,8 @@ impl SyncThread {
         Ok((Arc::new(this), receiver))
     }
 
-    /// A task of the present runtime instead of a thread: before each flush it pauses for as long as `pause` says.
+    /// Starts a task on the current runtime instead of a thread. Before each sync, it sleeps for the duration that
+    /// `pause` returns.
     #[cfg(feature = "simulation")]
     pub(crate) fn simulated(
         database: Arc<Database>,
@@ -136,7 +137,7 @@ impl SyncThread {
         Ok(this)
     }
 
-    /// Queues a waiter; it is told once everything written before this call is durable.
+    /// Queues a waiter, which is notified once everything written before this call is durable.
     pub(crate) fn enqueue(&self, waiter: Waiter) -> io::Result<()> {
         let since = u64::try_from(self.started.elapsed().as_millis()).unwrap_or(u64::MAX) + 1;
         let _ = self.stats.oldest.compare_exchange(0, since, Ordering::Relaxed, Ordering::Relaxed);
@@ -148,7 +149,7 @@ impl SyncThread {
         }
     }
 
-    /// How long the oldest waiter has waited.
+    /// Returns how long the oldest waiter has been waiting.
     #[must_use]
     pub(crate) fn stalled_for(&self) -> Duration {
         match self.stats.oldest.load(Ordering::Relaxed) {
@@ -157,13 +158,13 @@ impl SyncThread {
         }
     }
 
-    /// Its counters.
+    /// Returns the thread's counters.
     #[must_use]
     pub(crate) fn stats(&self) -> &SyncStats {
         &self.stats
     }
 
-    /// Closes the queue and waits for the thread. What is queued is still served.
+    /// Closes the queue and waits for the thread. Waiters that are already queued are still served.
     pub(crate) fn stop(&self) {
         self.queue.lock().take();
         if let Some(handle) = self.handle.lock().take()
@@ -186,9 +187,9 @@ fn run(database: &Database, mut queue: UnboundedReceiver<Queued>, delay: Option<
     }
 }
 
-/// Everyone whom the flush that begins now serves.
+/// Collects all waiters that the sync starting now will serve.
 fn all(first: Queued, queue: &mut UnboundedReceiver<Queued>, stats: &SyncStats) -> Vec<Waiter> {
-    // Requests that came during the last flush have waited since then.
+    // Requests that arrived during the last sync have been waiting since then.
     stats.oldest.store(first.since, Ordering::Relaxed);
     let mut waiters = vec![first.waiter];
     waiters.extend(std::iter::from_fn(|| queue.try_recv().ok()).map(|queued| queued.waiter));

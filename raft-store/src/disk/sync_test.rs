@@ -1,4 +1,4 @@
-//! How many flushes appends cost.
+//! Tests how many syncs a series of appends needs.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use super::{Database, FakeDisk, LogStore, SyncThread};
 use crate::types::{Entry, LeaderId, LogId, TypeConfig};
 
-/// Syncs of this disk announce themselves to the one, and wait for the other.
+/// Makes each sync of this disk signal the returned receiver, and then wait for a message from the returned sender.
 fn hold(disk: &FakeDisk) -> (Receiver<()>, Sender<()>) {
     let (begins, begun) = mpsc::channel();
     let (go, goes) = mpsc::channel();
@@ -53,7 +53,7 @@ async fn appends_that_come_during_a_flush_share_exactly_one_more() {
     early.await.unwrap().unwrap();
     begun.recv().unwrap();
     assert!(late.iter_mut().all(|late| late.try_recv().is_err()), "the first flush may have come too early for them");
-    // From here on nothing is held.
+    // From here on, syncs are no longer paused.
     drop(go);
     for late in late {
         late.await.unwrap().unwrap();

@@ -1,8 +1,9 @@
-//! The write-ahead log as a crash leaves it (docs/adr/0036).
+//! Checks the write-ahead log (WAL) after a crash (docs/adr/0036).
 //!
-//! While the kernel that wrote it still runs, the log is whole up to its last record, which may be short. When power or
-//! kernel were lost, what had not been synced may be on the disk in any part: pages that are zero, or later ones without
-//! those before them. What was synced is whole in both cases, or the disk has damaged it.
+//! While the kernel that wrote the WAL is still running, the WAL is intact up to its last record, which may be
+//! incomplete. After a power failure or kernel crash, any part of the unsynced data may be on disk: pages can be
+//! zeroed, or later pages present without earlier ones. In both cases the synced part is intact, unless the disk has
+//! corrupted it.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -10,31 +11,31 @@ use std::path::{Path, PathBuf};
 
 use prost::Message;
 
-/// RocksDB writes records in blocks of so many bytes; none spans two.
+/// RocksDB writes records in blocks of this size. No record spans two blocks.
 const BLOCK: usize = 32 * 1024;
-/// Checksum, length, kind.
+/// Size of a record header: checksum, length and type.
 const HEADER: usize = 7;
 
-/// How the log may end.
+/// The state that the tail of the WAL may be in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
-    /// With a short record. Anything else that cannot be read is damage.
+    /// At most the last record is incomplete. Anything else that cannot be read is corruption.
     Whole,
-    /// Anyhow: it counts up to the first record that cannot be read.
+    /// The tail may be in any state. The WAL is valid up to the first unreadable record.
     Torn,
 }
 
-/// How far a log was synced: its records up to there are whole.
+/// The position up to which a WAL file was synced. Its records are intact up to there.
 #[derive(Clone, Copy, PartialEq, Message)]
 pub(super) struct Synced {
-    /// The number in its file's name.
+    /// The number in the WAL file's name.
     #[prost(uint64, tag = "1")]
     number: u64,
     #[prost(uint64, tag = "2")]
     bytes: u64,
 }
 
-/// What tells one run of a kernel from another. Empty: the system does not say.
+/// Returns the ID that distinguishes one kernel boot from another; empty if the system provides none.
 pub(super) fn boot_id() -> String {
     fs::read_to_string("/proc/sys/kernel/random/boot_id").map(|id| id.trim().to_owned()).unwrap_or_default()
 }
@@ -44,7 +45,7 @@ fn path(database: &Path, number: u64) -> PathBuf {
 }
 
 impl Synced {
-    /// What a sync that begins now makes durable of the newest log.
+    /// Returns the current end of the newest WAL file, which a sync that starts now makes durable.
     pub(super) fn by_the_next_sync(database: &Path) -> Option<Self> {
         let logs = fs::read_dir(database).ok()?.flatten().filter_map(|entry| {
             let name = entry.file_name();
@@ -55,11 +56,11 @@ impl Synced {
         Some(Self { number, bytes })
     }
 
-    /// What is wrong with the synced part, in words. A log that is gone was flushed into tables, or the sentinel misses
-    /// what was in it.
+    /// Describes any corruption in the synced part. A WAL file that no longer exists was flushed to SST files;
+    /// otherwise the sentinel detects the loss of its contents.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// When the file cannot be read.
     pub(super) fn damage(self, database: &Path) -> io::Result<Option<String>> {
         let path = path(database, self.number);
         let log = match File::open(&path) {
@@ -76,14 +77,15 @@ impl Synced {
     }
 }
 
-/// Where the first record is whose checksum is wrong. One that goes on behind the end is not looked at.
+/// Returns the offset of the first record with a wrong checksum. A record that extends past the end of the input is not
+/// checked.
 fn first_damaged(mut log: impl Read) -> io::Result<Option<u64>> {
     let mut before = 0;
     loop {
         let mut block = Vec::with_capacity(BLOCK);
         log.by_ref().take(BLOCK as u64).read_to_end(&mut block)?;
         let mut rest = block.as_slice();
-        // What is left of a block and too short for a header is filled up.
+        // The rest of a block is padding if it is too short for a header.
         while let Some((&[a, b, c, d, low, high, kind], after)) = rest.split_first_chunk::<HEADER>() {
             let at = before + (block.len() - rest.len()) as u64;
             let Some((body, next)) = after.split_at_checked(usize::from(u16::from_le_bytes([low, high]))) else {
@@ -101,7 +103,7 @@ fn first_damaged(mut log: impl Read) -> io::Result<Option<u64>> {
     }
 }
 
-/// As RocksDB stores a checksum.
+/// Masks a checksum the way RocksDB stores it.
 const fn masked(checksum: u32) -> u32 {
     checksum.rotate_right(15).wrapping_add(0xa282_ead8)
 }
@@ -115,7 +117,7 @@ mod tests {
     use super::super::run::{self, RunFolder};
     use super::*;
 
-    /// A closed database whose log has records of many sizes, some longer than a block.
+    /// Creates and closes a database whose WAL has records of many sizes, some longer than a block.
     fn written() -> (tempfile::TempDir, Synced) {
         let folder = tempfile::tempdir().unwrap();
         let database = Database::open(folder.path()).unwrap();
@@ -130,7 +132,8 @@ mod tests {
         (folder, synced)
     }
 
-    /// A database with several logs, as there are while tables wait to be written: here, for ever.
+    /// Opens a database with several WAL files, as there are while memtables wait to be flushed. Here they are never
+    /// flushed.
     fn with_several_logs(folder: &Path, synced: bool) -> Db {
         let mut options = rocks::options(End::Whole);
         options.set_atomic_flush(false);
@@ -147,7 +150,7 @@ mod tests {
         database
     }
 
-    /// What RocksDB says of a copy in which the last log but one has lost its end.
+    /// Returns RocksDB's error for a copy in which the second-to-last WAL file is truncated.
     fn refusal_without_the_end_of_an_older_log(folder: &Path, end: End) -> String {
         let copy = tempfile::tempdir().unwrap();
         let mut logs = Vec::new();
@@ -166,7 +169,7 @@ mod tests {
         opened.err().expect("an older log was cut").to_string()
     }
 
-    /// With the records behind it replayed, the state would have a hole.
+    /// Replaying the later records would leave a hole in the state.
     #[test]
     fn an_older_log_that_was_cut_is_refused() {
         let folder = tempfile::tempdir().unwrap();
@@ -177,7 +180,7 @@ mod tests {
         }
     }
 
-    /// Therefore a generation is filled only after a sync.
+    /// This is why a generation is filled only after a sync.
     #[test]
     fn a_family_that_was_filled_before_older_logs_were_synced_is_refused_after_a_power_cut() {
         let folder = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! Applying committed entries: one batch written for as many as are ready.
+//! Applies committed entries to the state machine. All entries that are ready are written in one batch.
 
 use std::io;
 use std::sync::Arc;
@@ -21,9 +21,9 @@ use crate::disk::StateView;
 use crate::fault::Fault;
 use crate::types::{self, Entry, StoredMembership, TypeConfig};
 
-/// Entries written in one batch at most.
+/// Maximum number of entries written in one batch.
 const APPLY_BATCH: usize = 256;
-/// Tables with lower ids are the store's own; their changes are shown to the observer.
+/// Tables with lower IDs are internal to the store; the observer is notified when they change.
 const FIRST_FOREIGN_TABLE: u16 = 100;
 
 pub(super) async fn apply_stream<S>(shared: &Arc<Shared>, entries: S) -> io::Result<()>
@@ -42,11 +42,12 @@ where
 }
 
 fn fatal(error: &dyn std::fmt::Display) -> io::Error {
-    tracing::error!(%error, "apply failed; the node stops");
+    tracing::error!(%error, "failed to apply an entry; stopping the node");
     io::Error::other(error.to_string())
 }
 
-/// Reports why the node stops: its disk, or an entry that it cannot apply. After a restart it comes to the same entry.
+/// Reports the fatal error that stops the node: a storage failure, or an entry that it cannot apply. After a restart,
+/// the node reaches the same entry again.
 fn cannot_go_on(shared: &Shared, error: &Fatal) -> io::Error {
     let faults = &shared.database.faults;
     match error {
@@ -56,20 +57,20 @@ fn cannot_go_on(shared: &Shared, error: &Fatal) -> io::Error {
     fatal(error)
 }
 
-/// What became of an entry.
+/// The result of applying one log entry.
 pub(crate) enum Stepped {
-    /// It carries no transaction.
+    /// The entry carries no transaction.
     Quiet,
-    /// No replica can decode its bytes, so that it takes no effect anywhere.
+    /// No replica can decode the entry, so it has no effect anywhere.
     Poisoned,
-    /// A transaction was applied, or found in conflict.
+    /// A transaction was applied, or had a conflict.
     Applied(Box<wire::Entry>, Applied),
 }
 
-/// Applies one entry on top of others.
+/// Applies one entry on top of the earlier entries in the overlay.
 ///
 /// # Errors
-/// When the storage fails, or the entry is of a newer version.
+/// When storage fails, or the entry was written by a newer version.
 pub(crate) fn step(progress: &mut Progress, overlay: &mut Overlay<'_>, entry: Entry) -> Result<Stepped, Fatal> {
     let index = Revision(entry.log_id.index);
     let stepped = match entry.payload {
@@ -85,10 +86,10 @@ pub(crate) fn step(progress: &mut Progress, overlay: &mut Overlay<'_>, entry: En
                 let applied = apply(overlay, &mut progress.outcomes, &mut progress.position, index, &decoded)?;
                 Stepped::Applied(Box::new(decoded), applied)
             } else {
-                // If the node stopped here, it would stop again at every start.
+                // If the node stopped here, it would stop again on every restart.
                 tracing::error!(
                     index = index.0,
-                    "what stands in the log here is no entry; it takes no effect anywhere"
+                    "a log entry cannot be decoded; every replica skips it"
                 );
                 Stepped::Poisoned
             }
@@ -99,7 +100,7 @@ pub(crate) fn step(progress: &mut Progress, overlay: &mut Overlay<'_>, entry: En
     Ok(stepped)
 }
 
-/// Ends a batch of entries: the state says itself where it is.
+/// Ends a batch of entries by writing the applied position into the state itself.
 pub(crate) fn note_position(progress: &Progress, overlay: &mut Overlay<'_>) {
     if let Some(log_id) = &progress.log_id {
         let bytes = log_id_to(log_id).encode_to_vec();
@@ -108,7 +109,7 @@ pub(crate) fn note_position(progress: &Progress, overlay: &mut Overlay<'_>) {
     overlay.push(progress.position.write());
 }
 
-/// Applies what is ready, up to and including an entry that asks for a hash of the state.
+/// Applies the entries that are ready, up to and including the first one that requests a state hash.
 fn apply_chunk(shared: &Arc<Shared>, chunk: &mut std::vec::IntoIter<EntryResponder<TypeConfig>>) -> io::Result<()> {
     let start = Instant::now();
     let mut own_tables = false;
@@ -189,7 +190,7 @@ fn touches_own_tables(entry: &wire::Entry) -> bool {
     })
 }
 
-/// Tells waiters whose attempts lie inside an installed snapshot.
+/// Notifies the waiters whose attempts are contained in an installed snapshot.
 pub(super) fn tell_from_outcomes(shared: &Shared, view: &StateView<'_>) {
     for attempt in shared.waiters.pending() {
         let known = shared.progress.lock().outcomes.get(attempt, view);

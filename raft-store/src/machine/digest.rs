@@ -1,4 +1,4 @@
-//! One digest over a whole replica, for comparing replicas (store.md 23).
+//! Computes a digest of a whole replica, used to compare replicas (store.md 23).
 
 use std::io;
 
@@ -9,11 +9,10 @@ use super::{Shared, load_progress};
 use crate::agreement::{Meter, Unmetered};
 use crate::disk::{StateView, io_error};
 
-/// Pairs read between two calls of the meter.
+/// Number of key-value pairs read between two calls to the pacer.
 const PAIRS: usize = 64;
 
-/// The applied index of the state, and its digest. Reads the whole state, so don't call it on an async runtime's
-/// thread.
+/// Returns the state's applied index and digest. Reads the whole state, so do not call it on an async runtime's thread.
 pub(crate) fn digest(shared: &Shared) -> io::Result<(Revision, [u8; 32])> {
     let view = shared.view()?;
     let at = load_progress(&view)?.position.applied;
@@ -21,7 +20,8 @@ pub(crate) fn digest(shared: &Shared) -> io::Result<(Revision, [u8; 32])> {
     Ok((at, digest))
 }
 
-/// SHA-256 over every key and value of a view, each with its length, outcomes last. `None` when the meter says stop.
+/// Computes the SHA-256 of every key and value in a view, each prefixed with its length, with outcomes last. Returns
+/// `None` if the pacer stops the work.
 pub(crate) fn digest_of(view: &StateView<'_>, meter: &mut impl Meter) -> io::Result<Option<[u8; 32]>> {
     let mut context = Context::new(&SHA256);
     for space in [raft_store_core::Keyspace::State, raft_store_core::Keyspace::Outcomes] {
@@ -39,8 +39,8 @@ pub(crate) fn digest_of(view: &StateView<'_>, meter: &mut impl Meter) -> io::Res
     context.finish().as_ref().try_into().map(Some).map_err(io_error)
 }
 
-/// Reads the whole log as well, to find damage. It is not part of the digest, because replicas do not hold the same log
-/// entries. `false`: the meter said stop.
+/// Reads the whole Raft log to detect corruption. The log is not part of the digest, because replicas do not hold the
+/// same entries. Returns `false` if the pacer stopped the work.
 pub(crate) fn scrub_log(shared: &Shared, meter: &mut impl Meter) -> io::Result<bool> {
     for (read, pair) in shared.database.engine.scrub(crate::disk::LOG)?.enumerate() {
         pair?;

@@ -1,4 +1,4 @@
-//! Installing a snapshot into a fresh generation, switched by one synced batch.
+//! Installs a snapshot into a new generation, and switches to it with one synced batch.
 
 use std::io;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use super::{Shared, apply, load_progress, stream};
 use crate::disk::StateView;
 use crate::types::SnapshotMeta;
 
-/// Replaces the state by the snapshot. A crash at any point leaves either the old or the new state.
+/// Replaces the state with the snapshot. A crash at any point leaves either the old or the new state.
 pub(super) async fn install(shared: &Arc<Shared>, meta: &SnapshotMeta, source: SnapshotSource) -> io::Result<()> {
     let (env, shared, meta) = (shared.env.clone(), Arc::clone(shared), meta.clone());
     env.blocking(move || install_blocking(&shared, &meta, source)).await?
@@ -21,15 +21,15 @@ fn install_blocking(shared: &Arc<Shared>, meta: &SnapshotMeta, source: SnapshotS
     let next = database.generation.load().next();
     database.create_generation(&next)?;
     for (name, run) in [(next.state(), stream::state_run(&staged)), (next.outcomes(), stream::outcomes_run(&staged))] {
-        // No outcome may be left to remember; a state always has its position.
+        // The outcomes may be empty, whereas the state always contains at least its position.
         if name == next.state() || database.volume.exists(&run) {
             database.engine.ingest(name, &run)?;
         }
     }
     if load_progress(&StateView::of(database, &next)?)?.log_id != meta.last_log_id {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot's state is not at its own log id"));
+        return Err(io::Error::new(io::ErrorKind::InvalidData, "the snapshot's state does not match the snapshot's last log ID"));
     }
-    // Nothing reads through the machine's lock while the switch happens; views hold their own snapshot.
+    // The state machine's lock blocks its readers during the switch. Open views keep their own RocksDB snapshot.
     let mut progress = shared.progress.lock();
     database.set_meta("generation", &next.number.to_be_bytes())?;
     database.generation.store(Arc::new(next));

@@ -1,4 +1,4 @@
-//! The replicated state: apply, snapshots, and the tasks that wait for outcomes.
+//! The Raft state machine: apply, snapshots, and the tasks that wait for outcomes.
 
 mod apply;
 mod digest;
@@ -43,13 +43,13 @@ use crate::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
 pub(crate) type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotSource>;
 pub(crate) type Raft = openraft::Raft<TypeConfig, Machine>;
 
-/// Sees the state after every apply that touched the store's own tables (ids below 100).
+/// Observes the state after every apply that touched the store's own tables (IDs below 100).
 pub(crate) trait Observer: Send + Sync {
-    /// Called after such an apply, or a snapshot install, has been written.
+    /// Called after such an apply, or a snapshot installation, has been written.
     fn changed(&self, view: &dyn ReadKv);
 }
 
-/// How far the state machine is. Kept in memory beside the database.
+/// The progress of the state machine, kept in memory alongside the database.
 pub(crate) struct Progress {
     pub(crate) outcomes: Outcomes,
     pub(crate) position: Position,
@@ -57,7 +57,7 @@ pub(crate) struct Progress {
     pub(crate) membership: StoredMembership,
 }
 
-/// What the machine and its users share.
+/// The state shared between the state machine and its users.
 pub(crate) struct Shared {
     pub(crate) database: Arc<Database>,
     pub(crate) env: SharedEnv,
@@ -66,19 +66,19 @@ pub(crate) struct Shared {
     pub(crate) sealer: Arc<dyn Sealer>,
     /// Held while entries are applied.
     pub(crate) progress: Mutex<Progress>,
-    /// The cluster level in `progress`, for those who can't wait for that.
+    /// A copy of the cluster level in `progress`, for callers that cannot wait for that lock.
     level: AtomicU32,
-    /// The last index that is applied and can be read.
+    /// The last index that is applied and readable.
     pub(crate) applied: watch::Sender<u64>,
     pub(crate) stats: ApplyStats,
     pub(crate) snapshots: SnapshotCatalog,
-    /// The last entry of the snapshot that this process has installed last.
+    /// The last log ID of the latest snapshot that this process has installed.
     pub(crate) installed: Mutex<Option<LogId>>,
     pub(crate) observer: Mutex<Option<Arc<dyn Observer>>>,
     pub(crate) hasher: Hasher,
 }
 
-/// openraft's handle on the state. Cheap to clone.
+/// The state machine as openraft uses it. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct Machine(pub(crate) Arc<Shared>);
 
@@ -105,10 +105,10 @@ pub(crate) fn load_progress(view: &dyn ReadKv) -> io::Result<Progress> {
 }
 
 impl Machine {
-    /// Opens the machine over a database.
+    /// Opens the state machine on a database.
     ///
     /// # Errors
-    /// When what is stored cannot be read.
+    /// When the stored state cannot be read.
     pub(crate) fn open(database: Arc<Database>, env: SharedEnv, sealer: Arc<dyn Sealer>) -> io::Result<Self> {
         let progress = {
             let view = StateView::open(&database)?;
@@ -137,12 +137,12 @@ impl Machine {
 }
 
 impl Shared {
-    /// Opens a view of the present state.
+    /// Opens a view of the current state.
     pub(crate) fn view(&self) -> io::Result<StateView<'_>> {
         StateView::open(&self.database)
     }
 
-    /// The cluster level, as far as entries are applied here.
+    /// Returns the cluster level as of the last entry applied on this node.
     pub(crate) fn level(&self) -> Level {
         Level(self.level.load(Ordering::Relaxed))
     }

@@ -1,5 +1,5 @@
-//! The cache of recently read values must never change an answer: the same history is applied and read with and without
-//! it, on RocksDB (store.md 6).
+//! Tests that the record cache never changes a result: the same history is applied and read on RocksDB with and without
+//! the cache (store.md 6).
 
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ const KEYS: u8 = 5;
 
 #[derive(Clone, Debug)]
 enum Guard {
-    /// The record is unchanged since a revision, which the index selects from the history so far.
+    /// The record is unchanged since a revision, which the index selects from the revisions so far.
     Unchanged(u8, prop::sample::Index),
     Absent(u8),
 }
@@ -36,11 +36,11 @@ enum Change {
 
 #[derive(Clone, Debug)]
 enum Step {
-    /// Entries applied as one chunk.
+    /// Applies entries as one chunk.
     Apply(Vec<(Vec<Guard>, Vec<Change>)>),
-    /// A view is opened and kept.
+    /// Opens a view and keeps it open.
     Look,
-    /// A key is read in one of the views that are kept, or in a new one.
+    /// Reads a key in one of the open views, or in a new one.
     Read(u8, prop::sample::Index),
 }
 
@@ -64,7 +64,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The key of a record, or of a marker from number [`KEYS`] on.
+/// Returns the key of a record, or of a marker for numbers from [`KEYS`] upwards.
 fn key(number: u8) -> Vec<u8> {
     if number < KEYS { layout::row_key(TableId(900), &[number]) } else { layout::marker_key(MarkerId(900), &[number]) }
 }
@@ -181,7 +181,7 @@ proptest! {
     }
 }
 
-/// Every entry writes the same record, so each view, whenever it is opened, must show its own revision there.
+/// Every entry writes the same record, so each view must show its own revision for that record, whenever it is opened.
 #[test]
 fn views_opened_while_entries_are_applied_see_their_own_revision() {
     const ENTRIES: u64 = 1_500;

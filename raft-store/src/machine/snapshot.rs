@@ -1,4 +1,5 @@
-//! Building snapshots: a checkpoint of the database, whose position is read from the checkpoint itself (store.md 17).
+//! Builds Raft snapshots. A snapshot is a RocksDB checkpoint, and its position is read from the checkpoint itself
+//! (store.md 17).
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,16 +15,16 @@ use super::{Shared, load_progress};
 use crate::disk::{Reader, SharedVolume, StateView};
 use crate::types::SnapshotMeta;
 
-/// The bytes of a snapshot, wherever they are.
+/// The location of a snapshot's data.
 #[derive(Clone, Debug)]
 pub(crate) enum SnapshotSource {
     /// A checkpoint of a whole database.
     Checkpoint(Arc<CheckpointFolder>),
-    /// Sorted files received from another node, verified.
+    /// Sorted runs that were received from another node and verified.
     Staged(Arc<StagedFolder>),
 }
 
-/// A checkpoint on disk. Removed when its last user is gone, once a newer one has taken its place.
+/// A checkpoint directory. Once a newer checkpoint has superseded it, it is removed when its last reference is dropped.
 #[derive(Debug)]
 pub(crate) struct CheckpointFolder {
     volume: SharedVolume,
@@ -32,7 +33,7 @@ pub(crate) struct CheckpointFolder {
 }
 
 impl CheckpointFolder {
-    /// Opens it for reading.
+    /// Opens the checkpoint for reading.
     pub(super) fn open(&self) -> io::Result<Box<dyn Reader>> {
         self.volume.open_checkpoint(&self.path)
     }
@@ -46,7 +47,7 @@ impl Drop for CheckpointFolder {
     }
 }
 
-/// Received files. Removed when dropped.
+/// A directory of received snapshot files. It is removed when dropped.
 #[derive(Debug)]
 pub(crate) struct StagedFolder {
     pub(super) volume: SharedVolume,
@@ -59,12 +60,13 @@ impl Drop for StagedFolder {
     }
 }
 
-/// The snapshots this node holds: one, the newest.
+/// The snapshots that this node holds. Only the newest is kept.
 pub(crate) struct SnapshotCatalog {
     volume: SharedVolume,
     folder: PathBuf,
     current: Mutex<Option<Arc<CheckpointFolder>>>,
-    /// Held while a snapshot is built: Raft and a snapshot install may each start one at the same time.
+    /// Held while a snapshot is built, because Raft and a snapshot installation may each start a build at the same
+    /// time.
     building: Mutex<()>,
 }
 
@@ -97,7 +99,7 @@ impl SnapshotCatalog {
         Arc::new(CheckpointFolder { volume, path, superseded: Mutex::new(false) })
     }
 
-    /// The index of the current snapshot's last entry; zero without one.
+    /// Returns the index of the current snapshot's last entry, or zero if there is no snapshot.
     #[cfg(feature = "simulation")]
     pub(crate) fn index(&self) -> u64 {
         let current = self.current.lock();
@@ -110,7 +112,7 @@ impl SnapshotCatalog {
         let meta = match folder.open().and_then(|checkpoint| read_meta(&*checkpoint)) {
             Ok(meta) => meta,
             Err(error) => {
-                tracing::warn!(%error, folder = %folder.path.display(), "a snapshot cannot be read; dropped");
+                tracing::warn!(%error, folder = %folder.path.display(), "failed to read a snapshot; discarding it");
                 *folder.superseded.lock() = true;
                 *self.current.lock() = None;
                 return None;
@@ -120,18 +122,18 @@ impl SnapshotCatalog {
     }
 }
 
-/// Names of the state and outcome families of a checkpoint.
+/// Returns the names of a checkpoint's state and outcome column families.
 pub(super) fn families(checkpoint: &dyn Reader) -> io::Result<[String; 2]> {
     let number = match checkpoint.get("meta", b"generation")? {
         None => 1,
         Some(bytes) => {
-            bytes.try_into().map(u64::from_be_bytes).map_err(|_| io::Error::other("checkpoint generation"))?
+            bytes.try_into().map(u64::from_be_bytes).map_err(|_| io::Error::other("the checkpoint's generation number is malformed"))?
         }
     };
     Ok([format!("data.{number}"), format!("outcomes.{number}")])
 }
 
-/// A checkpoint without its outcomes, which are not needed to read its position.
+/// A view of a checkpoint without its outcomes, which are not needed to read its position.
 struct WithoutOutcomes<'a>(StateView<'a>);
 
 impl ReadKv for WithoutOutcomes<'_> {
@@ -149,12 +151,12 @@ fn progress_of(checkpoint: &dyn Reader) -> io::Result<super::Progress> {
     load_progress(&WithoutOutcomes(StateView::frozen(checkpoint.freeze([&state, &outcomes])?)))
 }
 
-/// The cluster level of a checkpoint's state: what a node must support to take it.
+/// Returns the cluster level of a checkpoint's state, which a node must support to install it.
 pub(super) fn level_of(checkpoint: &dyn Reader) -> io::Result<u32> {
     progress_of(checkpoint).map(|progress| progress.position.level.0)
 }
 
-/// How far the state of a snapshot is.
+/// Returns the applied position of a snapshot's state.
 pub(crate) fn position_of(source: &SnapshotSource) -> io::Result<Position> {
     let SnapshotSource::Checkpoint(folder) = source else {
         return Err(io::Error::other("only a checkpoint has a position"));

@@ -1,9 +1,9 @@
-//! Counters of apply and snapshots, for metrics.
+//! Metrics for applied entries and snapshots.
 
 use prometheus::core::Collector;
 use prometheus::{Counter, IntCounter};
 
-/// Counts since this process started.
+/// Counters since this process started.
 pub(crate) struct ApplyStats {
     pub(crate) entries: IntCounter,
     pub(crate) batches: IntCounter,
@@ -22,13 +22,13 @@ impl ApplyStats {
         let count = |name: &str, help: &str| IntCounter::new(name, help);
         Ok(Self {
             entries: count("woad_apply_entries_total", "Transactions applied.")?,
-            batches: count("woad_apply_batches_total", "Batches written by apply.")?,
-            seconds: Counter::new("woad_apply_seconds_total", "Time spent in apply.")?,
+            batches: count("woad_apply_batches_total", "Write batches produced by applying entries.")?,
+            seconds: Counter::new("woad_apply_seconds_total", "Time spent applying entries.")?,
             bytes: count("woad_apply_bytes_total", "Bytes of transactions applied.")?,
-            guards: count("woad_apply_guards_total", "Guards checked by apply.")?,
-            conflicts: count("woad_apply_conflicts_total", "Transactions that met a changed record.")?,
-            duplicates: count("woad_dedup_hits_total", "Attempts that apply had seen before.")?,
-            poisoned: count("woad_apply_poisoned_total", "Bytes in the log that were no entry and took no effect.")?,
+            guards: count("woad_apply_guards_total", "Guards checked while applying entries.")?,
+            conflicts: count("woad_apply_conflicts_total", "Transactions that conflicted with a concurrent change.")?,
+            duplicates: count("woad_dedup_hits_total", "Duplicate attempts detected while applying entries.")?,
+            poisoned: count("woad_apply_poisoned_total", "Log entries that could not be decoded and had no effect.")?,
             snapshots_built: count("woad_snapshot_builds_total", "Snapshots built.")?,
             snapshots_installed: count("woad_snapshot_installs_total", "Snapshots installed.")?,
         })

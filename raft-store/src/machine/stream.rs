@@ -1,4 +1,5 @@
-//! A snapshot on the wire: header, runs of sorted pairs with a CRC each, trailer with a digest.
+//! The wire format of a snapshot: a header, runs of sorted key-value pairs with a CRC each, and a trailer with a
+//! digest.
 
 use std::io;
 use std::ops::RangeInclusive;
@@ -16,19 +17,20 @@ use crate::disk::{Of, Reader, SharedVolume, SortedRun};
 use crate::proto::{self, Pair, SnapshotChunk, SnapshotHeader, SnapshotRun, SnapshotTrailer, snapshot_chunk::Part};
 use crate::types::{SnapshotMeta, Vote};
 
-/// Versions of the stream that are read.
+/// The stream formats that this version can read.
 const READ: RangeInclusive<u32> = 1..=1;
-/// The one that is sent. A newer one is sent only once the cluster's level says that every member reads it.
+/// The format that this version sends. A newer one is sent only once the cluster level guarantees that every member
+/// reads it.
 pub(crate) const WRITTEN: u32 = 1;
-/// Bytes of pairs in one run, one pair at least.
+/// Target size of the pairs in one run, in bytes. A run holds at least one pair.
 const RUN_BYTES: usize = 1024 * 1024;
-/// Bytes of an encoded chunk that a receiver accepts: a run, its largest last pair and framing.
+/// Maximum size of an encoded chunk that a receiver accepts, in bytes: a run, a last pair of maximum size, and framing.
 pub(crate) const CHUNK_LIMIT: usize = 8 * 1024 * 1024;
-/// The family of records.
+/// Identifies the column family that holds the records.
 pub(crate) const STATE: u32 = 1;
 const OUTCOMES: u32 = 2;
 
-/// The head of a snapshot's stream.
+/// The caller-supplied fields of a snapshot stream's header.
 pub(crate) struct Heading {
     pub(crate) vote: Vote,
     pub(crate) meta: SnapshotMeta,
@@ -46,18 +48,18 @@ pub(crate) fn crc(run: &SnapshotRun) -> u32 {
     crc
 }
 
-/// Where reading a checkpoint goes on.
+/// The position at which reading a checkpoint continues.
 enum At {
     Header,
-    /// At this key or above, in this family.
+    /// At or above this key, in this column family.
     Pairs(u32, Vec<u8>),
     End,
 }
 
-/// A snapshot's chunks, in order, each read when it is asked for.
+/// Reads a snapshot's chunks in order, each one on demand.
 pub(crate) struct Chunks {
     checkpoint: Box<dyn Reader>,
-    /// State and outcomes.
+    /// The names of the state and outcome column families.
     families: [String; 2],
     header: SnapshotHeader,
     at: At,
@@ -70,10 +72,10 @@ impl Chunks {
     /// Opens a local snapshot.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// When the snapshot cannot be read.
     pub(crate) fn open(source: &SnapshotSource, heading: &Heading) -> io::Result<Self> {
         let SnapshotSource::Checkpoint(folder) = source else {
-            return Err(io::Error::other("only checkpoints are sent"));
+            return Err(io::Error::other("only a checkpoint can be sent as a snapshot"));
         };
         let checkpoint = folder.open()?;
         let header = SnapshotHeader {
@@ -89,12 +91,12 @@ impl Chunks {
         Ok(Self { checkpoint, families, header, at: At::Header, digest, pairs: 0, runs: 0 })
     }
 
-    /// How many pairs were read up to now.
+    /// Returns the number of pairs read so far.
     pub(crate) const fn pairs(&self) -> u64 {
         self.pairs
     }
 
-    /// The next run that begins at `from`, and where the one after it begins.
+    /// Returns the run that starts at `from`, and the key at which the following run starts.
     fn run(&self, family: u32, from: &[u8]) -> io::Result<(SnapshotRun, Option<Vec<u8>>)> {
         let [state, outcomes] = &self.families;
         let view = self.checkpoint.freeze([state, outcomes])?;
@@ -112,7 +114,7 @@ impl Chunks {
         Ok((run, None))
     }
 
-    /// The next chunk; `None` after the trailer.
+    /// Returns the next chunk, or `None` after the trailer.
     ///
     /// # Errors
     /// When the snapshot cannot be read.
@@ -151,14 +153,14 @@ struct File {
     last: Vec<u8>,
 }
 
-/// Takes a stream in, chunk by chunk, and verifies it.
+/// Receives a snapshot stream chunk by chunk, and verifies it.
 pub(crate) struct Received {
     folder: Arc<StagedFolder>,
     digest: Context,
     pairs: u64,
     runs: u64,
     open: Option<File>,
-    /// Keys and values that the state must hold to be at the position that the header names.
+    /// The keys and values that the state must contain to be at the position given in the header.
     expected: Vec<(Vec<u8>, Vec<u8>)>,
     found: usize,
 }
@@ -172,9 +174,9 @@ fn run_path(folder: &Path, family: u32) -> PathBuf {
 }
 
 impl Received {
-    /// Starts receiving under `data` a state that is at `meta`.
+    /// Starts receiving a snapshot with the position `meta` into a staging directory under `data`.
     pub(crate) fn start(volume: &SharedVolume, data: &Path, meta: &SnapshotMeta) -> io::Result<Self> {
-        // A transfer that broke may still be tidying up when the next one begins: no two share a folder.
+        // A failed transfer may still be cleaning up when the next one starts, so each has its own directory.
         static STREAMS: AtomicU64 = AtomicU64::new(0);
         let path = data.join("staged").join(STREAMS.fetch_add(1, Ordering::Relaxed).to_string());
         drop(volume.remove(&path));
@@ -198,29 +200,29 @@ impl Received {
         })
     }
 
-    /// Takes the next run.
+    /// Verifies and writes the next run.
     ///
     /// # Errors
-    /// When it is damaged, out of order, or cannot be written.
+    /// When the run is corrupt, out of order, or cannot be written.
     pub(crate) fn run(&mut self, run: &SnapshotRun) -> io::Result<()> {
         if crc(run) != run.crc32c && !Mutant::ChecksumSkipped.lives() {
             return Err(invalid("a run is damaged"));
         }
         if run.pairs.is_empty() || ![STATE, OUTCOMES].contains(&run.family) {
-            return Err(invalid("an empty run or an unknown family"));
+            return Err(invalid("a run is empty or belongs to an unknown column family"));
         }
         if self.open.as_ref().is_none_or(|open| open.family != run.family) {
             if self.open.as_ref().is_some_and(|open| open.family > run.family) {
-                return Err(invalid("families out of order"));
+                return Err(invalid("column families are out of order"));
             }
             self.close()?;
             let writer = self.folder.volume.sorted_run(&run_path(&self.folder.path, run.family))?;
             self.open = Some(File { family: run.family, writer, last: Vec::new() });
         }
-        let Some(open) = self.open.as_mut() else { return Err(invalid("no open file")) };
+        let Some(open) = self.open.as_mut() else { return Err(invalid("no file is open")) };
         for pair in &run.pairs {
             if !open.last.is_empty() && pair.key <= open.last {
-                return Err(invalid("keys out of order"));
+                return Err(invalid("keys are out of order"));
             }
             if run.family == STATE && self.expected.iter().any(|(key, value)| *key == pair.key && *value == pair.value)
             {
@@ -242,24 +244,24 @@ impl Received {
         Ok(())
     }
 
-    /// Compares with the trailer; only then may the files be installed.
+    /// Verifies the received data against the trailer. The files may be installed only after this succeeds.
     ///
     /// # Errors
-    /// When anything is missing or different.
+    /// When data is missing or does not match.
     pub(crate) fn finish(mut self, trailer: &SnapshotTrailer) -> io::Result<SnapshotSource> {
         self.close()?;
         let digest = self.digest.finish();
         if trailer.pairs != self.pairs || trailer.runs != self.runs || trailer.sha256 != digest.as_ref() {
-            return Err(invalid("it does not match its trailer"));
+            return Err(invalid("the received data does not match the trailer"));
         }
         if self.found != self.expected.len() {
-            return Err(invalid("its state is not at the position that its header names"));
+            return Err(invalid("the state is not at the position given in the header"));
         }
         Ok(SnapshotSource::Staged(self.folder))
     }
 }
 
-/// Turns a local checkpoint into installable files.
+/// Converts a local checkpoint into files that can be installed.
 pub(super) fn stage(
     volume: &SharedVolume,
     data: &Path,
@@ -277,12 +279,12 @@ pub(super) fn stage(
             Some(Part::Run(run)) => received.run(&run)?,
             Some(Part::Trailer(trailer)) => match received.finish(&trailer)? {
                 SnapshotSource::Staged(folder) => return Ok(folder),
-                SnapshotSource::Checkpoint(_) => return Err(invalid("not staged")),
+                SnapshotSource::Checkpoint(_) => return Err(invalid("the snapshot was not staged")),
             },
             _ => {}
         }
     }
-    Err(invalid("no trailer"))
+    Err(invalid("the trailer is missing"))
 }
 
 pub(super) fn state_run(folder: &StagedFolder) -> PathBuf {
@@ -293,17 +295,17 @@ pub(super) fn outcomes_run(folder: &StagedFolder) -> PathBuf {
     run_path(&folder.path, OUTCOMES)
 }
 
-/// The header, taken apart.
+/// Parses a snapshot header into the sender's vote and the snapshot's metadata.
 pub(crate) fn meta_of(header: &proto::SnapshotHeader) -> io::Result<(Vote, SnapshotMeta)> {
     use crate::convert::{optional_log_id_from, stored_membership_from, vote_from};
     if !READ.contains(&header.format) {
         let (found, first, last) = (header.format, READ.start(), READ.end());
-        return Err(invalid(format!("the snapshot has format {found}; this version reads {first} to {last}")));
+        return Err(invalid(format!("the snapshot has format {found}; this version reads formats {first} to {last}")));
     }
-    let membership = header.membership.clone().ok_or_else(|| invalid("no membership"))?;
-    // Without a position, the state could not be checked against it.
+    let membership = header.membership.clone().ok_or_else(|| invalid("the header has no membership"))?;
+    // Without a last log ID, the state could not be checked against the header.
     if header.last.is_none() {
-        return Err(invalid("no position"));
+        return Err(invalid("the header has no last log ID"));
     }
     let meta = SnapshotMeta {
         last_log_id: optional_log_id_from(header.last)?,

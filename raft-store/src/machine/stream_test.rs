@@ -1,4 +1,4 @@
-//! Damage to a snapshot on its way, and to the folder it is installed into.
+//! Tests corruption of a snapshot in transit, and of the directory that it is installed into.
 
 use std::path::Path;
 
@@ -36,7 +36,7 @@ impl Replica {
         Self { machine: open(folder.path()), folder }
     }
 
-    /// Entries `from..to` of one history; each writes a record of its own.
+    /// Applies entries `from..to` of a shared log. Each entry writes a different record.
     async fn apply(&mut self, from: u64, to: u64) {
         let entries: Vec<_> = (from..to).map(|index| Ok((entry(index), None))).collect();
         self.machine.apply(futures::stream::iter(entries)).await.unwrap();
@@ -202,7 +202,7 @@ async fn a_crash_between_staging_and_switch_leaves_the_old_state() {
     let before = digest(&to.machine.0).unwrap();
     let (meta, sent) = from.sent();
     let source = take(to.folder.path(), &meta, &sent).unwrap();
-    // All that an install does before it switches.
+    // Performs every step of an installation that comes before the switch.
     let database = &to.machine.0.database;
     let next = database.generation.load().next();
     database.create_generation(&next).unwrap();

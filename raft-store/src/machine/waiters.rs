@@ -1,4 +1,4 @@
-//! Attempts of this node whose outcome is awaited.
+//! Tracks this node's attempts that are waiting for their outcome.
 
 use std::collections::BTreeMap;
 
@@ -7,19 +7,20 @@ use raft_store_core::AttemptId;
 use raft_store_core::apply::Applied;
 use tokio::sync::oneshot;
 
-/// Told by apply. In order, as everything whose order somebody may notice: the simulation repeats itself.
+/// The waiters that the state machine notifies. The map is ordered, like everything whose order is observable, so that
+/// the simulation is deterministic.
 #[derive(Default)]
 pub(crate) struct Waiters(Mutex<BTreeMap<AttemptId, oneshot::Sender<Applied>>>);
 
 impl Waiters {
-    /// Registers an attempt before its first send.
+    /// Registers an attempt before it is first sent.
     pub(crate) fn register(&self, attempt: AttemptId) -> oneshot::Receiver<Applied> {
         let (sender, receiver) = oneshot::channel();
         self.0.lock().insert(attempt, sender);
         receiver
     }
 
-    /// Nobody waits any more.
+    /// Removes the waiter of an attempt that is no longer awaited.
     pub(crate) fn forget(&self, attempt: AttemptId) {
         self.0.lock().remove(&attempt);
     }

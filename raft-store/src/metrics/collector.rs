@@ -1,4 +1,4 @@
-//! Gauges read at each scrape from Raft, the sync thread, apply and RocksDB.
+//! Gauges that are read on each scrape from Raft, the sync thread, the state machine and RocksDB.
 
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver;
@@ -12,14 +12,14 @@ use prometheus::{Gauge, GaugeVec, IntGauge, IntGaugeVec, Opts};
 use crate::cluster::{Cluster, NodeState};
 use crate::origin::Freshness;
 
-/// The sources of a collector.
+/// The components that a collector reads from.
 #[derive(Clone)]
 pub(crate) struct Source {
     pub(crate) cluster: Arc<Cluster>,
     pub(crate) freshness: Arc<Freshness>,
 }
 
-/// See the module's documentation.
+/// A Prometheus collector that reads the state of Raft, the state machine and storage on each scrape.
 pub struct StoreCollector {
     source: Option<Source>,
     values: IntGaugeVec,
@@ -31,46 +31,46 @@ pub struct StoreCollector {
     rocks: IntGaugeVec,
 }
 
-/// Plain gauges: name and meaning.
+/// The name and help text of each integer gauge.
 const SINGLE: [(&str, &str); 20] = [
     ("woad_raft_term", "Current term."),
-    ("woad_raft_leader_id", "Who leads, as seen here; 0: nobody."),
-    ("woad_raft_has_leader", "Whether a leader is known here."),
+    ("woad_raft_leader_id", "ID of the leader known to this node; 0 if there is none."),
+    ("woad_raft_has_leader", "Whether this node knows a leader."),
     ("woad_raft_voters", "Voters in the membership."),
     ("woad_raft_learners", "Learners in the membership."),
-    ("woad_raft_readers", "Those of them that are read replicas and never to vote."),
+    ("woad_raft_readers", "Learners that are read replicas and do not become voters."),
     ("woad_raft_last_log_index", "Last index in the log."),
     ("woad_raft_committed_index", "Last index known to be committed."),
     ("woad_raft_applied_index", "Last index applied."),
     ("woad_raft_snapshot_index", "Index of the last snapshot."),
     ("woad_raft_purged_index", "Index up to which the log was purged."),
-    ("woad_raft_apply_lag_entries", "Committed entries not applied here."),
-    ("woad_freshness_cut_off", "Whether the last confirmation went unanswered."),
-    ("woad_outcomes_remembered", "Outcomes kept for resends."),
+    ("woad_raft_apply_lag_entries", "Committed entries not yet applied on this node."),
+    ("woad_freshness_cut_off", "Whether the last ReadIndex request got no response."),
+    ("woad_outcomes_remembered", "Transaction outcomes retained to deduplicate resends."),
     ("woad_cluster_level", "The replicated cluster level."),
     ("woad_sealed", "Whether this node lacks the cluster key."),
     (
         "woad_cluster_condition",
-        "The cluster as this node knows it: 0 healthy, 1 degraded, 2 no quorum, so that nothing can be written.",
+        "Cluster condition as seen by this node: 0 healthy, 1 degraded, 2 no quorum (writes are impossible).",
     ),
     (
         "woad_disk_space",
-        "Room on the disk of the data folder: 0 ample, 1 past the soft watermark, 2 past the hard one.",
+        "Free space on the disk of the data directory: 0 ample, 1 past the soft watermark, 2 past the hard watermark.",
     ),
-    ("woad_disk_reserved", "Whether the reserve is on the disk; 0 at the hard watermark."),
-    ("woad_fault", "Whether this node serves no more, for good."),
+    ("woad_disk_reserved", "Whether the disk reserve is allocated; 0 at the hard watermark."),
+    ("woad_fault", "Whether a fatal error has taken this node out of service."),
 ];
 
-/// Durations, in seconds.
+/// The name and help text of each gauge that measures a duration in seconds.
 const SECONDS: [(&str, &str); 5] = [
-    ("woad_raft_quorum_ack_age_seconds", "How long ago a quorum answered this leader; -1: it does not lead."),
-    ("woad_freshness_seconds", "Age of this replica's last confirmed read; -1: none since the start."),
-    ("woad_clock_offset_seconds", "This node's clock against the voters' median."),
+    ("woad_raft_quorum_ack_age_seconds", "Time since a quorum last acknowledged this leader; -1 if this node is not the leader."),
+    ("woad_freshness_seconds", "Age of this replica's last confirmed read; -1 if there has been none since startup."),
+    ("woad_clock_offset_seconds", "Offset of this node's clock from the median of the voters' clocks."),
     (
         "woad_cluster_time_held_seconds",
-        "How far the voters' median is behind cluster time, which stands still until then.",
+        "How far the median of the voters' clocks is behind cluster time, which is held until it catches up.",
     ),
-    ("woad_peer_certificate_expiry_seconds", "Time left to this node's peer certificate; negative: expired."),
+    ("woad_peer_certificate_expiry_seconds", "Time until this node's peer certificate expires; negative if it has expired."),
 ];
 
 /// The RocksDB integer properties that are exported.
@@ -102,16 +102,16 @@ impl StoreCollector {
             seconds,
             values: vector(
                 "woad_disk_free_bytes",
-                "Free bytes where the data folder is, the reserve not counted.",
+                "Free bytes on the disk of the data directory, excluding the reserve.",
                 "folder",
             )?,
-            state: vector("woad_raft_state", "1 for the state this node is in.", "state")?,
-            lag: vector("woad_replication_lag_entries", "Entries a member is behind; only the leader knows.", "peer")?,
+            state: vector("woad_raft_state", "1 for this node's current Raft state.", "state")?,
+            lag: vector("woad_replication_lag_entries", "Entries by which a member lags behind; reported only by the leader.", "peer")?,
             acks: GaugeVec::new(
-                Opts::new("woad_peer_last_ack_seconds", "How long ago a member answered; only the leader knows."),
+                Opts::new("woad_peer_last_ack_seconds", "Time since a member last responded; reported only by the leader."),
                 &["peer"],
             )?,
-            rocks: vector("woad_rocksdb", "RocksDB's own figures.", "property")?,
+            rocks: vector("woad_rocksdb", "RocksDB's internal statistics.", "property")?,
         })
     }
 
@@ -119,14 +119,14 @@ impl StoreCollector {
         Self::make(Some(source))
     }
 
-    /// A collector without a source, for the description of its metrics.
+    /// Creates a collector without a source, which is used only to describe its metrics.
     pub(crate) fn detached() -> prometheus::Result<Self> {
         Self::make(None)
     }
 
     fn set(&self, name: &str, value: impl TryInto<i64>) {
         let gauge = self.single.iter().find(|(known, _)| *known == name);
-        debug_assert!(gauge.is_some(), "no metric {name}");
+        debug_assert!(gauge.is_some(), "unknown metric {name}");
         if let Some((_, gauge)) = gauge {
             gauge.set(value.try_into().unwrap_or(i64::MAX));
         }
@@ -134,7 +134,7 @@ impl StoreCollector {
 
     fn set_seconds(&self, name: &str, seconds: f64) {
         let gauge = self.seconds.iter().find(|(known, _)| *known == name);
-        debug_assert!(gauge.is_some(), "no metric {name}");
+        debug_assert!(gauge.is_some(), "unknown metric {name}");
         if let Some((_, gauge)) = gauge {
             gauge.set(seconds);
         }
@@ -188,7 +188,7 @@ impl StoreCollector {
         for (peer, at) in metrics.heartbeat.iter().flatten() {
             let silent = match at {
                 Some(at) => at.elapsed().as_secs_f64(),
-                // It has not answered since this node leads. Each second one call to it goes unanswered.
+                // The peer has not responded since this node became the leader. It misses one call per second.
                 None if *peer != cluster.node => cluster.reach.silent_seconds(*peer).into(),
                 None => continue,
             };

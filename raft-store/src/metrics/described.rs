@@ -1,4 +1,4 @@
-//! Counters and histograms that the origin feeds.
+//! Counters and histograms for the transactions and reads that originate at this node.
 
 use std::time::Duration;
 
@@ -6,16 +6,16 @@ use prometheus::core::Collector;
 use prometheus::{Histogram, HistogramOpts, IntCounter, IntCounterVec, Opts};
 use woad_admission::DoorMetrics;
 
-/// Seconds; from a memory read to a slow disk.
+/// Latency buckets in seconds, from a memory read to a slow disk.
 const BUCKETS: [f64; 13] = [0.0001, 0.000_25, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
-/// Guards and mutations a transaction.
+/// Buckets for the number of guards or mutations per transaction.
 const SIZES: [f64; 8] = [1.0, 2.0, 4.0, 8.0, 16.0, 64.0, 256.0, 512.0];
 
 fn named(table: Option<u16>) -> String {
     table.map_or_else(|| "none".to_owned(), |table| table.to_string())
 }
 
-/// Metrics of transactions and reads at this node.
+/// Metrics for transactions and reads on this node.
 #[derive(Clone)]
 pub struct StoreMetrics {
     proposals: IntCounter,
@@ -39,41 +39,41 @@ fn histogram(name: &str, help: &str, buckets: &[f64]) -> prometheus::Result<Hist
 }
 
 impl StoreMetrics {
-    /// All at zero.
+    /// Creates the metrics, all at zero.
     ///
     /// # Errors
-    /// When a name is not one.
+    /// When a metric name is invalid.
     pub fn new() -> prometheus::Result<Self> {
         Ok(Self {
-            proposals: IntCounter::new("woad_proposals_total", "Attempts sent towards the leader.")?,
+            proposals: IntCounter::new("woad_proposals_total", "Attempts sent to the leader.")?,
             commit: histogram(
                 "woad_commit_seconds",
-                "From the first send of an attempt to its outcome applied here.",
+                "Time from the first send of an attempt until its outcome is applied on this node.",
                 &BUCKETS,
             )?,
-            guards: histogram("woad_transaction_guards", "Guards of a transaction.", &SIZES)?,
-            mutations: histogram("woad_transaction_mutations", "Mutations of a transaction.", &SIZES)?,
+            guards: histogram("woad_transaction_guards", "Guards per transaction.", &SIZES)?,
+            mutations: histogram("woad_transaction_mutations", "Mutations per transaction.", &SIZES)?,
             conflicts: IntCounterVec::new(
                 Opts::new(
                     "woad_transaction_conflicts_total",
-                    "Attempts that met a changed record, by table, index or set id.",
+                    "Attempts that conflicted with a concurrent change, by table, index or set ID.",
                 ),
                 &["table"],
             )?,
             exhausted: IntCounterVec::new(
                 Opts::new(
                     "woad_transaction_exhausted_total",
-                    "Transactions given up after too many attempts, by table, index or set id of the last conflict.",
+                    "Transactions abandoned after too many attempts, by table, index or set ID of the last conflict.",
                 ),
                 &["table"],
             )?,
             unknown: IntCounter::new(
                 "woad_transaction_unknown_total",
-                "Transactions whose outcome was not learnt in time.",
+                "Transactions whose outcome was still unknown at their deadline.",
             )?,
             read_index: histogram(
                 "woad_read_index_seconds",
-                "From a reader's arrival to a confirmed index applied here.",
+                "Time from the arrival of a read until its confirmed index is applied on this node.",
                 &BUCKETS,
             )?,
             read_index_failed: IntCounter::new(
@@ -82,14 +82,14 @@ impl StoreMetrics {
             )?,
             read_index_rounds: IntCounter::new(
                 "woad_read_index_rounds_total",
-                "ReadIndex calls of this node, each for all reads that waited.",
+                "ReadIndex requests sent by this node, each shared by all waiting reads.",
             )?,
             grace: IntCounter::new(
                 "woad_grace_reads_total",
-                "Issuing reads answered from local state within the grace.",
+                "Reads for token issuance served from local state within the grace period.",
             )?,
             refused: {
-                let help = "Requests refused at once because as many `writes` or `reads` waited as may.";
+                let help = "Requests rejected immediately because the queue of waiting `writes` or `reads` was full.";
                 let refused = IntCounterVec::new(Opts::new("woad_store_refused_total", help), &["kind"])?;
                 for kind in ["writes", "reads"] {
                     refused.with_label_values(&[kind]);
@@ -123,7 +123,7 @@ impl StoreMetrics {
         self.unknown.inc();
     }
 
-    /// Counts a question to the leader, which all waiting readers share.
+    /// Counts a `ReadIndex` request to the leader, which all waiting reads share.
     pub(crate) fn read_index_round(&self) {
         self.read_index_rounds.inc();
     }
@@ -139,7 +139,7 @@ impl StoreMetrics {
         self.grace.inc();
     }
 
-    /// The doors of the peer port: for members, and for connections without a certificate.
+    /// Returns the connection metrics of the peer port: for members, and for connections without a certificate.
     pub(crate) fn doors(&self) -> (DoorMetrics, DoorMetrics) {
         (self.members.clone(), self.strangers.clone())
     }
@@ -169,10 +169,10 @@ impl StoreMetrics {
     }
 }
 
-/// Everything the store measures, without a store: for the reference.
+/// Returns all of the store's metrics without opening a store, to generate the metrics reference.
 ///
 /// # Errors
-/// When a name is not one.
+/// When a metric name is invalid.
 pub fn described() -> prometheus::Result<Vec<Box<dyn Collector>>> {
     let mut out = StoreMetrics::new()?.collectors();
     out.push(super::PeerFailures::new()?.collector());

@@ -1,6 +1,6 @@
-//! Accepting at the peer port while too many want in. Members get through: a handshake that lasts goes for a newer one,
-//! first of the address that has most of them, and last of one from which a member came; and who has shown no certificate
-//! holds one of a few places, which newer ones take over.
+//! Accepts connections on the peer port, so that members get through even under overload. A slow handshake is evicted
+//! for a newer one: first from the IP address with the most handshakes, and last from one that a member has connected
+//! from. A connection without a certificate holds one of a few slots, which newer connections take over.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -22,12 +22,12 @@ use super::trusting::Trusting;
 use crate::limits::{HANDSHAKE, MEMBERS, STRANGERS};
 use crate::trust::{PeerTls, verify};
 
-/// How long to wait when the system has no file descriptor for a connection.
+/// How long to wait when the system has no file descriptor left for a connection.
 const PAUSE: Duration = Duration::from_millis(20);
-/// How often that is told, and that there are too many, at most.
+/// Minimum interval between log messages about accept failures or too many connections.
 const LOG: Duration = Duration::from_secs(10);
 
-/// Where connections at the peer port get their places.
+/// The connection limiters of the peer port.
 pub(crate) struct Doors {
     members: Arc<Door>,
     strangers: Arc<Door>,
@@ -35,30 +35,30 @@ pub(crate) struct Doors {
 }
 
 impl Doors {
-    /// Counting there.
+    /// Creates the limiters, which report to the given metrics.
     pub(crate) fn new(members: DoorMetrics, strangers: DoorMetrics, refused: Arc<RefusedPeers>) -> Self {
         Self { members: Door::new(MEMBERS, [], members), strangers: Door::new(STRANGERS, [], strangers), refused }
     }
 }
 
-/// A connection's place at one of the doors.
+/// Holds a connection's slot in one of the limiters.
 pub(crate) struct Held {
     _place: Arc<Place>,
-    /// Resolves when a stranger must go for another.
+    /// Resolves when an anonymous connection is evicted for another.
     go: Option<Pin<Box<dyn Future<Output = ()> + Send + Sync>>>,
     gone: bool,
 }
 
 impl Held {
-    /// Whether the connection must end now.
+    /// Fails if the connection has been evicted and must close.
     pub(super) fn must_go(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
         if let Some(Poll::Ready(())) = self.go.as_mut().map(|go| go.as_mut().poll(cx)) {
-            // It is not polled again.
+            // A completed future must not be polled again.
             self.go = None;
             self.gone = true;
         }
         if self.gone {
-            return Err(io::Error::new(io::ErrorKind::ConnectionAborted, "closed for another"));
+            return Err(io::Error::new(io::ErrorKind::ConnectionAborted, "connection evicted for a newer one"));
         }
         Ok(())
     }
@@ -78,7 +78,7 @@ impl Told {
     }
 }
 
-/// Accepts until cancelled.
+/// Accepts connections until cancelled.
 pub(super) async fn accept(
     listener: TcpListener,
     tls: Arc<PeerTls>,
@@ -102,14 +102,14 @@ pub(super) async fn accept(
                 Err(refusal) => {
                     doors.refused.note(RefusedPeers::TOO_MANY, Some(from.ip()));
                     if told.now() {
-                        tracing::warn!(%from, ?refusal, "peer connections are refused");
+                        tracing::warn!(%from, ?refusal, "rejecting peer connections");
                     }
                 }
             },
             Err(error) => {
                 doors.members.metrics().system_refused();
                 if told.now() {
-                    tracing::warn!(%error, "peer listener");
+                    tracing::warn!(%error, "failed to accept a peer connection");
                 }
                 tokio::time::sleep(PAUSE).await;
             }
@@ -117,7 +117,8 @@ pub(super) async fn accept(
     }
 }
 
-/// Shakes hands and hands the connection over, with the place that belongs to who it is.
+/// Performs the TLS handshake and passes the connection on, with a member slot or an anonymous slot depending on its
+/// certificate.
 async fn admit(
     stream: TcpStream,
     from: SocketAddr,
@@ -148,14 +149,14 @@ async fn admit(
             drop(sender.send(Ok(PeerStream::held(stream, info, held))).await);
         }
         Ok(Err(error)) => {
-            tracing::info!(%from, %error, "peer handshake refused");
+            tracing::info!(%from, %error, "peer handshake failed");
             let other = verify::is_of_another_cluster(&error);
             let kind = if other { RefusedPeers::OTHER_CLUSTER } else { RefusedPeers::HANDSHAKE };
             doors.refused.note(kind, Some(from.ip()));
         }
         Err(_) => {
             doors.members.metrics().slow_handshake();
-            tracing::info!(%from, "peer handshake took too long");
+            tracing::info!(%from, "peer handshake timed out");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! What a member announces as a stream of appends or heartbeats begins: how far it is. A leader that knows it had more
-//! refuses it (store.md 15).
+//! A member announces its last log ID and vote when a stream of appends or heartbeats opens. A leader rejects a member
+//! that announces less than it has acknowledged (store.md 15).
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -12,16 +12,16 @@ use crate::convert::{log_id_from, log_id_to, malformed, vote_from, vote_to};
 use crate::machine::Raft;
 use crate::types::{LogId, Vote};
 
-/// The headers. What a member doesn't have is absent.
+/// The header names. A header is absent if the member has no such value.
 const LAST_LOG: &str = "woad-last-log-bin";
 const VOTE: &str = "woad-vote-bin";
 
-/// What a member has.
+/// The last log ID and vote that a member announces.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Announced {
-    /// The last entry of its log, or of the snapshot that it has just installed.
+    /// The last entry of the member's log, or of the snapshot that it has just installed.
     pub(super) last: Option<LogId>,
-    /// Its vote. A member of an older version doesn't say.
+    /// The member's vote. Older versions do not send it.
     pub(super) vote: Option<Vote>,
 }
 
@@ -46,40 +46,42 @@ impl Announced {
     }
 
     /// # Errors
-    /// When it is malformed.
+    /// When a header is malformed.
     pub(super) fn read(metadata: &MetadataMap) -> io::Result<Self> {
         let last = get(metadata, LAST_LOG)?.map(log_id_from).transpose()?;
         let vote = get(metadata, VOTE)?.map(|vote| vote_from(Some(vote))).transpose()?;
         Ok(Self { last, vote })
     }
 
-    /// Whether the member has lost what it had acknowledged to a leader. It has not if it follows a later leader: that one
-    /// may have replaced the end of its log, and this one is about to learn that it leads no more.
+    /// Returns whether the member has lost entries that it had acknowledged to a leader. That is not the case if it
+    /// follows a later leader, which may have replaced the end of its log; this leader is then about to learn that it
+    /// has been deposed.
     pub(super) fn lacks(&self, had: &Acknowledged) -> bool {
         self.last < Some(had.last) && self.vote.is_none_or(|vote| vote <= had.leader)
     }
 }
 
-/// What a member had acknowledged to this leader.
+/// The log position that a member has acknowledged to this leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Acknowledged {
     pub(super) last: LogId,
-    /// The vote by which this node leads.
+    /// The vote under which this node is the leader.
     leader: Vote,
 }
 
-/// How far this leader has replicated to each member. Nothing before Raft runs, nor while it does not lead.
+/// Reports how far this leader has replicated to each member. It reports nothing before Raft starts, or while this node
+/// is not the leader.
 #[derive(Clone, Default)]
 pub(crate) struct Replicated(Arc<OnceLock<Raft>>);
 
 impl Replicated {
-    /// Raft runs.
+    /// Connects the tracker to Raft, once that is running.
     pub(crate) fn follow(&self, raft: &Raft) {
-        // Set once, when the member is put together.
+        // Set once, when the node is assembled.
         let _ = self.0.set(raft.clone());
     }
 
-    /// What the member is known to have.
+    /// Returns the log position that the member is known to have acknowledged.
     pub(super) fn to(&self, member: u64) -> Option<Acknowledged> {
         let metrics = self.0.get()?.metrics();
         let metrics = metrics.borrow_watched();

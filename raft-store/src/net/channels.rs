@@ -1,4 +1,4 @@
-//! Keeps a channel for each peer and purpose, opened when it is first used. Connections come back by themselves.
+//! Keeps one channel per peer and purpose, opened on first use. Channels reconnect automatically.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,8 @@ use super::MESSAGE_LIMIT;
 use crate::dial::Net;
 use crate::proto::peer_client::PeerClient;
 
-/// The purpose of a channel. Each has its own, because a large append or snapshot must not hold up a heartbeat.
+/// The purpose of a channel. Each purpose has its own channel, because a large append or snapshot must not delay a
+/// heartbeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Purpose {
     Append,
@@ -23,25 +24,27 @@ pub(crate) enum Purpose {
     Calls,
 }
 
-/// How long a connection may take to come up: less than an election.
+/// The timeout for establishing a connection. It is shorter than an election.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(400);
-/// A silent peer is noticed by pings, or its streams would hang.
+/// Pings detect an unresponsive peer, whose streams would otherwise hang.
 pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 const PING_TIMEOUT: Duration = Duration::from_secs(1);
-/// The same while a snapshot is sent: on a slow link a ping waits behind what the network has taken already.
+/// The ping timeout while a snapshot is sent. On a slow link, a ping waits behind the data that is already in the
+/// network's buffers.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Where members are.
+/// The addresses of the members.
 #[derive(Default)]
 struct Places {
-    /// The addresses of the peers as last asked for.
+    /// The address most recently requested for each peer.
     known: Mutex<BTreeMap<u64, String>>,
-    /// Where they answered or should, by an operator's word at the start or their own: the cluster may not know it yet.
+    /// Addresses that the cluster may not know yet: configured by an operator at startup, or announced by the member
+    /// itself and found reachable.
     given: Mutex<BTreeMap<u64, String>>,
 }
 
 impl Places {
-    /// Where the next try to reach a member goes: in turn where it was given and where it is known.
+    /// Returns the address for a connection attempt, alternating between the hinted and the known address.
     fn of(&self, node: u64, tries: usize) -> String {
         let of = |places: &Mutex<BTreeMap<u64, String>>| places.lock().get(&node).cloned();
         let given = if tries.is_multiple_of(2) { of(&self.given) } else { None };
@@ -49,24 +52,24 @@ impl Places {
     }
 }
 
-/// The open channels.
+/// The open channels to the peers.
 pub(crate) struct Channels {
     net: Arc<dyn Net>,
-    /// Connections live on the peers' runtime, whoever asks for them.
+    /// Connections run on the peer runtime, regardless of which task requests them.
     runtime: Handle,
     places: Arc<Places>,
     open: Mutex<BTreeMap<(u64, Purpose), Channel>>,
 }
 
 impl Channels {
-    /// `given`: addresses to try beside those that the cluster knows.
+    /// Creates the channels. `given` holds addresses to try in addition to those that the cluster knows.
     pub(crate) fn new(net: Arc<dyn Net>, given: BTreeMap<u64, String>) -> Self {
         let places = Arc::new(Places { given: Mutex::new(given), ..Places::default() });
         Self { net, runtime: Handle::current(), places, open: Mutex::default() }
     }
 
-    /// A client for the peer, which is at `address`; its connection is made when first used. One that lives is kept when
-    /// the address changes, and the next goes to the new one, whoever holds the client.
+    /// Returns a client for the peer at `address`, which connects on first use. If the address changes, an open
+    /// connection is kept, and the next connection of every client goes to the new address.
     pub(crate) fn client(&self, node: u64, address: &str, purpose: Purpose) -> PeerClient<Channel> {
         {
             let mut known = self.places.known.lock();
@@ -78,7 +81,7 @@ impl Channels {
         PeerClient::new(channel).max_decoding_message_size(MESSAGE_LIMIT).max_encoding_message_size(MESSAGE_LIMIT)
     }
 
-    /// The peers' runtime.
+    /// Returns the runtime on which peer connections run.
     pub(crate) const fn runtime(&self) -> &Handle {
         &self.runtime
     }
@@ -87,7 +90,7 @@ impl Channels {
         let _here = self.runtime.enter();
         let (net, places, tries) = (Arc::clone(&self.net), Arc::clone(&self.places), AtomicUsize::new(0));
         let patience = if purpose == Purpose::Snapshot { SNAPSHOT_TIMEOUT } else { PING_TIMEOUT };
-        // The name is not used: who answers is proved by its certificate.
+        // The host name is not used: the peer is authenticated by its certificate.
         let endpoint = Endpoint::from_static("http://peer.woad.invalid")
             .http2_keep_alive_interval(PING_INTERVAL)
             .keep_alive_timeout(patience)
@@ -103,7 +106,7 @@ impl Channels {
         }))
     }
 
-    /// Whether a member answers at an address. It is then called there, too.
+    /// Returns whether a member is reachable at an address. If it is, the address is also used for later connections.
     pub(crate) async fn finds(&self, node: u64, address: &str) -> bool {
         let found = matches!(tokio::time::timeout(CONNECT_TIMEOUT, self.net.dial(node, address)).await, Ok(Ok(_)));
         if found {
@@ -112,7 +115,7 @@ impl Channels {
         found
     }
 
-    /// Forgets the channels of a peer that is a member no more.
+    /// Drops the channels and addresses of a peer that is no longer a member.
     pub(crate) fn forget(&self, node: u64) {
         self.open.lock().retain(|(known, _), _| *known != node);
         self.places.known.lock().remove(&node);

@@ -1,4 +1,4 @@
-//! openraft's view of a peer.
+//! Implements openraft's network traits: the client side of the Raft RPCs.
 
 use std::future::Future;
 use std::io;
@@ -35,7 +35,7 @@ use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{LogId, PeerNode, TypeConfig, Vote};
 
-/// Makes network clients.
+/// Creates openraft's network clients.
 #[derive(Clone)]
 pub(crate) struct NetworkFactory {
     pub(crate) node: u64,
@@ -87,33 +87,35 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
     }
 }
 
-/// Between two tries to reach a peer that is not there. Less than a heartbeat: a peer that is back is found at once.
+/// Delay between attempts to reach a peer that is down. It is shorter than the heartbeat interval, so that a peer that
+/// returns is found immediately.
 const REFUSED_PAUSE: Duration = Duration::from_millis(80);
 
-/// How long a stream may take to open. openraft suggests less than a heartbeat's interval, which is too short over a long
-/// way: the stream would never be there.
+/// The timeout for opening a stream. openraft suggests less than a heartbeat interval, which is too short over a long
+/// distance: the stream would never open.
 const OPENS: Duration = Duration::from_secs(2);
 
-/// A client of one peer for one purpose.
+/// A client for one peer and one purpose.
 pub(crate) struct Network {
     peer: Peer,
     purpose: Purpose,
-    /// The stream of the previous heartbeat, if that got a response.
+    /// The stream of the previous heartbeat, if that heartbeat got a response.
     heartbeats: Option<HeartbeatStream>,
     snapshot: Option<SnapshotTransfer>,
 }
 
 /// A snapshot that is being sent.
 ///
-/// While a leader has no quorum, openraft drops its call every few seconds and repeats it. A transfer that started again each time might
-/// never reach the very follower that the quorum lacks, so it continues in a task until openraft drops the client.
+/// While a leader has no quorum, openraft drops its call every few seconds and repeats it. A transfer that restarted
+/// each time might never reach the very follower that the quorum needs, so it continues in a task until openraft drops
+/// the client.
 struct SnapshotTransfer {
     last: Option<LogId>,
     task: AbortOnDropHandle<Result<Vote, tonic::Status>>,
     retention: LogRetention,
 }
 
-/// The peer, and what is known of it.
+/// The connection to a peer, and the shared state that tracks that peer.
 struct Peer {
     from: u64,
     target: u64,
@@ -159,7 +161,7 @@ impl Peer {
     fn failed(&self, kind: RPCTypes, status: &tonic::Status) -> RpcError {
         self.failures.count(self.target, kind_name(kind));
         match status.code() {
-            // A peer that is not there backs off; everything else is tried again soon.
+            // An unreachable peer triggers a backoff; every other failure is retried soon.
             tonic::Code::Unavailable | tonic::Code::Unimplemented | tonic::Code::PermissionDenied => {
                 RPCError::Unreachable(Unreachable::new(status))
             }
@@ -172,7 +174,7 @@ impl Peer {
         RPCError::Timeout(Timeout { action, id: self.from, target: self.target, timeout })
     }
 
-    /// Runs one call within its time.
+    /// Runs one RPC with a timeout.
     async fn call<T>(
         &self,
         kind: RPCTypes,
@@ -189,14 +191,15 @@ impl Peer {
         }
     }
 
-    /// Opens a stream. A peer that announces less than this leader knows it had is refused from here on: of its
-    /// answers openraft sees none (store.md 15).
+    /// Opens a stream. A peer that announces less than it has acknowledged to this leader is rejected from then on, and
+    /// openraft sees none of its responses (store.md 15).
     async fn open<A>(
         &self,
         call: impl Future<Output = Result<tonic::Response<tonic::Streaming<A>>, tonic::Status>>,
     ) -> Result<tonic::Streaming<A>, RpcError> {
         self.gate.check_target(self.target).map_err(|status| self.failed(RPCTypes::AppendEntries, &status))?;
-        // Before the call: what the peer acknowledges meanwhile it may announce or not.
+        // Read before the call, because the announcement may or may not include what the peer acknowledges in the
+        // meantime.
         let had = self.replicated.to(self.target);
         let announced = async move {
             let response = call.await?;
@@ -206,15 +209,15 @@ impl Peer {
         };
         let (answers, announced) = self.call(RPCTypes::AppendEntries, OPENS, announced).await?;
         if let Some(had) = had.filter(|had| announced.lacks(had)) {
-            tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost what it had acknowledged; it is refused");
+            tracing::error!(node = self.target, ?had, has = ?announced, "a member has lost log entries that it had acknowledged; rejecting it");
             self.gate.refuse_behind(self.target);
             self.gate.check_target(self.target).map_err(|status| self.failed(RPCTypes::AppendEntries, &status))?;
         }
         Ok(answers)
     }
 
-    /// Completes when the peer acknowledges another append, and only with the deliberate bug that takes this for the response to
-    /// a heartbeat.
+    /// Completes when the peer acknowledges another append, but only under the mutant that mistakes this for a
+    /// heartbeat response.
     async fn mutant_append_ack(&self) {
         if !Mutant::ConfirmedByAppends.lives() {
             return std::future::pending().await;
@@ -226,8 +229,9 @@ impl Peer {
         }
     }
 
-    /// Sends a heartbeat and waits for its response, on the previous heartbeat's stream if that is still open. It needs no time
-    /// limit: pings close the connection to a peer that has gone, and a later heartbeat would not get an earlier response.
+    /// Sends a heartbeat and waits for its response, reusing the previous heartbeat's stream if that is still open. No
+    /// timeout is needed: pings close the connection to a peer that is gone, and a later heartbeat would not get an
+    /// earlier response.
     async fn exchange_heartbeat(
         &self,
         line: Option<HeartbeatStream>,
@@ -238,13 +242,13 @@ impl Peer {
         {
             return Ok(answered);
         }
-        // None yet, or its peer has gone, or it ended with a refusal.
+        // There is no stream yet, or its peer is gone, or it ended with an error.
         let mut client = self.client.clone();
         let line = Line::open(async |requests| {
             let call = async move { client.heartbeat(requests).await };
             let opened = self.open(call).await;
             if opened.is_err() {
-                // openraft has no backoff for heartbeats, and every read asks for one.
+                // openraft has no backoff for heartbeats, and every read triggers one.
                 tokio::time::sleep(REFUSED_PAUSE).await;
             }
             opened
@@ -255,7 +259,7 @@ impl Peer {
     fn start_snapshot(&self, vote: Vote, snapshot: Snapshot) -> SnapshotTransfer {
         let (node, last, env) = (self.target, snapshot.meta.last_log_id, self.env.clone());
         let (index, since) = (last.map_or(0, |last| last.index), env.boot());
-        tracing::info!(node, index, "a snapshot is being sent");
+        tracing::info!(node, index, "sending a snapshot");
         let retention = self.catching_up.start_transfer(node, index);
         let (client, faults) = (self.client.clone(), Arc::clone(&self.faults));
         let sending = snapshots::send(client, vote, snapshot, self.cluster_id.clone(), env.clone(), faults);
@@ -265,7 +269,7 @@ impl Peer {
             match &sent {
                 Ok(_) => tracing::info!(node, index, took_ms, "a snapshot was installed"),
                 Err(status) => {
-                    tracing::warn!(node, code = ?status.code(), error = status.message(), "a snapshot was not taken");
+                    tracing::warn!(node, code = ?status.code(), error = status.message(), "failed to transfer a snapshot");
                 }
             }
             sent
@@ -341,7 +345,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
         option: RPCOption,
     ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let mut stream = self.stream_append(futures::stream::iter([rpc]), option).await?;
-        stream.next().await.ok_or_else(|| network(&malformed("append stream: no answer")))?
+        stream.next().await.ok_or_else(|| network(&malformed("append stream: no response")))?
     }
 
     fn stream_append<S>(
@@ -411,7 +415,8 @@ impl RaftNetworkV2<TypeConfig> for Network {
         Ok(SnapshotResponse::new(vote))
     }
 
-    /// Only snapshots are retried with openraft's growing delays: a follower that is back may be needed for the next commit.
+    /// Only snapshots are retried with openraft's growing delays: a follower that has returned may be needed for the
+    /// next commit.
     fn backoff(&self) -> Option<Backoff> {
         (self.purpose != Purpose::Snapshot).then(|| Backoff::new(std::iter::repeat(REFUSED_PAUSE)))
     }

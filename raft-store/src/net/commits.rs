@@ -1,9 +1,9 @@
-//! When a follower hears of a commit.
+//! Delays and coalesces commit notifications to followers.
 //!
-//! openraft tells every follower of each commit at once, in a request of its own if there are no entries to send. Only the node
-//! that a transaction came from waits for that: its client gets the answer when it has applied the entry. The others hear of
-//! it with the next entries, or a moment later. With one transaction in flight this spares three nodes a third of their
-//! messages.
+//! openraft notifies every follower of each commit immediately, in a separate request if there are no entries to send.
+//! Only the node where a transaction originated waits for that: it responds to its client once it has applied the
+//! entry. The other followers learn of the commit with the next entries, or after a short delay. With one transaction
+//! in flight, this saves a third of the messages in a cluster of three.
 
 use std::time::Duration;
 
@@ -15,19 +15,19 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::types::{Entry, LogId, TypeConfig};
 
-/// How much later a follower that waits for no commit may hear of one.
+/// Maximum delay of a commit notification to a follower that is not waiting for it.
 const LATER: Duration = Duration::from_millis(2);
 
 type Request = AppendEntriesRequest<TypeConfig>;
 
-/// Of a transaction in the log, only where it came from. Other fields are skipped.
+/// Decodes only the origin of a transaction in the log. Other fields are skipped.
 #[derive(Clone, PartialEq, Message)]
 struct Came {
     #[prost(uint64, tag = "15")]
     origin: u64,
 }
 
-/// Whether a member may be waiting for the commit of an entry.
+/// Returns whether a member may be waiting for the commit of an entry.
 fn awaits(member: u64, entry: &Entry) -> bool {
     match &entry.payload {
         EntryPayload::Normal(proposal) => Came::decode(&proposal.0[..]).is_ok_and(|came| came.origin == member),
@@ -39,12 +39,12 @@ fn index(log_id: Option<&LogId>) -> u64 {
     log_id.map_or(0, |log_id| log_id.index)
 }
 
-/// What a member was sent on one stream.
+/// Tracks the requests sent to a member on one stream.
 struct Sent {
     member: u64,
-    /// The last entry whose commit it may wait for. Before the first request: none can be known.
+    /// The last entry whose commit the member may be waiting for. It is unknown before the first request.
     awaited: Option<u64>,
-    /// The last commit that it heard of.
+    /// The last commit index sent to the member.
     committed: u64,
 }
 
@@ -54,7 +54,7 @@ impl Sent {
     }
 
     fn note(&mut self, request: &Request) {
-        // What was sent on an earlier stream is unknown.
+        // The entries sent on an earlier stream are unknown, so any of them may be awaited.
         let awaited = self.awaited.unwrap_or_else(|| index(request.prev_log_id.as_ref()));
         let last = request.entries.iter().rev().find(|entry| awaits(self.member, entry));
         self.awaited = Some(last.map_or(awaited, |entry| entry.log_id.index));
@@ -62,7 +62,8 @@ impl Sent {
     }
 }
 
-/// The requests for a member, without those that tell it of a commit alone and are overtaken by the next before it matters.
+/// Returns the requests for a member, omitting commit-only requests that the next request supersedes before the member
+/// needs them.
 pub(super) fn overtaken<S>(requests: S, member: u64) -> impl Stream<Item = Request> + Send + 'static
 where
     S: Stream<Item = Request> + Send + Unpin + 'static,
@@ -72,7 +73,7 @@ where
         let mut request = requests.next().await?;
         let until = Instant::now() + LATER;
         while sent.may_wait(&request) {
-            // Each request says all that the one before it says of commits.
+            // Each request includes all the commit information of the previous one.
             let Ok(Some(next)) = timeout_at(until, requests.next()).await else { break };
             request = next;
         }
@@ -98,7 +99,7 @@ mod tests {
         LogId::new(LeaderId::new(1, 1), index)
     }
 
-    /// Entries above `previous` that came from these nodes.
+    /// Builds a request with entries after `previous` that originated at the given nodes.
     fn request(previous: u64, origins: &[u64], committed: u64) -> Request {
         let entry = |(index, origin): (u64, &u64)| {
             let entry = wire::Entry { attempt: vec![7; 16], origin: *origin, ..wire::Entry::default() };
@@ -112,7 +113,7 @@ mod tests {
         }
     }
 
-    /// The previous index, the number of entries and the commit of what is sent.
+    /// Returns the previous index, number of entries and commit index of each request that is sent.
     async fn sent(requests: Vec<Request>) -> Vec<(u64, usize, u64)> {
         let told = |request: Request| {
             let (previous, committed) = (index(request.prev_log_id.as_ref()), index(request.leader_commit.as_ref()));

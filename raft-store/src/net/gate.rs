@@ -1,4 +1,4 @@
-//! Lets members alone speak on the peer port, whatever certificate the others have.
+//! Restricts the peer port to members, even if other nodes have a valid certificate.
 
 use std::collections::BTreeSet;
 
@@ -6,35 +6,35 @@ use arc_swap::ArcSwap;
 
 #[derive(Debug, Default)]
 struct Known {
-    /// Node ids that were removed.
+    /// The IDs of removed nodes.
     removed: BTreeSet<u64>,
 }
 
-/// Asked at every call and for every message of a stream.
+/// Decides whether a node may use the peer service. It is checked on every call, and for every message of a stream.
 ///
-/// A node that is not in this replica's membership may still be a member that joined later than what was applied
-/// here, so only ids that are known to be removed are refused. Ids are never reused.
+/// A node that is not in this replica's membership may be a member that joined after the last entry applied here, so
+/// only IDs that are known to be removed are rejected. IDs are never reused.
 #[derive(Debug, Default)]
 pub(crate) struct Gate {
     known: ArcSwap<Known>,
-    /// Nodes that had more than they have, found by this node while it led.
+    /// Nodes that this node, as the leader, found to have lost acknowledged entries.
     behind: ArcSwap<BTreeSet<u64>>,
-    /// Removed nodes whose call has been logged. One that still runs calls many times a second.
+    /// Removed nodes whose call has been logged. A removed node that is still running calls many times a second.
     logged: parking_lot::Mutex<BTreeSet<u64>>,
 }
 
 impl Gate {
-    /// Takes in which nodes were removed.
+    /// Replaces the set of removed nodes.
     pub(crate) fn set_removed(&self, removed: BTreeSet<u64>) {
         self.known.store(std::sync::Arc::new(Known { removed }));
     }
 
-    /// Whether the node may speak.
+    /// Returns whether the node may call this node.
     pub(crate) fn admits(&self, node: u64) -> bool {
         !self.known.load().removed.contains(&node) && !self.is_behind(node)
     }
 
-    /// Refuses a node from here on: its log has lost what it had acknowledged (store.md 15).
+    /// Rejects a node from now on, because its log has lost entries that it had acknowledged (store.md 15).
     pub(crate) fn refuse_behind(&self, node: u64) {
         self.behind.rcu(|behind| {
             let mut behind = BTreeSet::clone(behind);
@@ -43,41 +43,42 @@ impl Gate {
         });
     }
 
-    /// Whether the node was found to have lost what it had acknowledged.
+    /// Returns whether the node was found to have lost acknowledged entries.
     pub(crate) fn is_behind(&self, node: u64) -> bool {
         self.behind.load().contains(&node)
     }
 
-    /// Whether Raft may send to the node. To a removed one it may: until its removal is committed a majority may need it.
+    /// Checks whether Raft may send to the node. It may send to a removed node, because a majority may need that node
+    /// until its removal is committed.
     pub(crate) fn check_target(&self, node: u64) -> Result<(), tonic::Status> {
         if self.is_behind(node) { Err(tonic::Status::permission_denied(BEHIND)) } else { Ok(()) }
     }
 
-    /// Whether the node may speak, as an answer.
+    /// Checks whether the node may call this node, and returns the gRPC status to send if not.
     pub(crate) fn check(&self, node: u64) -> Result<(), tonic::Status> {
         if self.admits(node) {
             return Ok(());
         }
         self.check_target(node)?;
         if self.logged.lock().insert(node) {
-            tracing::warn!(node, "a removed node called");
+            tracing::warn!(node, "rejected a call from a removed node");
         }
         Err(tonic::Status::permission_denied(REMOVED))
     }
 }
 
-/// The refusal of a removed node. The words are part of the protocol.
+/// The error message for a removed node. The text is part of the protocol.
 const REMOVED: &str = "this node was removed from the cluster";
 
-/// The refusal of a node that has lost what it had acknowledged. The words are part of the protocol.
+/// The error message for a node that has lost acknowledged entries. The text is part of the protocol.
 const BEHIND: &str = "this node has lost what it had acknowledged: it must join again as a new node";
 
-/// Whether a peer refused because this node has lost what it had acknowledged.
+/// Returns whether a peer rejected a call because this node has lost acknowledged entries.
 pub(crate) fn says_behind(status: &tonic::Status) -> bool {
     status.code() == tonic::Code::PermissionDenied && status.message() == BEHIND
 }
 
-/// Whether a peer refused because this node was removed.
+/// Returns whether a peer rejected a call because this node was removed.
 pub(crate) fn says_removed(status: &tonic::Status) -> bool {
     status.code() == tonic::Code::PermissionDenied && status.message() == REMOVED
 }

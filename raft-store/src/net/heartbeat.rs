@@ -1,6 +1,7 @@
-//! Heartbeats: whether a peer still knows this leader and no later one. Every `ReadIndex` waits for a quorum of them.
+//! Heartbeats, which confirm that a peer still recognises this leader and knows no later one. Every `ReadIndex` waits
+//! for a quorum of them.
 //!
-//! A response acknowledges no entry, so it does not wait for the flush of recent appends (docs/adr/0029).
+//! A response acknowledges no entry, so it does not wait for recent appends to be synced (docs/adr/0029).
 
 use std::io;
 
@@ -22,7 +23,7 @@ pub(crate) fn request_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::H
 }
 
 /// # Errors
-/// For what is no vote or log id.
+/// When the vote or a log ID is malformed.
 pub(crate) fn request_from(request: proto::HeartbeatRequest) -> io::Result<AppendEntriesRequest<TypeConfig>> {
     Ok(AppendEntriesRequest {
         vote: vote_from(request.vote)?,
@@ -32,7 +33,7 @@ pub(crate) fn request_from(request: proto::HeartbeatRequest) -> io::Result<Appen
     })
 }
 
-/// The answer as openraft wants it. That it was heard says nothing of any entry.
+/// Converts a response into openraft's result. An acknowledged heartbeat implies nothing about any entry.
 pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<AppendResult<TypeConfig>> {
     Ok(match response.result.ok_or_else(|| malformed("heartbeat response"))? {
         Answer::Heard(_) => Ok(None),
@@ -41,7 +42,7 @@ pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<Appe
     })
 }
 
-/// Whether the peer knew no later leader. A conflict shows that too, because Raft compares votes before logs.
+/// Returns whether the peer knew no later leader. A conflict shows that too, because Raft compares votes before logs.
 pub(super) const fn accepts_leader(response: &proto::HeartbeatResponse) -> bool {
     matches!(response.result, Some(Answer::Heard(_) | Answer::Conflict(_)))
 }

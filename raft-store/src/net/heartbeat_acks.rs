@@ -1,7 +1,8 @@
-//! The newest heartbeat that each peer has acknowledged: the only evidence of leadership that a read accepts.
+//! Tracks the newest heartbeat that each peer has acknowledged, which is the only evidence of leadership that a read
+//! accepts.
 //!
 //! A heartbeat stream carries one request at a time, so each response belongs to a known request. A response to an
-//! append names only a log id, at which several requests may end (docs/adr/0056).
+//! append contains only a log ID, at which several requests may end (docs/adr/0056).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,7 +11,7 @@ use tokio::sync::watch;
 
 use crate::types::LeaderId;
 
-/// A position in the order in which this node sends heartbeats, to whichever peer.
+/// A heartbeat's position in the order in which this node sends heartbeats, across all peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct SequenceNumber(u64);
 
@@ -29,7 +30,7 @@ pub(crate) struct HeartbeatAcks {
 }
 
 impl HeartbeatAcks {
-    /// Numbers a heartbeat of `leader`. It must not have been sent yet.
+    /// Assigns a sequence number to a heartbeat of `leader`. Call this before the heartbeat is sent.
     pub(super) fn register(&self, leader: LeaderId) -> SentHeartbeat {
         SentHeartbeat { number: SequenceNumber(self.next.fetch_add(1, Ordering::SeqCst)), leader }
     }
@@ -43,13 +44,15 @@ impl HeartbeatAcks {
         });
     }
 
-    /// The number of the next heartbeat. Heartbeats with this or a higher number are sent after this call.
+    /// Returns the sequence number of the next heartbeat. Heartbeats with this or a higher number are sent after this
+    /// call.
     pub(crate) fn next_number(&self) -> SequenceNumber {
         SequenceNumber(self.next.load(Ordering::SeqCst))
     }
 
-    /// Waits until a majority of each set of voters has acknowledged a heartbeat of `leader` numbered `first` or higher.
-    /// There are two sets during a membership change. The leader counts where it is a voter. Has no time limit.
+    /// Waits until a majority of each voter set has acknowledged a heartbeat of `leader` numbered `first` or higher.
+    /// There are two sets during a membership change. The leader counts in each set in which it is a voter. There is no
+    /// timeout.
     pub(crate) async fn wait_for_quorum(&self, leader: LeaderId, first: SequenceNumber, voter_sets: &[BTreeSet<u64>]) {
         let has_quorum = |newest: &BTreeMap<u64, SentHeartbeat>| {
             let has_confirmed = |voter: &&u64| {
@@ -59,7 +62,7 @@ impl HeartbeatAcks {
             let has_majority = |voters: &BTreeSet<u64>| voters.iter().filter(has_confirmed).count() > voters.len() / 2;
             !voter_sets.is_empty() && voter_sets.iter().all(has_majority)
         };
-        // It fails only when the sender is dropped, and `self` owns the sender.
+        // This fails only when the sender is dropped, and `self` owns the sender.
         drop(self.newest.subscribe().wait_for(has_quorum).await);
     }
 }
@@ -73,7 +76,7 @@ mod tests {
 
     type VoterSets = &'static [&'static [u64]];
 
-    /// Node 1, as the leader of a term.
+    /// Returns node 1 as the leader of a term.
     fn leader(term: u64) -> LeaderId {
         LeaderId::new(term, 1)
     }

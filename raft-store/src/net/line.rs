@@ -1,21 +1,21 @@
-//! A stream to a peer on which one request is under way at a time: what is asked often (heartbeats, `ReadIndex`) does not
-//! open a stream each time, which costs both ends more than the question.
+//! A stream to a peer with one request in flight at a time. Frequent calls (heartbeats, `ReadIndex`) reuse it, because
+//! opening a stream costs both ends more than the call itself.
 
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-/// An open stream, in step: whatever was asked on it was answered.
+/// An open stream on which every request so far has received its response.
 pub(crate) struct Line<Q, A> {
     requests: mpsc::Sender<Q>,
     answers: Streaming<A>,
 }
 
 impl<Q: Send + 'static, A> Line<Q, A> {
-    /// Opens one: `call` is given the requests and returns the answers.
+    /// Opens a stream. `call` receives the stream of requests and returns the stream of responses.
     ///
     /// # Errors
-    /// Those of `call`.
+    /// When `call` fails.
     pub(crate) async fn open<E>(
         call: impl AsyncFnOnce(ReceiverStream<Q>) -> Result<Streaming<A>, E>,
     ) -> Result<Self, E> {
@@ -24,8 +24,8 @@ impl<Q: Send + 'static, A> Line<Q, A> {
         Ok(Self { requests, answers })
     }
 
-    /// Asks, and gives the line back with the answer. A line whose answer did not come, or was not waited for, is gone: the
-    /// next answer on it would be another question's.
+    /// Sends a request and returns the response together with the stream. If the response does not arrive or is not
+    /// awaited, the stream is dropped, because its next response would belong to the wrong request.
     ///
     /// # Errors
     /// When the stream has ended.

@@ -1,4 +1,4 @@
-//! The peer port: TLS first, then gRPC. A caller without certificate may only join.
+//! The peer port: TLS, then gRPC. A caller without a certificate may only join.
 
 use std::io;
 use std::net::IpAddr;
@@ -25,20 +25,20 @@ use crate::limits::STRANGER_BYTES;
 use crate::proto::peer_server::PeerServer;
 use crate::trust::PeerTls;
 
-/// Bytes of request headers.
+/// Maximum size of the request headers, in bytes.
 const HEADER_LIMIT: u32 = 16 * 1024;
-/// Calls at once on one connection.
+/// Maximum number of concurrent calls on one connection.
 const STREAMS: u32 = 1024;
 
-/// Who is at the other end: the node its certificate names, or a stranger.
+/// The caller of a connection: the node named in its certificate, or no node if it is anonymous.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PeerInfo {
     pub(crate) node: Option<u64>,
-    /// Where the connection comes from; `None`: not over TCP.
+    /// The remote IP address; `None` if the connection is not over TCP.
     pub(crate) from: Option<IpAddr>,
 }
 
-/// A connection with its proved name.
+/// An accepted connection with its authenticated caller.
 pub(crate) struct PeerStream<S> {
     stream: S,
     info: PeerInfo,
@@ -46,7 +46,7 @@ pub(crate) struct PeerStream<S> {
 }
 
 impl<S> PeerStream<S> {
-    /// With its place.
+    /// Creates a connection that holds a limiter slot.
     pub(super) const fn held(stream: S, info: PeerInfo, held: Held) -> Self {
         Self { stream, info, held: Some(held) }
     }
@@ -90,9 +90,9 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for PeerStream<S> {
     }
 }
 
-/// A connection over TCP.
+/// An accepted connection over TCP and TLS.
 pub(super) type TlsPeer = PeerStream<Trusting<TlsStream<TcpStream>>>;
-/// Connections accepted and not yet served.
+/// Maximum number of connections that are accepted but not yet served.
 const ACCEPTED: usize = 16;
 
 /// Serves peers over mutual TLS until cancelled.
@@ -151,10 +151,11 @@ async fn serve<S: AsyncRead + AsyncWrite + Send + Unpin + 'static>(
         .await
 }
 
-/// The one call for strangers.
+/// The only method that anonymous callers may use.
 const JOIN: &str = "/woad.peer.v1.Peer/Join";
 
-/// Turns strangers away before a byte of their message is decoded. Who is still a member is asked at every call.
+/// Rejects anonymous callers before any of their message is decoded. Whether an authenticated caller is still a member
+/// is checked on every call.
 #[derive(Clone)]
 struct MembersOnly<S>(S);
 
@@ -181,7 +182,7 @@ where
             let bounded = request.map(|body| Body::new(Limited::new(body, STRANGER_BYTES)));
             return futures::future::Either::Left(self.0.call(bounded));
         }
-        let refusal = tonic::Status::unauthenticated("a certificate of this cluster is needed");
+        let refusal = tonic::Status::unauthenticated("a certificate of this cluster is required");
         futures::future::Either::Right(futures::future::ready(Ok(refusal.into_http())))
     }
 }

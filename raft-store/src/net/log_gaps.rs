@@ -1,7 +1,7 @@
-//! Keeps appends with a gap away from a follower's log.
+//! Keeps appends that contain a gap out of a follower's log.
 //!
-//! After a stream error, a leader of release 0.3 can purge entries that it was still going to send, and then pair its old previous
-//! log id with the first entries that are left (docs/adr/0059).
+//! After a stream error, a leader running release 0.3 can purge entries that it was still going to send, and then pair
+//! its old previous log ID with the first remaining entries (docs/adr/0059).
 
 use std::io;
 
@@ -12,7 +12,7 @@ use crate::types::TypeConfig;
 
 type Request = AppendEntriesRequest<TypeConfig>;
 
-/// Checks that the entries of an append follow its previous log id, and each other.
+/// Checks that the entries of an append are consecutive and follow its previous log ID.
 pub(super) fn check_contiguous(request: &Request) -> io::Result<()> {
     let mut indexes = (request.prev_log_id.next_index()..).zip(request.entries.iter().map(|entry| entry.log_id.index));
     match indexes.find(|(expected, found)| expected != found) {

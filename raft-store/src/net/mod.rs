@@ -1,4 +1,5 @@
-//! Peers: tonic with mutual TLS, separate channels for appends, heartbeats, snapshots and forwarded calls.
+//! Peer networking: gRPC (tonic) over mutual TLS, with separate channels for appends, heartbeats, snapshots and
+//! forwarded calls.
 
 mod accept;
 mod announce;
@@ -33,5 +34,6 @@ pub(crate) use refused::RefusedPeers;
 pub(crate) use server::PeerService;
 pub(crate) use tls::TlsNet;
 
-/// The size limit of a message in bytes. It fits an append of release 0.3 (2 MiB), a proposal (1 MiB) and a snapshot run.
+/// Maximum size of a message, in bytes. It fits an append from release 0.3 (2 MiB), a proposal (1 MiB) and a snapshot
+/// run.
 pub(crate) const MESSAGE_LIMIT: usize = 8 * 1024 * 1024;

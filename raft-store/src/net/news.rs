@@ -1,7 +1,7 @@
-//! Which answers to appends a leader needs.
+//! Drops redundant responses to appends.
 //!
-//! Each says how far the log is here, and a request that tells of a commit alone changes nothing of that. A leader that has
-//! heard it would be woken for nothing.
+//! Each response reports how far this node's log matches, which a commit-only request does not change. Repeating it
+//! would wake the leader for nothing.
 
 use futures::stream::{Stream, StreamExt, unfold};
 use openraft::errors::Fatal;
@@ -11,8 +11,8 @@ use crate::types::TypeConfig;
 
 type Answer = Result<AppendResult<TypeConfig>, Fatal<TypeConfig>>;
 
-/// The answers without those that repeat the one before. If the last of all is such a one, it is given: a request without an answer
-/// would count as lost.
+/// Returns the responses without those that repeat the previous one. A repeat at the very end is still sent, because a
+/// request without a response would count as lost.
 pub(super) fn news<S: Stream<Item = Answer> + Send + 'static>(answers: S) -> impl Stream<Item = Answer> + Send {
     unfold((Box::pin(answers.fuse()), None, None), |(mut answers, mut said, mut repeated)| async move {
         loop {

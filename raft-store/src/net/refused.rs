@@ -1,4 +1,4 @@
-//! Counts refused callers of the peer port, for the audit log.
+//! Counts rejected callers of the peer port, for the audit log.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -6,23 +6,24 @@ use std::net::IpAddr;
 use parking_lot::Mutex;
 use raft_store_core::cluster::RefusedPeer;
 
-/// Kinds and addresses told apart; beyond, addresses are left out.
+/// Maximum number of combinations of kind and IP address that are counted separately. Beyond that, the address is
+/// omitted.
 const KEPT: usize = 64;
 
-/// Counts since they were last taken.
+/// The rejections since they were last taken.
 #[derive(Debug, Default)]
 pub(crate) struct RefusedPeers(Mutex<BTreeMap<(&'static str, Option<IpAddr>), u64>>);
 
 impl RefusedPeers {
-    /// No certificate of this cluster, or a broken handshake.
+    /// The caller had no certificate of this cluster, or the handshake failed.
     pub(crate) const HANDSHAKE: &'static str = "handshake";
-    /// A node of another cluster, such as the one that this cluster was restored from.
+    /// The caller is a node of another cluster, such as the one that this cluster was restored from.
     pub(crate) const OTHER_CLUSTER: &'static str = raft_store_core::cluster::OTHER_CLUSTER;
-    /// Too many connections.
+    /// There were too many connections.
     pub(crate) const TOO_MANY: &'static str = "too_many";
-    /// A node that was removed.
+    /// The caller is a removed node.
     pub(crate) const REMOVED: &'static str = "removed";
-    /// A join without a good token.
+    /// The caller tried to join without a valid token.
     pub(crate) const JOIN: &'static str = "join";
 
     pub(crate) fn note(&self, kind: &'static str, from: Option<IpAddr>) {

@@ -1,4 +1,4 @@
-//! The peer service. Every caller is identified by its certificate; a caller without one may only join.
+//! The gRPC peer service. Every caller is identified by its certificate; a caller without one may only join.
 
 use openraft::async_runtime::WatchReceiver;
 use std::pin::Pin;
@@ -26,7 +26,7 @@ use crate::origin::{ProposalRefused, Proposed, Proposer};
 use crate::proto::{self, append_response, transfer_response};
 use crate::types::{TypeConfig, Vote};
 
-/// Answers peers.
+/// Handles calls from peers.
 #[derive(Clone)]
 pub(crate) struct PeerService {
     pub(crate) raft: Raft,
@@ -35,7 +35,7 @@ pub(crate) struct PeerService {
     pub(crate) cluster: Arc<Cluster>,
 }
 
-/// Refusals waiting to be sent on one proposal stream.
+/// Maximum number of rejections waiting to be sent on one proposal stream.
 const REFUSALS: usize = 1024;
 
 fn malformed(error: &std::io::Error) -> Status {
@@ -52,12 +52,12 @@ impl PeerService {
         self.cluster.tasks.run(handler).await.ok_or_else(|| Status::unavailable("the node is stopping"))?
     }
 
-    /// The caller's node id, if it is a member that was not removed.
+    /// Returns the caller's node ID, if it is a member that has not been removed.
     fn member<T>(&self, request: &Request<T>) -> Result<u64, Status> {
         let info = request.extensions().get::<PeerInfo>().copied();
         let node = info
             .and_then(|info| info.node)
-            .ok_or_else(|| Status::unauthenticated("a certificate of this cluster is needed"))?;
+            .ok_or_else(|| Status::unauthenticated("a certificate of this cluster is required"))?;
         let checked = self.gate.check(node).map(|()| node);
         checked.inspect_err(|_| self.cluster.refused.note(RefusedPeers::REMOVED, None))
     }
@@ -66,15 +66,16 @@ impl PeerService {
         if vote.leader_id.node_id == node {
             Ok(())
         } else {
-            tracing::warn!(node, named = vote.leader_id.node_id, "a peer spoke for another node");
-            Err(Status::permission_denied("the message names another node than the certificate"))
+            tracing::warn!(node, named = vote.leader_id.node_id, "a peer sent a message in the name of another node");
+            Err(Status::permission_denied("the node in the message does not match the certificate"))
         }
     }
 
     fn vote_request(&self, request: proto::VoteRequest) -> std::io::Result<VoteRequest<TypeConfig>> {
         let leadership_transfer_from = match request.transfer_from {
             Some(from) => Some(vote_from(Some(from))?),
-            // Release 0.3 does not name the leader. Without one, its election would wait for the end of this node's lease.
+            // Release 0.3 does not send the leader that started the transfer. Without it, the election would wait for
+            // this node's leader lease to expire.
             None => request.leadership_transfer.then(|| self.raft.metrics().borrow_watched().vote),
         };
         Ok(VoteRequest {
@@ -84,10 +85,10 @@ impl PeerService {
         })
     }
 
-    /// What this member has. To be read before the first request of a stream is taken, so that it includes whatever was
-    /// acknowledged earlier.
+    /// Returns this member's last log ID and vote. Call this before reading the first request of a stream, so that it
+    /// includes everything acknowledged earlier.
     fn announced(&self) -> Result<Announced, Status> {
-        // In this order: the vote for a later leader is stored before anything is cut back for it.
+        // The order matters: the vote for a later leader is stored before the log is truncated for that leader.
         let last = self.cluster.last_held();
         let vote = self.cluster.log.vote().map_err(|error| stopped(&error))?;
         Ok(Announced { last, vote })
@@ -167,7 +168,7 @@ impl proto::peer_server::Peer for PeerService {
             };
             Ok(proto::AppendResponse { result: Some(result) })
         });
-        // Requests that were accepted before the refusal are answered first.
+        // Requests that were accepted before the rejection get their responses first.
         let why = futures::stream::once(async move { refusal.lock().take().map(Err) }).filter_map(ready);
         let answers = answers.chain(why);
         let answers = if wants_keep_alives { keep_alive::insert(answers).boxed() } else { answers.boxed() };
@@ -216,7 +217,7 @@ impl proto::peer_server::Peer for PeerService {
         let from = vote_from(request.from).map_err(|error| malformed(&error))?;
         Self::speaks_for_itself(node, &from)?;
         if request.to == self.cluster.node && self.cluster.quarantine.has_left() {
-            return Err(Status::failed_precondition("this node has left service"));
+            return Err(Status::failed_precondition("this node is quarantined"));
         }
         let last = optional_log_id_from(request.last).map_err(|error| malformed(&error))?;
         let rpc = TransferLeaderRequest::new(from, request.to, last);
@@ -243,7 +244,7 @@ impl proto::peer_server::Peer for PeerService {
         let known = self.raft.metrics().borrow_watched().vote;
         let check = |vote: &Vote| {
             Self::speaks_for_itself(node, vote)?;
-            // An outdated leader is told before it sends the body.
+            // A stale leader is rejected before it sends the snapshot's data.
             if *vote < known { Err(Status::failed_precondition("there is a newer leader")) } else { Ok(()) }
         };
         let place = snapshots::Place {
@@ -293,7 +294,7 @@ impl proto::peer_server::Peer for PeerService {
         let answers = ReceiverStream::new(refused).ready_chunks(64).map(|refused| {
             Ok(proto::ProposeAnswer { refusals: refused.into_iter().map(ProposalRefused::into_message).collect() })
         });
-        // Followers of every release ignore a response without refusals.
+        // Followers of every release ignore a response that contains no rejections.
         Ok(Response::new(Box::pin(keep_alive::insert(answers))))
     }
 
@@ -319,7 +320,7 @@ impl proto::peer_server::Peer for PeerService {
         let node = self.member(&request)?;
         let hello = request.into_inner();
         if hello.cluster_id != self.cluster.cluster_id() || hello.node != node {
-            return Err(Status::permission_denied("the message names another node than the certificate"));
+            return Err(Status::permission_denied("the node in the message does not match the certificate"));
         }
         Ok(Response::new(self.cluster.hello(&hello)))
     }
@@ -347,7 +348,7 @@ impl proto::peer_server::Peer for PeerService {
     ) -> Result<Response<proto::ClusterKeyResponse>, Status> {
         let node = self.member(&request)?;
         let answer = self.tracked(async { self.cluster.give_key(request.get_ref()) }).await?;
-        tracing::info!(node, "the new cluster key was given to a member");
+        tracing::info!(node, "sent the new cluster key to a member");
         Ok(Response::new(answer))
     }
 

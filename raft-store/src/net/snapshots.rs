@@ -1,4 +1,4 @@
-//! Snapshots between nodes. A broken transfer starts again; it does not resume.
+//! Transfers snapshots between nodes. A failed transfer restarts from the beginning; it does not resume.
 
 use std::io;
 use std::sync::Arc;
@@ -20,12 +20,12 @@ use crate::proto::peer_client::PeerClient;
 use crate::proto::{SnapshotChunk, snapshot_chunk::Part};
 use crate::types::{SnapshotMeta, Vote};
 
-/// Chunks read ahead of the network.
+/// Number of chunks that are read ahead of the network.
 const AHEAD: usize = 4;
 /// How long either side waits for the next chunk.
 const IDLE: Duration = Duration::from_secs(20);
-/// How long the sender waits after the last chunk was taken, or for the next to be: the receiver installs before it
-/// answers.
+/// How long the sender waits for the next chunk to be consumed, or for the response after the last one. The receiver
+/// installs the snapshot before it responds.
 const INSTALL: Duration = Duration::from_secs(600);
 
 fn status(error: &io::Error) -> Status {
@@ -50,7 +50,7 @@ pub(super) async fn send(
     let producer = tokio::spawn(async move {
         let produced = produce(env, snapshot.snapshot, heading, sender, taken).await;
         if let Err(error) = &produced {
-            // Its files are those of the database.
+            // The checkpoint shares its files with the database.
             faults.checkpoint(error);
         }
         produced
@@ -74,7 +74,7 @@ pub(super) async fn send(
     vote_from(answer.vote).map_err(|error| status(&error))
 }
 
-/// Reads chunk after chunk while the network takes them.
+/// Reads chunks as fast as the network consumes them.
 async fn produce(
     env: SharedEnv,
     source: SnapshotSource,
@@ -100,7 +100,7 @@ async fn produce(
     }
 }
 
-/// Where received snapshots go.
+/// The environment and directory into which snapshots are received.
 pub(super) struct Place<'a> {
     pub(super) env: &'a SharedEnv,
     pub(super) volume: &'a SharedVolume,
@@ -116,24 +116,24 @@ pub(super) async fn receive(
 ) -> Result<(Vote, SnapshotMeta, SnapshotSource), Status> {
     let first = next(&mut stream).await?;
     let Some(Part::Header(header)) = first.part else {
-        return Err(Status::invalid_argument("a snapshot begins with its header"));
+        return Err(Status::invalid_argument("a snapshot must begin with its header"));
     };
     if header.cluster_id != place.cluster_id {
-        return Err(Status::permission_denied("a snapshot of another cluster"));
+        return Err(Status::permission_denied("the snapshot belongs to another cluster"));
     }
     if header.level > Level::SUPPORTED.0 {
-        return Err(Status::failed_precondition("a snapshot of a newer version"));
+        return Err(Status::failed_precondition("the snapshot requires a newer version"));
     }
     let (vote, meta) = meta_of(&header).map_err(|error| status(&error))?;
     check(&vote)?;
-    // openraft takes such a pair for a damaged cluster and panics.
+    // openraft would treat this combination as a corrupt cluster and panic.
     if meta.last_log_id.is_some_and(|last| last.leader_id > vote.leader_id) {
-        return Err(Status::invalid_argument("a snapshot of a later leader than the one that sends it"));
+        return Err(Status::invalid_argument("the snapshot contains entries of a later leader than its sender"));
     }
     let mut received = Received::start(place.volume, place.folder, &meta).map_err(|error| status(&error))?;
     loop {
         match next(&mut stream).await?.part {
-            #[cfg_attr(not(feature = "simulation"), expect(unused_mut, reason = "only a simulator damages it"))]
+            #[cfg_attr(not(feature = "simulation"), expect(unused_mut, reason = "only the simulation mutates the run"))]
             Some(Part::Run(mut run)) => {
                 #[cfg(feature = "simulation")]
                 crate::simulation::damage(&mut run);
@@ -149,7 +149,7 @@ pub(super) async fn receive(
                 let source = received.finish(&trailer).map_err(|error| status(&error))?;
                 return Ok((vote, meta, source));
             }
-            _ => return Err(Status::invalid_argument("a part that does not belong here")),
+            _ => return Err(Status::invalid_argument("unexpected part in the snapshot stream")),
         }
     }
 }
@@ -157,6 +157,6 @@ pub(super) async fn receive(
 async fn next(stream: &mut Streaming<SnapshotChunk>) -> Result<SnapshotChunk, Status> {
     tokio::time::timeout(IDLE, stream.message())
         .await
-        .map_err(|_| Status::deadline_exceeded("the snapshot stream fell silent"))??
+        .map_err(|_| Status::deadline_exceeded("the snapshot stream timed out"))??
         .ok_or_else(|| Status::data_loss("the snapshot stream ended early"))
 }

@@ -1,4 +1,4 @@
-//! [`Net`] over TCP and mutual TLS.
+//! Implements [`Net`] over TCP and mutual TLS.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -15,10 +15,11 @@ use super::trusting::Trusting;
 use crate::dial::{BoxedIo, Net};
 use crate::trust::{PeerTls, verify};
 
-/// Bytes that wait in the system to be sent. Behind more, pings come so late on a slow link that the connection ends.
+/// Maximum number of unsent bytes in the kernel's socket buffer. With more, pings are delayed so long on a slow link
+/// that the connection closes.
 const AHEAD: u32 = 128 * 1024;
 
-/// Dials members and checks that each is the node it should be.
+/// Connects to members and verifies that each is the expected node.
 pub(crate) struct TlsNet(Arc<PeerTls>, Told);
 
 impl TlsNet {
@@ -35,7 +36,7 @@ impl Net for TlsNet {
             let stream = TcpStream::connect(address).await?;
             stream.set_nodelay(true)?;
             SockRef::from(&stream).set_tcp_notsent_lowat(AHEAD)?;
-            // The name is not looked at: the certificate must name the node.
+            // The server name is not checked; instead, the certificate must name the node.
             let name = ServerName::try_from("peer.woad.invalid").map_err(io::Error::other)?;
             let stream = TlsConnector::from(config).connect(name, stream).await.inspect_err(|error| {
                 self.1.tell(node, address, error);
@@ -47,7 +48,7 @@ impl Net for TlsNet {
     }
 }
 
-/// Nodes of other clusters that were logged: each is logged once, not at every try.
+/// The nodes that have been logged as belonging to another cluster. Each is logged once, not on every attempt.
 #[derive(Default)]
 struct Told(parking_lot::Mutex<BTreeSet<u64>>);
 
@@ -59,8 +60,8 @@ impl Told {
         {
             tracing::error!(
                 node, address, found = %found,
-                "a member is of another cluster now: if the quorum was lost and recovered without this node, it can't \
-                 come back as it is; join it again as a new node"
+                "a member is of another cluster now: if the cluster was recovered from a lost quorum without \
+                 this node, this node cannot return with its current data; join it again as a new node"
             );
         }
     }

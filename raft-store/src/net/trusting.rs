@@ -1,4 +1,4 @@
-//! A connection that ends when the authority that its other end was proved by is trusted no more (store.md 22).
+//! A connection that closes when the CA that authenticated its peer is no longer trusted (store.md 22).
 
 use std::io;
 use std::pin::Pin;
@@ -10,18 +10,18 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use crate::trust::PeerTls;
 
-/// Looked at when something is read or written: keep-alive pings see to that within two seconds.
+/// A stream that rechecks trust on every read and write. Keep-alive pings ensure that this happens within two seconds.
 pub(super) struct Trusting<S> {
     io: S,
     tls: Arc<PeerTls>,
-    /// What the other end presented; a stranger presents nothing.
+    /// The certificates that the peer presented; empty for an anonymous peer.
     certificates: Vec<CertificateDer<'static>>,
-    /// The change of trust under which they were last verified.
+    /// The version of the trusted CAs against which the certificates were last verified.
     seen: u64,
 }
 
 impl<S> Trusting<S> {
-    /// `seen` is [`PeerTls::changes`] from before the handshake.
+    /// Wraps a stream. `seen` is the value of [`PeerTls::changes`] from before the handshake.
     pub(super) fn new(io: S, tls: Arc<PeerTls>, seen: u64, certificates: Option<&[CertificateDer<'_>]>) -> Self {
         let certificates = certificates.unwrap_or_default().iter().map(|der| der.clone().into_owned()).collect();
         Self { io, tls, certificates, seen }
@@ -31,7 +31,7 @@ impl<S> Trusting<S> {
         let now = self.tls.changes();
         if now != self.seen {
             if !self.certificates.is_empty() && !self.tls.still_trusts(&self.certificates) {
-                let why = "the authority of the other end is trusted no more";
+                let why = "the peer's CA is no longer trusted";
                 return Err(io::Error::new(io::ErrorKind::ConnectionAborted, why));
             }
             self.seen = now;

@@ -1,4 +1,4 @@
-//! Putting a member together: database, Raft, peers, duties.
+//! Assembles a node from its parts: database, Raft, peer networking and background tasks.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -33,19 +33,20 @@ use crate::tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
 
-/// Milliseconds between two heartbeats; reads send additional ones. It is more than a round trip between distant sites, because
-/// openraft logs a heartbeat without a response in this time as failed.
+/// The heartbeat interval in milliseconds; reads trigger additional heartbeats. It exceeds a round trip between distant
+/// sites, because openraft logs a heartbeat as failed if it gets no response within this time.
 const HEARTBEAT_MS: u64 = 250;
-/// Shortest and longest election time-out, in milliseconds.
+/// Minimum and maximum election timeout, in milliseconds.
 const ELECTION_MS: (u64, u64) = (400, 800);
-/// Threads of the runtime for Raft and peers. User traffic never runs on it. On two processors a second thread costs more than it
-/// does: for each transaction the two wake each other, where other threads need the processors.
+/// Returns the number of threads for the Raft and peer runtime, on which user traffic never runs. On two processors, a
+/// second thread costs more than it gains: the two wake each other for every transaction, while other threads need the
+/// processors.
 fn raft_threads() -> usize {
     let processors = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     if processors > 2 { 2 } else { 1 }
 }
 
-/// A member about to be opened.
+/// The inputs from which a node is opened.
 pub(crate) struct Opening {
     pub(crate) env: SharedEnv,
     pub(crate) options: Options,
@@ -56,20 +57,20 @@ pub(crate) struct Opening {
     pub(crate) entering: Entering,
 }
 
-/// The node's key and certificate. Fails if the certificate belongs to another node or cluster.
+/// Loads the node's key and certificate. Fails if the certificate belongs to another node or cluster.
 pub(crate) fn identity_of(files: &NodeFiles, node: u64, cluster: ClusterId) -> Result<NodeIdentity, StartError> {
     let missing = || StartError::Mixed("the peer certificate is missing".to_owned());
     let identity = files.load_identity()?.ok_or_else(missing)?;
     let name = identity.name();
     if name.node.0 != node || name.cluster != cluster {
-        let why = format!("the certificate is of {name}, the folder of node {node}");
+        let why = format!("the certificate belongs to {name}, but the directory to node {node}");
         return Err(StartError::Mixed(why));
     }
     Ok(identity)
 }
 
-/// Opens a folder's database. Unless it is `new`, the database must exist: an empty one would otherwise be created in
-/// its place.
+/// Opens the database in a data directory. Unless `new` is set, the database must exist, because an empty one would
+/// otherwise be created in its place.
 pub(crate) fn open_database(folder: &std::path::Path, new: bool) -> Result<Database, StartError> {
     let current = folder.join("db").join("CURRENT");
     if !new && !current.exists() {
@@ -85,7 +86,7 @@ pub(crate) fn open_database(folder: &std::path::Path, new: bool) -> Result<Datab
     })
 }
 
-/// The node and cluster that a database belongs to, as it records them.
+/// Encodes the node and cluster that a database belongs to, in the form that the database stores.
 pub(crate) fn owner(node: u64, cluster: ClusterId) -> Vec<u8> {
     format!("{node} {cluster}").into_bytes()
 }
@@ -94,31 +95,31 @@ pub(crate) fn owner(node: u64, cluster: ClusterId) -> Vec<u8> {
 pub(crate) fn check_owner(database: &Database, node: u64, cluster: ClusterId, new: bool) -> Result<(), StartError> {
     let owner = owner(node, cluster);
     match database.meta("owner")? {
-        // With an empty database and its old id, the node could vote a second time in a term that it has forgotten.
-        None if !new => Err(StartError::Damaged { why: "the database is empty and knows no owner".to_owned() }),
+        // With an empty database and its old ID, the node could vote a second time in a term that it has forgotten.
+        None if !new => Err(StartError::Damaged { why: "the database is empty and has no recorded owner".to_owned() }),
         None => Ok(database.set_meta("owner", &owner)?),
         Some(found) if found == owner => Ok(()),
         Some(found) => {
             let found = String::from_utf8_lossy(&found).into_owned();
-            Err(StartError::Mixed(format!("the database is of node {found}, the folder of node {node} {cluster}")))
+            Err(StartError::Mixed(format!("the database belongs to node {found}, but the directory to node {node} {cluster}")))
         }
     }
 }
 
-/// A member's disk and its network in both directions.
+/// A node's storage, and its inbound and outbound networking.
 pub(crate) struct Ground {
     pub(crate) database: Arc<Database>,
     pub(crate) sync: Arc<SyncThread>,
     pub(crate) space: Arc<DiskMonitor>,
-    /// None in a simulation.
+    /// `None` in a simulation.
     pub(crate) sentinel: Option<Arc<Sentinel>>,
     pub(crate) net: Arc<dyn Net>,
     pub(crate) door: Door,
-    /// None in a simulation.
+    /// `None` in a simulation.
     pub(crate) tls: Option<Arc<PeerTls>>,
 }
 
-/// How the other nodes connect to this one.
+/// The listener through which other nodes connect to this one.
 pub(crate) enum Door {
     Tls(TcpListener, Arc<PeerTls>),
     #[cfg(feature = "simulation")]
@@ -140,14 +141,14 @@ impl Door {
     }
 }
 
-/// How a member comes to use its folder.
+/// The way in which a node starts using its data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Entering {
-    /// It creates the cluster, and is a member once the cluster's record is written.
+    /// The node creates the cluster, and is a member once the cluster record is written.
     Init,
-    /// It was let into a cluster, and is a member from its first moment.
+    /// The node has been admitted to a cluster, and is a member from the start.
     Join,
-    /// It was a member before, and starts again.
+    /// The node is an existing member that restarts.
     Again,
 }
 
@@ -173,7 +174,7 @@ fn raft_config(cluster: &str, quarantine: &Quarantine) -> Result<Arc<Config>, St
     config.validate().map(Arc::new).map_err(|error| StartError::Raft(error.to_string()))
 }
 
-/// Why Raft did not start: the first fault that was reported, or else the error itself.
+/// Returns the reason Raft did not start: the first fatal error that was reported, or else the given error.
 fn why_not(database: &Database, error: &impl std::fmt::Display) -> StartError {
     match database.faults.first() {
         Some(Fault::Apply(why)) => StartError::Apply(why),
@@ -187,7 +188,7 @@ fn why_not(database: &Database, error: &impl std::fmt::Display) -> StartError {
 }
 
 impl Opening {
-    /// Opens on a runtime of its own.
+    /// Opens the node on a dedicated runtime.
     pub(super) async fn open(self, begin: Option<(&ClusterKey, &DataKey)>) -> Result<Node, StartError> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(raft_threads())
@@ -197,7 +198,7 @@ impl Opening {
         let env = self.env.clone();
         let sealer = Arc::new(KeyringSealer::new(move |buffer| env.fill_random(buffer)));
         if let Some((key, first)) = begin {
-            let key = ClusterKey::from_bytes(key.expose()).ok_or_else(|| trust("cluster key"))?;
+            let key = ClusterKey::from_bytes(key.expose()).ok_or_else(|| trust("the cluster key is malformed"))?;
             sealer.begin(key, first).map_err(trust)?;
         }
         let handle = runtime.handle().clone();
@@ -214,17 +215,18 @@ impl Opening {
         Ok(node)
     }
 
-    /// Opens the database, see [`open_database`].
+    /// Opens the database; see [`open_database`].
     fn database(&self) -> Result<Database, StartError> {
         open_database(&self.options.data_dir, self.entering != Entering::Again)
     }
 
-    /// Checks whose database it is, see [`check_owner`].
+    /// Checks that the database belongs to this node; see [`check_owner`].
     pub(crate) fn check_owner(&self, database: &Database) -> Result<(), StartError> {
         check_owner(database, self.node, self.cluster, self.entering != Entering::Again)
     }
 
-    /// The sentinel: made for a new member, compared with the database of an old one (store.md 15).
+    /// Creates the sentinel for a new member, or verifies an existing member's database against its sentinel (store.md
+    /// 15).
     fn sentinel(&self, database: &Arc<Database>) -> Result<Sentinel, StartError> {
         let cluster = self.cluster.to_string();
         if self.entering != Entering::Again {
@@ -240,14 +242,15 @@ impl Opening {
     async fn ground(&self) -> Result<Ground, StartError> {
         let identity = identity_of(&self.files, self.node, self.cluster)?;
         let authorities = self.files.load_cas()?;
-        // Opened first of all: at the hard watermark it releases the reserve, which gives room for what follows.
+        // Opened first, because at the hard watermark it releases the disk reserve, which makes room for the following
+        // steps.
         let space = Arc::new(DiskMonitor::open(&self.options.data_dir, self.options.watermarks)?);
         let database = Arc::new(self.database()?);
         self.check_owner(&database)?;
         let sentinel = Arc::new(self.sentinel(&database)?);
         if self.entering == Entering::Join {
-            // From here on the cluster may rely on this node's answers: after an interruption it is started again, not
-            // joined again.
+            // From here on the cluster may rely on this node's responses, so after an interruption it must restart
+            // rather than join again.
             write_member(&self.options.data_dir, self.node, self.cluster)?;
         }
         let listener = TcpListener::bind(self.options.peer_listen).await?;
@@ -266,7 +269,7 @@ impl Opening {
         })
     }
 
-    #[expect(clippy::too_many_lines, reason = "the one place where everything meets, each part once")]
+    #[expect(clippy::too_many_lines, reason = "the single place where all components are wired together")]
     pub(crate) async fn assemble(self, sealer: Arc<KeyringSealer>, ground: Ground) -> Result<Node, StartError> {
         let Ground { database, sync, space, sentinel, net, door, tls } = ground;
         let address = address(&self.options)?;
@@ -307,7 +310,7 @@ impl Opening {
             told: parking_lot::Mutex::default(),
         });
         if let Some(credentials) = &credentials {
-            // The certificate is renewed, if necessary, before any peer is called or answered.
+            // The certificate is renewed, if necessary, before any call to or from a peer.
             credentials.look(credentials.renewal.wall());
         }
         let metric = |error: prometheus::Error| StartError::Raft(error.to_string());

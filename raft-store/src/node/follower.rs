@@ -1,4 +1,4 @@
-//! Reacts to changes of the store's own tables: keyring and removed members.
+//! Reacts to changes in the store's internal tables: the keyring and the removed members.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::machine::Observer;
 use crate::net::Gate;
 use crate::trust::{KeyringSealer, keyring};
 
-/// Follows the store's own tables.
+/// Applies changes in the internal tables to the sealer and the peer gate.
 pub(super) struct Follower {
     pub(super) node: u64,
     pub(super) sealer: Arc<KeyringSealer>,
@@ -22,13 +22,13 @@ impl Observer for Follower {
         let view = match View::open(kv, &*self.sealer, Timestamp(0)) {
             Ok(view) => view,
             Err(error) => {
-                tracing::error!(%error, "the state cannot be read");
+                tracing::error!(%error, "failed to read the state");
                 return;
             }
         };
         match removed_nodes(&view) {
             Ok(removed) => self.gate.set_removed(removed),
-            Err(error) => tracing::error!(%error, "the node records cannot be read"),
+            Err(error) => tracing::error!(%error, "failed to read the node records"),
         }
         if let Err(error) = self.open_keyring(&view) {
             tracing::error!(%error, "this node is sealed");
@@ -41,7 +41,8 @@ impl Follower {
         Ok(all_nodes(view)?.iter().any(|node| node.id == self.node))
     }
 
-    /// With the key in use; if that is another's by now, with the one in a file that opens it.
+    /// Opens the keyring with the cluster key in use or, if the keyring now needs another one, with a matching key from
+    /// the key files.
     fn open_keyring(&self, view: &View<'_>) -> Result<(), Box<dyn std::error::Error>> {
         let mut why = match self.sealer.reload(view)? {
             Ok(()) if self.sealer.cluster_key().is_some() => return Ok(()),
@@ -55,9 +56,9 @@ impl Follower {
             }
         }
         match why {
-            // An empty keyring: the node has not caught up yet.
+            // The keyring is empty, because the node has not caught up yet.
             None | Some(keyring::KeyringError::Empty) => Ok(()),
-            // The node replays the log from before it joined, when the cluster may have had an earlier key.
+            // The node is replaying the log from before it joined, when the cluster may have had an earlier key.
             Some(keyring::KeyringError::WrongClusterKey { .. }) if !self.has_joined(view)? => Ok(()),
             Some(error) => Err(error.into()),
         }

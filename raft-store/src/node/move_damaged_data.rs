@@ -1,4 +1,4 @@
-//! Emptying the folder of a node that must join again, without destroying what is in it.
+//! Empties the data directory of a node that must rejoin, without destroying its contents.
 
 use std::fs;
 use std::os::unix::fs::DirBuilderExt as _;
@@ -7,26 +7,28 @@ use std::path::{Path, PathBuf};
 use super::options::StartError;
 use super::start::{MEMBER_FILE, take};
 
-/// Files that stay, since they belong to the folder and not to the member.
+/// Files that stay in place, because they belong to the directory rather than the member.
 const STAYS: [&str; 3] = ["woad.lock", "woad.sock", "lost+found"];
 /// The disk reserve. It holds no data and is deleted.
 const BALLAST: &str = "ballast";
-/// Prefix of the folders that earlier calls have made.
+/// Prefix of the subdirectories that hold damaged data moved by earlier calls.
 const ASIDE: &str = "damaged-";
-/// Prefix of the folders with what a restore has replaced.
+/// Prefix of the subdirectories that hold data replaced by a restore.
 pub(crate) const REPLACED: &str = "replaced-";
 
-/// Moves everything that makes the folder a member's into a folder inside it, `damaged-<when>`: data folders are often
-/// mount points or lie where only root may write, so the folder itself stays. `None`: there was nothing.
+/// Moves all of the member's files into the subdirectory `damaged-<suffix>`, and returns its path, or `None` if there
+/// was nothing to move. The data directory itself stays, because it is often a mount point or in a location that only
+/// root can write to.
 ///
 /// # Errors
-/// When a process uses the folder, or the file system refuses. A second call continues where the first one failed.
+/// When a process is using the directory, or a file operation fails. A second call continues where the first one
+/// failed.
 pub fn move_damaged_data(folder: &Path, when: &str) -> Result<Option<PathBuf>, StartError> {
     let _lock = take(folder)?;
     move_aside(folder, &format!("{ASIDE}{when}"), &[])
 }
 
-/// Moves everything but `stays` into a new folder inside it. The folder is held by the caller.
+/// Moves everything except `stays` into a new subdirectory. The caller must hold the directory's lock.
 pub(crate) fn move_aside(folder: &Path, name: &str, stays: &[&str]) -> Result<Option<PathBuf>, StartError> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder)? {
@@ -44,8 +46,8 @@ pub(crate) fn move_aside(folder: &Path, name: &str, stays: &[&str]) -> Result<Op
     if found.is_empty() {
         return Ok(None);
     }
-    // The member file is moved last. If the move is interrupted, the folder still counts as a damaged member's and is
-    // refused.
+    // The member file is moved last. If the move is interrupted, the directory still counts as a damaged member's and
+    // is rejected.
     found.sort_by_key(|name| name == MEMBER_FILE);
     let aside = folder.join(name);
     fs::DirBuilder::new().recursive(true).mode(0o700).create(&aside)?;

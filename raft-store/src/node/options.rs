@@ -1,4 +1,4 @@
-//! How a member is opened, and why it may not be.
+//! The options for opening a node, and the errors that can prevent it.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,16 +15,16 @@ use crate::disk::{OpenError, SentinelError, Watermarks};
 use crate::trust::FileError;
 use crate::trust::ca::NODE_LIFETIME_MS;
 
-/// When snapshots are built and the log is purged (store.md 17).
+/// The policy for building snapshots and purging the log (store.md 17).
 #[derive(Clone, Copy, Debug)]
 pub struct Compaction {
-    /// Bytes of log after which a snapshot is built.
+    /// A snapshot is built after this many bytes of log.
     pub snapshot_bytes: u64,
-    /// Time after which one is built, if anything was written.
+    /// A snapshot is built after this interval, if anything was written.
     pub snapshot_interval: Duration,
-    /// Bytes of log kept for followers.
+    /// Bytes of log that are retained for followers.
     pub keep_bytes: u64,
-    /// Time for which log is kept for followers.
+    /// How long log entries are retained for followers.
     pub keep_for: Duration,
 }
 
@@ -39,34 +39,35 @@ impl Default for Compaction {
     }
 }
 
-/// The options of a member.
+/// The options of a node.
 #[derive(Clone)]
 pub struct Options {
-    /// Folder that holds everything.
+    /// The directory that holds all of the node's data.
     pub data_dir: PathBuf,
-    /// Where to listen for the other nodes.
+    /// The address on which to listen for other nodes.
     pub peer_listen: SocketAddr,
-    /// What the other nodes connect to: `host:port`.
+    /// The address that other nodes connect to, as `host:port`.
     pub peer_advertise: String,
-    /// Further addresses of other members, by node id: for when all have new addresses at once.
+    /// Additional addresses of other members, by node ID. Needed when all members change their addresses at the same
+    /// time.
     pub peer_addresses: BTreeMap<u64, String>,
-    /// Where the cluster key is, when not in the folder.
+    /// The path of the cluster key, if it is not in the data directory.
     pub cluster_key_file: Option<PathBuf>,
-    /// Extra delay after every flush, to simulate a disk that really flushes. For benchmarks.
+    /// An extra delay after every sync, to simulate a disk that really syncs. For benchmarks.
     pub debug_fsync_delay: Option<Duration>,
-    /// How long the peer certificates that this node issues are valid, when not 90 days. For tests.
+    /// Overrides the 90-day lifetime of the peer certificates that this node issues. For tests.
     pub debug_certificate_life: Option<Duration>,
-    /// When snapshots are built and the log is purged.
+    /// The policy for building snapshots and purging the log.
     pub compaction: Compaction,
-    /// Where the disk counts as nearly full, and as full.
+    /// The thresholds at which the disk counts as nearly full and as full.
     pub watermarks: Watermarks,
-    /// Every table of the domain; the leader refuses writes to others.
+    /// All tables of the domain. The leader rejects writes to any other table.
     pub tables: Vec<Declared>,
-    /// Every index of the domain that was added to a table which already had records.
+    /// All indexes of the domain that were added to a table that already had records.
     pub late_indexes: Vec<Fillable>,
     /// This software's version, shown to operators.
     pub version: String,
-    /// Is told of the audit events that transactions of this node commit, those of the store itself included.
+    /// Is notified of the audit events that this node's transactions commit, including the store's own.
     pub audit_observer: Option<Arc<AuditObserver>>,
 }
 
@@ -77,26 +78,26 @@ impl Options {
     }
 }
 
-/// What a data folder holds.
+/// The state of a data directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Presence {
-    /// Nothing, or the remains of an interrupted init or join.
+    /// The directory is empty, or holds the remains of an interrupted init or join.
     Fresh,
-    /// A member of a cluster.
+    /// The directory belongs to a member of a cluster.
     Member,
 }
 
 /// The remedy when a node's data must not be served.
-pub const REJOIN: &str = "Under its old name this node may not serve again: run `woadctl cluster rejoin NODE` at a \
-    healthy node, then `woad rejoin` here (docs/runbook.md, \"A damaged node\")";
+pub const REJOIN: &str = "This node must not serve again under its old ID: run `woadctl cluster rejoin NODE` on a \
+    healthy node, then `woad rejoin` on this one (docs/runbook.md, \"A damaged node\")";
 
-/// Why a member could not be made, joined or opened.
+/// The reason a node could not be initialised, joined to a cluster or started.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
     /// The file system failed, or the peer listener's address is not usable.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// Another process uses the folder.
+    /// Another process is using the data directory.
     #[error("another process uses the data folder {0}")]
     Locked(PathBuf),
     /// The database is not usable.
@@ -105,51 +106,51 @@ pub enum StartError {
     /// A key or certificate file is not usable.
     #[error(transparent)]
     File(#[from] FileError),
-    /// The folder already belongs to a member.
-    #[error("the data folder already belongs to node {node} of cluster {cluster}")]
+    /// The data directory already belongs to a member.
+    #[error("the data directory already belongs to node {node} of cluster {cluster}")]
     Member {
-        /// Its node id.
+        /// The member's node ID.
         node: u64,
-        /// Its cluster.
+        /// The member's cluster ID.
         cluster: String,
     },
-    /// The folder holds no member.
-    #[error("the data folder holds no member: init or join first")]
+    /// The data directory does not belong to a member.
+    #[error("the data directory does not belong to a cluster member: run init or join first")]
     NotMember,
     /// The data on disk must not be served.
     #[error("{why}. {REJOIN}")]
     Damaged {
-        /// What was found, and in which file.
+        /// A description of the damage, including the affected file.
         why: String,
     },
-    /// The disk fails.
-    #[error("the disk fails: {0}")]
+    /// The disk is failing.
+    #[error("disk failure: {0}")]
     Disk(String),
     /// A committed entry cannot be applied.
-    #[error("apply cannot go on: {0}")]
+    #[error("cannot apply a committed entry: {0}")]
     Apply(String),
     /// Database, certificate and key do not belong to the same node.
-    #[error("the data folder mixes nodes: {0}")]
+    #[error("the data directory mixes nodes: {0}")]
     Mixed(String),
-    /// The cluster has moved to a level that this version does not know.
-    #[error("the cluster is at level {found}, this version knows {known}: install a newer version")]
+    /// The cluster is at a level that this version does not support.
+    #[error("the cluster is at level {found}, but this version supports only up to level {known}: install a newer version")]
     Level {
-        /// The level of the state.
+        /// The cluster level of the stored state.
         found: u32,
-        /// The highest level that this binary knows.
+        /// The highest cluster level that this binary supports.
         known: u32,
     },
-    /// The clock is visibly wrong.
-    #[error("the clock shows {0} ms since 1970, which cannot be right; set it first")]
+    /// The system clock is obviously wrong.
+    #[error("the system clock shows {0} ms since 1970, which cannot be right; set the clock first")]
     Clock(u64),
     /// The advertised peer address is malformed.
     #[error("{0:?} is not host:port")]
     Address(String),
-    /// The cluster did not let this node in.
+    /// The cluster did not admit this node.
     #[error(transparent)]
     Join(#[from] JoinRefused),
     /// Key material or TLS is not usable.
-    #[error("trust: {0}")]
+    #[error("key or certificate error: {0}")]
     Trust(String),
     /// Raft did not start.
     #[error("raft: {0}")]

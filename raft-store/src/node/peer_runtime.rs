@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::runtime::Runtime;
 
-/// Owns the runtime. Dropping it does not wait for tasks, because that would panic within async code.
+/// Owns the runtime. Dropping it does not wait for tasks, because that would panic in async code.
 pub(super) struct PeerRuntime(Option<Runtime>);
 
 impl PeerRuntime {
@@ -13,8 +13,8 @@ impl PeerRuntime {
         Self(Some(runtime))
     }
 
-    /// Cancels all tasks, and drops `resources` once the blocking work has ended too. Returns `false` if that work outlasts `limit`;
-    /// the resources are then dropped later, in the background.
+    /// Cancels all tasks, and drops `resources` once the blocking work has also ended. Returns `false` if that work
+    /// takes longer than `limit`; the resources are then dropped later, in the background.
     pub(super) fn stop(mut self, limit: Duration, resources: impl Send + 'static) -> bool {
         let runtime = self.0.take();
         let (sender, receiver) = mpsc::channel();
@@ -23,9 +23,9 @@ impl PeerRuntime {
             drop(runtime);
             drop(sender.send(resources));
         };
-        // Without a thread, the closure is dropped here, which waits without a limit.
+        // If no thread can be spawned, the closure is dropped here, which waits without a timeout.
         drop(std::thread::Builder::new().name("raft-stop".to_owned()).spawn(wait));
-        // The resources are returned, so that the limit does not apply to closing them.
+        // The resources are sent back, so that the timeout does not apply to closing them.
         !matches!(receiver.recv_timeout(limit), Err(RecvTimeoutError::Timeout))
     }
 }

@@ -1,4 +1,4 @@
-//! Creating a cluster, joining one, and starting a member again.
+//! Creates a cluster, joins one, or restarts an existing member.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -21,19 +21,19 @@ use crate::trust::{
 };
 use crate::types::PeerNode;
 
-/// How long a new cluster of one may take to elect itself and write its first record.
+/// How long a new single-node cluster may take to elect its leader and write its first record.
 const FIRST_WRITE: Duration = Duration::from_secs(15);
 
-/// What a folder holds.
+/// Returns whether a data directory is fresh or belongs to a member.
 ///
 /// # Errors
-/// When the folder cannot be read.
+/// When the directory cannot be read.
 pub fn presence(folder: &Path) -> Result<Presence, StartError> {
     let member = folder.join(MEMBER_FILE).try_exists()? || crate::recovery::restore::is_waiting(folder)?;
     Ok(if member { Presence::Member } else { Presence::Fresh })
 }
 
-/// Written last by init and join: node id and cluster id.
+/// The file that holds the node ID and cluster ID. Init and join write it last.
 pub(crate) const MEMBER_FILE: &str = "member";
 
 pub(crate) fn read_member(folder: &Path) -> Result<(u64, ClusterId), StartError> {
@@ -55,14 +55,14 @@ pub(crate) fn write_member(folder: &Path, node: u64, cluster: ClusterId) -> std:
     fs::File::open(folder)?.sync_all()
 }
 
-/// Locks a folder that holds no member yet, and removes the remains of an interrupted init or join.
+/// Locks a data directory that has no member yet, and removes the remains of an interrupted init or join.
 fn take_fresh(options: &Options) -> Result<DataLock, StartError> {
     let lock = take(&options.data_dir)?;
     if presence(&options.data_dir)? == Presence::Member {
         let (node, cluster) = read_member(&options.data_dir)?;
         return Err(StartError::Member { node, cluster: cluster.to_string() });
     }
-    // An interrupted init or join never answered anyone, so nobody relies on what it left.
+    // An interrupted init or join never responded to any peer, so nothing relies on the data that it left.
     drop(fs::remove_file(options.data_dir.join("sentinel")));
     for remains in ["db", "snapshots", "staged"] {
         let path = options.data_dir.join(remains);
@@ -96,10 +96,10 @@ pub(super) fn wall_clock(env: &SharedEnv) -> WallClock {
     WallClock::new(move || wall(&env).0)
 }
 
-/// Creates a cluster of this one node. The recovery bundle is shown only this once.
+/// Creates a cluster that consists of this node. The recovery bundle is returned only this once.
 ///
 /// # Errors
-/// See [`StartError`]. The folder then holds no member, and init can be tried again.
+/// See [`StartError`]. The data directory then has no member, and init can be retried.
 pub async fn init(options: Options) -> Result<(Node, RecoveryBundle), StartError> {
     let env = SharedEnv::system();
     let now = wall(&env);
@@ -143,11 +143,11 @@ pub async fn init(options: Options) -> Result<(Node, RecoveryBundle), StartError
         node.shutdown().await;
         return Err(error);
     }
-    tracing::info!(cluster = %id, "a cluster was made");
+    tracing::info!(cluster = %id, "created a new cluster");
     Ok((node, RecoveryBundle { cluster: id, created: now, cluster_key, earlier: Vec::new(), ca: authority }))
 }
 
-/// Makes the only node leader and writes the cluster's first transaction. Only then is the node a member.
+/// Makes the only node the leader and writes the cluster's first transaction. Only then is the node a member.
 async fn first_record(
     node: &Node,
     id: ClusterId,
@@ -175,7 +175,7 @@ async fn first_record(
     Ok(write_member(&node.cluster.folder, 1, id)?)
 }
 
-/// Joins the cluster that a token names. The node becomes a learner, and a voter once caught up.
+/// Joins the cluster given in a join token. The node becomes a learner, and a voter once it has caught up.
 ///
 /// # Errors
 /// See [`StartError`].
@@ -190,12 +190,12 @@ pub async fn join(options: Options, token: &str) -> Result<Node, StartError> {
     let authorities = crate::trust::split_certificates(&answer.ca_der).unwrap_or_default();
     let pinned = authorities.first().filter(|first| crate::trust::CaPin::of(first) == Some(token.pin));
     let Some(authority) = pinned.cloned() else {
-        return Err(StartError::Trust("the answer's authority is not the one the token pins".to_owned()));
+        return Err(StartError::Trust("the CA in the join response does not match the join token's pin".to_owned()));
     };
     let certificate = CertificateDer::from(answer.certificate_der);
     let identity = NodeIdentity::new(key, vec![certificate, authority]).map_err(trust)?;
     let cluster_key = ClusterKey::from_bytes(&answer.cluster_key)
-        .ok_or_else(|| StartError::Trust("the answer's cluster key is malformed".to_owned()))?;
+        .ok_or_else(|| StartError::Trust("the cluster key in the join response is malformed".to_owned()))?;
     let files = NodeFiles::new(&options.data_dir, options.cluster_key_file.as_deref());
     files.store_key(&cluster_key)?;
     files.store_identity(&identity)?;
@@ -207,7 +207,7 @@ pub async fn join(options: Options, token: &str) -> Result<Node, StartError> {
     Ok(node)
 }
 
-/// Starts the member whose data are in the folder.
+/// Starts the existing member whose data is in the data directory.
 ///
 /// # Errors
 /// See [`StartError`].
@@ -221,7 +221,7 @@ pub async fn start(options: Options) -> Result<Node, StartError> {
     opening.open(None).await.map_err(judged)
 }
 
-/// Tells damage and a failing disk from other errors of the file system.
+/// Distinguishes corruption and disk failures from other file system errors.
 fn judged(error: StartError) -> StartError {
     let StartError::Io(source) = &error else { return error };
     let words = source.to_string();

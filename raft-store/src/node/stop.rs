@@ -1,27 +1,29 @@
-//! Stopping in order (store.md 18).
+//! Shuts a node down in order (store.md 18).
 
 use super::Node;
 
-/// How long the last note in the sentinel may take: two flushes.
+/// The timeout for the final sentinel update, which takes two syncs.
 const LAST_NOTE: std::time::Duration = std::time::Duration::from_millis(300);
-/// How long the shutdown waits for background tasks before it logs that it does.
+/// How long the shutdown waits for background tasks before it logs a warning.
 const SLOW_TASKS: std::time::Duration = std::time::Duration::from_millis(500);
-/// How long the shutdown waits for disk work such as a snapshot. It can take minutes, and is safe to interrupt, as by a crash.
+/// How long the shutdown waits for disk work such as a snapshot. That work can take minutes, and is as safe to
+/// interrupt as it is in a crash.
 const BLOCKING_WORK: std::time::Duration = std::time::Duration::from_millis(500);
 
 impl Node {
-    /// Stops Raft, then background tasks, views and checkpoints, sync queue and thread, `RocksDB`'s background work, and
-    /// the database. Nothing may be asked of the node afterwards. This waits for the disk, so the caller sets the time limit.
+    /// Stops Raft, then background tasks, views and checkpoints, the sync queue and thread, RocksDB's background work,
+    /// and the database. The node must not be used afterwards. This waits for the disk, so the caller must set a
+    /// timeout.
     pub async fn shutdown(&self) {
         let Some(held) = self.held.lock().take() else { return };
         self.stop.cancel();
         if let Err(error) = self.raft.shutdown().await {
             tracing::error!(%error, "raft did not stop cleanly");
         }
-        // The last thing that is known to be flushed; a hung disk has its bounds elsewhere.
+        // Records the last entry that is known to be synced. A hung disk is handled by timeouts elsewhere.
         let noted = tokio::time::timeout(LAST_NOTE, self.cluster.log.note_synced()).await;
         if let Ok(Err(error)) = noted {
-            tracing::error!(%error, "the sentinel was not told of the last log entry");
+            tracing::error!(%error, "failed to record the last log entry in the sentinel");
         }
         if tokio::time::timeout(SLOW_TASKS, self.cluster.tasks.wait()).await.is_err() {
             tracing::warn!("the shutdown is waiting for a background task that is blocked on a file or a program");
@@ -41,12 +43,12 @@ impl Node {
                 tracing::debug!("runtime stopped");
             } else {
                 tracing::warn!(
-                    "disk work is still running; the data directory stays locked until it or the process ends"
+                    "disk work is still running; the data directory stays locked until the work or the process ends"
                 );
             }
         });
         if let Err(error) = stopped.await {
-            tracing::error!(%error, "the stop was interrupted");
+            tracing::error!(%error, "the shutdown was interrupted");
         }
     }
 }

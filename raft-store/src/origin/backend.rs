@@ -1,4 +1,4 @@
-//! The replicated [`Backend`]: transactions and views at this node.
+//! The replicated [`Backend`], which runs transactions and reads on this node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,17 +24,17 @@ use crate::machine::Shared;
 use crate::metrics::StoreMetrics;
 use crate::proto::RefusalKind;
 
-/// How long a linearizable read waits for a quorum. A new leader is there within 1.5 s, so a change of leader only
-/// delays a read; without a quorum it is refused within two seconds.
+/// How long a linearizable read waits for a quorum. A new leader is elected within 1.5 s, so a leader change only
+/// delays a read; without a quorum, the read fails within two seconds.
 const LINEARIZABLE_WAIT: Duration = Duration::from_millis(1_900);
-/// How long an issuing read waits for a quorum before it falls back on the grace, if there is any.
+/// How long an issuing read waits for a quorum before it falls back on the grace period, if there is one.
 const ISSUING_WAIT: Duration = Duration::from_millis(300);
-/// The `Retry-After` when nothing was done.
+/// The `Retry-After` value for a request that had no effect.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
-/// First pause after a conflict; doubled each time, jittered.
+/// The first backoff after a conflict. It is doubled for each retry, with jitter.
 const BACKOFF_MS: u64 = 2;
 
-/// Everything that a request's transaction or read needs at this node.
+/// Runs the transactions and reads of the requests that this node receives.
 pub(crate) struct Origin {
     pub(super) settler: Settler,
     pub(super) read_index: ReadIndex,
@@ -60,7 +60,7 @@ fn store_error(abort: &Abort) -> StoreError {
     } else if abort.is_filling() {
         NOT_DONE
     } else {
-        tracing::error!(%abort, "an evaluation was aborted");
+        tracing::error!(%abort, "a transaction or read was aborted");
         StoreError::Stopped
     }
 }
@@ -72,7 +72,7 @@ enum Evaluated {
 }
 
 impl Origin {
-    #[expect(clippy::too_many_arguments, reason = "called once, where everything meets")]
+    #[expect(clippy::too_many_arguments, reason = "called once, where the node is assembled")]
     pub(crate) fn new(
         raft: crate::machine::Raft,
         forwarder: super::Forwarder,
@@ -107,7 +107,7 @@ impl Origin {
         if revision < floor {
             return Err(NOT_DONE);
         }
-        // The view's time is never behind the applied state, while a clock that was restarted may be.
+        // The view's time is never behind the applied state, whereas a clock that was reset may be.
         let now = raft_store_core::Read::now(&view);
         let mut tx = Tx::new(view);
         match f(&mut tx).map_err(|abort| store_error(&abort))? {
@@ -121,7 +121,7 @@ impl Origin {
         }
     }
 
-    /// Waits for a place among the attempts under way. Fails at once if too many requests are waiting already.
+    /// Waits for a slot among the attempts in flight. Fails immediately if too many requests are already waiting.
     async fn turn(&self, deadline: Instant) -> Result<SemaphorePermit<'_>, StoreError> {
         if let Ok(permit) = self.in_flight.try_acquire() {
             return Ok(permit);
@@ -137,7 +137,7 @@ impl Origin {
     pub(super) async fn run(&self, cx: &Request, f: &mut TxFn<'_>) -> Result<Done<()>, StoreError> {
         let deadline = Instant::now() + cx.within;
         let _permit = self.turn(deadline).await?;
-        // An index, confirmed by the leader, that covers everything acknowledged before this request came.
+        // An index, confirmed by the leader, that covers everything acknowledged before this request arrived.
         let mut confirmed: Option<Revision> = None;
         let mut floor = Revision(0);
         let mut turn: Option<OwnedMutexGuard<()>> = None;
@@ -157,8 +157,7 @@ impl Origin {
                     }
                     _ => {
                         let index = self.confirm(LINEARIZABLE_WAIT.min(left)).await?;
-                        // An answer also depends on the time: that a record has expired is true only if the leader's
-                        // clock agrees.
+                        // A result also depends on the time: a record has expired only if the leader's clock agrees.
                         if revision >= index && !self.shared.clock.was_put_right_since(moment) {
                             return Ok(Done { answer: (), revision, age: Duration::ZERO });
                         }
@@ -186,7 +185,7 @@ impl Origin {
                 }
                 Settled::Refused(RefusalKind::RefusalFull, _) => return Err(StoreError::Full),
                 Settled::Refused(kind, _) => {
-                    tracing::error!(?kind, "the leader refused a proposal");
+                    tracing::error!(?kind, "the leader rejected a proposal");
                     return Err(StoreError::Stopped);
                 }
                 Settled::NotSent => return Err(NOT_DONE),
@@ -207,7 +206,7 @@ impl Origin {
                 Verdict::Conflict(key) => {
                     table = layout::id_of(&key);
                     self.metrics.conflict(table);
-                    // A request holds at most one turn, and gives it back before it waits for another.
+                    // A request holds at most one conflict lock, and releases it before it waits for another.
                     drop(turn.take());
                     let waited = timeout_at(deadline, self.queues.turn(&key)).await;
                     turn = Some(waited.map_err(|_| StoreError::Contended)?);
@@ -223,8 +222,8 @@ impl Origin {
         }
     }
 
-    /// Waits for a random time before the next attempt. Fails after too many attempts, which a metric counts for the
-    /// table of the last conflict.
+    /// Sleeps for a random backoff before the next attempt. Fails after too many attempts, and counts that in a metric
+    /// for the table of the last conflict.
     async fn again(&self, retries: &mut u32, table: Option<u16>, deadline: Instant) -> Result<(), StoreError> {
         *retries += 1;
         if *retries > MAX_RETRIES {
@@ -246,15 +245,14 @@ impl Origin {
             if why == Unconfirmed::TooMany {
                 self.metrics.refused("reads");
             } else if within >= ISSUING_WAIT {
-                // A caller with a short deadline says nothing about the quorum: only a full wait marks this replica as
-                // cut off.
+                // A short deadline shows nothing about the quorum, so only a full wait marks this replica as cut off.
                 self.freshness.timed_out();
             }
             NOT_DONE
         })
     }
 
-    /// Runs the closure on a view at or above `floor`, once.
+    /// Runs the closure once, on a view at or above `floor`.
     fn look(&self, f: &mut ViewFn<'_>, floor: Revision) -> Result<Revision, StoreError> {
         let kv = self.shared.view().map_err(|_| StoreError::Stopped)?;
         let now: Timestamp = self.shared.clock.now();
@@ -275,7 +273,8 @@ impl Origin {
                 Ok(Done { answer: (), revision, age })
             }
             Wanted::AtLeast(floor) => {
-                // A view shows a batch a moment before its index is noted as applied, and the floor may be from such a view.
+                // A view shows a batch shortly before its index is published as applied, and the minimum revision may
+                // come from such a view.
                 if self.shared.applied_index() < floor && self.look(&mut |_| Ok(()), floor).is_err() {
                     let index = self.confirm(LINEARIZABLE_WAIT.min(cx.within)).await?;
                     if index < floor {
@@ -317,7 +316,7 @@ impl Origin {
             return Ok(Done { answer: (), revision, age: Duration::ZERO });
         }
         let revision = self.look(f, Revision(0))?;
-        // A pause during the evaluation may have used the grace up.
+        // A pause during the evaluation may have used up the grace period.
         let age = within_grace().ok_or(NOT_DONE)?;
         self.metrics.issued_in_grace();
         Ok(Done { answer: (), revision, age })
@@ -350,8 +349,8 @@ impl Backend for Origin {
 }
 
 impl Origin {
-    /// Asks the leader, to learn how fresh this replica is. Being refused because too many readers wait is no sign of a
-    /// lost quorum.
+    /// Sends a `ReadIndex` to update this replica's freshness. A rejection because too many reads are waiting does not
+    /// indicate a lost quorum.
     pub(crate) async fn probe(&self, within: Duration) -> Result<(), Unconfirmed> {
         match self.read_index.confirm(within).await {
             Err(Unconfirmed::TooMany) | Ok(_) => Ok(()),
@@ -359,7 +358,7 @@ impl Origin {
         }
     }
 
-    /// Sends a step of the sweep; says whether it was committed.
+    /// Submits one step of the expiry sweep, and returns whether it was committed.
     pub(crate) async fn sweep(&self, entry: &wire::Entry, attempt: AttemptId) -> bool {
         let deadline = Instant::now() + raft_store_core::limits::DEFAULT_DEADLINE;
         let settled = self.settler.settle(entry, attempt, deadline).await;

@@ -1,4 +1,4 @@
-//! Whether the leader has room for what it is asked to append (store.md 17).
+//! Checks whether there is enough disk space for an entry that the leader is about to append (store.md 17).
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use crate::cluster::Peers;
 use crate::disk::DiskMonitor;
 use crate::env::SharedEnv;
 
-/// Tables with lower ids are the store's own: membership, keyring, tokens to join.
+/// Tables with lower IDs are internal to the store: membership, keyring and join tokens.
 const FIRST_FOREIGN_TABLE: u16 = 100;
 
 /// Decides for the proposer whether the disks have room for an entry.
@@ -20,12 +20,13 @@ pub(crate) struct DiskAdmission {
     pub(crate) space: Arc<DiskMonitor>,
     pub(crate) peers: Arc<Peers>,
     pub(crate) env: SharedEnv,
-    /// Tables that take new records even when the disk is nearly full.
+    /// Tables that accept new records even when the disk is nearly full.
     pub(crate) writable: BTreeSet<TableId>,
 }
 
 impl DiskAdmission {
-    /// Whether the entry makes records and the leader's disk, or those of a majority of the voters, are nearly full.
+    /// Returns whether the entry creates records while the leader's disk, or the disks of a majority of the voters, are
+    /// nearly full.
     pub(crate) fn refuses(&self, entry: &wire::Entry, voters: &[u64]) -> bool {
         self.is_short(voters) && grows(entry, |table| table.0 < FIRST_FOREIGN_TABLE || self.writable.contains(&table))
     }

@@ -1,4 +1,4 @@
-//! Sends proposals to the leader, in batches on one stream for each leader (store.md 8).
+//! Forwards proposals to the leader, in batches, on one stream per leader (store.md 8).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,14 +12,14 @@ use super::proposer::{ProposalRefused, Proposed, Proposer};
 use crate::net::{Channels, Purpose};
 use crate::proto;
 
-/// Most proposals in one message.
+/// Maximum number of proposals in one message.
 const BATCH: usize = 128;
-/// Bytes of proposals after which a message is sent.
+/// A message is sent once its proposals exceed this many bytes.
 const BATCH_BYTES: usize = 2 * 1024 * 1024;
-/// Messages that may wait to be sent.
+/// Maximum number of messages waiting to be sent.
 const AHEAD: usize = 4;
 
-/// A proposal's bytes, without stamp and origin.
+/// An encoded proposal, without timestamp and origin.
 #[derive(Clone)]
 pub(crate) struct Attempt {
     pub(crate) id: Vec<u8>,
@@ -27,7 +27,7 @@ pub(crate) struct Attempt {
     pub(crate) again: bool,
 }
 
-/// Resolves when the send was refused; fails when its outcome is unknown.
+/// Resolves when the send is rejected, and fails when its outcome is unknown.
 pub(crate) type Refusal = oneshot::Receiver<ProposalRefused>;
 
 struct Queued {
@@ -40,7 +40,7 @@ struct Stream {
     queue: mpsc::Sender<Queued>,
 }
 
-/// A way to the leader.
+/// A transport that delivers proposals to the leader.
 pub(super) trait Sends: Send + Sync {
     /// Sends an attempt to the leader at `address`. If the future is dropped before it completes, nothing was sent.
     fn send(&self, leader: u64, address: &str, attempt: Attempt) -> impl Future<Output = Refusal> + Send;
@@ -67,8 +67,8 @@ impl Forwarder {
         let proposed = Proposed { entry, bytes, again: attempt.again, origin: self.node, refusals };
         self.local.submit(proposed).await;
         self.channels.runtime().spawn(async move {
-            // `None`: appended and applied, or Raft has stopped. If the sender were dropped, the send would count as
-            // lost.
+            // `None` means that the entry was appended and applied, or that Raft has stopped. If the sender were
+            // dropped, the send would count as lost.
             match receiver.recv().await {
                 Some(refusal) => drop(refused.send(refusal)),
                 None => refused_never(refused).await,
@@ -105,7 +105,7 @@ impl Sends for Forwarder {
     }
 }
 
-/// Keeps a sender until its receiver has lost interest.
+/// Keeps a sender alive until its receiver is dropped.
 async fn refused_never(mut refused: oneshot::Sender<ProposalRefused>) {
     refused.closed().await;
 }
@@ -121,7 +121,7 @@ async fn run(mut client: proto::peer_client::PeerClient<tonic::transport::Channe
         let mut answers = match answers.await {
             Ok(answers) => answers.into_inner(),
             Err(status) => {
-                tracing::debug!(code = ?status.code(), "no proposal stream");
+                tracing::debug!(code = ?status.code(), "failed to open a proposal stream");
                 return;
             }
         };
@@ -134,8 +134,8 @@ async fn run(mut client: proto::peer_client::PeerClient<tonic::transport::Channe
             }
         }
     };
-    // When either ends, the stream is gone. The outcome of every waiting send is then unknown, and its dropped sender
-    // says so.
+    // When either side ends, the stream is gone. The outcome of every pending send is then unknown, which its dropped
+    // sender signals.
     tokio::select! { () = pump => {}, () = listen => {} }
     queue.close();
 }
@@ -143,7 +143,7 @@ async fn run(mut client: proto::peer_client::PeerClient<tonic::transport::Channe
 async fn pump(queue: &mut mpsc::Receiver<Queued>, batches: &mpsc::Sender<proto::ProposeBatch>, waiting: &Waiting) {
     let mut queued = Vec::with_capacity(BATCH);
     while queue.recv_many(&mut queued, BATCH).await > 0 {
-        // Forget the sends that nobody waits for any more, because their outcome is known.
+        // Remove the sends that are no longer awaited, because their outcome is known.
         waiting.lock().retain(|_, sender| !sender.is_closed());
         let mut proposals = Vec::with_capacity(queued.len());
         let mut bytes = 0;

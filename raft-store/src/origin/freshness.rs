@@ -1,4 +1,4 @@
-//! How old this replica's knowledge is (store.md 14).
+//! Tracks how stale this replica may be (store.md 14).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -13,19 +13,19 @@ struct Success {
     wall_ms: i64,
 }
 
-/// Age counts from the sending of the last successful `ReadIndex` that this replica has applied.
+/// Tracks the replica's age, measured from the send time of the last successful `ReadIndex` that it has applied.
 pub(crate) struct Freshness {
     env: SharedEnv,
     last: Mutex<Option<Success>>,
-    /// After one time-out, issuing reads do not wait until a probe succeeds.
+    /// Set by a timeout. Issuing reads then skip waiting for a quorum until a probe succeeds.
     cut_off: AtomicBool,
-    /// The leader's process did not even take the last connection.
+    /// The leader's process did not even accept the last connection.
     leader_gone: AtomicBool,
-    /// This node was removed: nothing it knows counts any more.
+    /// This node was removed from the cluster, so its state is no longer valid.
     ended: AtomicBool,
 }
 
-/// When a `ReadIndex` was sent.
+/// The time at which a `ReadIndex` was sent.
 #[derive(Clone, Copy)]
 pub(crate) struct Sent(Success);
 
@@ -40,12 +40,12 @@ impl Freshness {
         }
     }
 
-    /// To be taken just before a `ReadIndex` is sent.
+    /// Returns the current time. Call this just before sending a `ReadIndex`.
     pub(crate) fn sending(&self) -> Sent {
         Sent(Success { boot: self.env.boot(), wall_ms: self.env.wall_ms() })
     }
 
-    /// The `ReadIndex` sent then has succeeded, and its index is applied here.
+    /// Records that the `ReadIndex` sent at that time has succeeded, and that its index is applied on this node.
     pub(crate) fn succeeded(&self, sent: Sent) {
         let mut last = self.last.lock();
         if last.is_none_or(|last| last.boot < sent.0.boot) {
@@ -55,42 +55,44 @@ impl Freshness {
         self.leader_gone.store(false, Ordering::Relaxed);
     }
 
-    /// A call to the leader found nobody there.
+    /// Records that a call to the leader could not connect.
     pub(crate) fn leader_is_gone(&self) {
         self.leader_gone.store(true, Ordering::Relaxed);
     }
 
-    /// Whether the last call to the leader found nobody there.
+    /// Returns whether the last call to the leader could not connect.
     pub(crate) fn found_no_leader(&self) -> bool {
         self.leader_gone.load(Ordering::Relaxed)
     }
 
-    /// A `ReadIndex` was not answered in time.
+    /// Records that a `ReadIndex` timed out.
     pub(crate) fn timed_out(&self) {
         self.cut_off.store(true, Ordering::Relaxed);
     }
 
-    /// Whether the last `ReadIndex` went unanswered.
+    /// Returns whether the last `ReadIndex` got no response.
     pub(crate) fn is_cut_off(&self) -> bool {
         self.cut_off.load(Ordering::Relaxed)
     }
 
-    /// The others say that this node was removed: it has no grace from here on.
+    /// Records that the other members report this node as removed. It has no grace period from then on.
     pub(crate) fn end(&self) {
         self.ended.store(true, Ordering::Relaxed);
     }
 
-    /// Whether this node was removed.
+    /// Returns whether this node was removed from the cluster.
     pub(crate) fn has_ended(&self) -> bool {
         self.ended.load(Ordering::Relaxed)
     }
 
-    /// The age, if the grace covers it. A grace of zero covers nothing, not even what was confirmed at this instant.
+    /// Returns the age if it is within the grace period. A grace period of zero covers nothing, not even a state
+    /// confirmed at this instant.
     pub(crate) fn within(&self, grace: Duration) -> Option<Duration> {
         self.age().filter(|age| !grace.is_zero() && *age <= grace)
     }
 
-    /// The larger of elapsed boot time and elapsed wall clock; `None` before the first success after a start.
+    /// Returns the age by the boot clock or the wall clock, whichever is larger. Returns `None` before the first
+    /// success after startup.
     pub(crate) fn age(&self) -> Option<Duration> {
         if self.has_ended() {
             return None;
@@ -106,7 +108,7 @@ impl Freshness {
 mod tests {
     use super::*;
 
-    /// A machine on which no time passes.
+    /// An environment in which no time passes.
     struct Still;
 
     impl crate::env::Env for Still {

@@ -1,4 +1,4 @@
-//! The store for the node's own background tasks. It works even when the node refuses all other requests.
+//! The store for the node's own background tasks. It works even when the node rejects all other requests.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use raft_store_core::{Done, Freshness, Request, StoreError};
 
 use super::Origin;
 
-/// See the module's documentation.
+/// A backend for background tasks that keeps working while the node is quarantined.
 pub(crate) struct InternalStore(pub(crate) Arc<Origin>);
 
 impl Backend for InternalStore {

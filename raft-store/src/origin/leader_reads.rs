@@ -15,10 +15,10 @@ use crate::net::HeartbeatAcks;
 /// How long the leader waits for a quorum's responses.
 const QUORUM_WAIT: Duration = Duration::from_millis(400);
 
-/// Why this node cannot confirm a read as the leader.
+/// The reason this node cannot confirm a read as the leader.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum LeaderReadError {
-    /// Raft has stopped, does not lead, or heard from no quorum.
+    /// Raft has stopped, this node is not the leader, or no quorum responded.
     #[error("{0}")]
     Raft(String),
     #[error("the leader changed during the read")]
@@ -29,7 +29,7 @@ pub(crate) enum LeaderReadError {
     ClocksUnknown,
 }
 
-/// Answers `ReadIndex` requests, this node's own and those of its followers.
+/// Serves `ReadIndex` requests from this node and its followers.
 #[derive(Clone)]
 pub(crate) struct LeaderReads {
     pub(crate) raft: Raft,
@@ -38,12 +38,12 @@ pub(crate) struct LeaderReads {
 }
 
 impl LeaderReads {
-    /// An index that covers every write acknowledged before this call, and the time with which the leader would stamp an
-    /// entry now. Returns once a quorum has acknowledged heartbeats that were sent after this call began.
+    /// Returns an index that covers every write acknowledged before this call, and the timestamp that the leader would
+    /// give an entry now. Completes once a quorum has acknowledged heartbeats that were sent after this call began.
     pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
         let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_WAIT);
-        // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends, and
-        // reads do not depend on how it pairs those with their requests (docs/adr/0056).
+        // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends,
+        // and reads must not depend on how it pairs those with their requests (docs/adr/0056).
         let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_WAIT);
         let linearizer = self.raft.get_read_linearizer(option).await;
         let linearizer = linearizer.map_err(|error| LeaderReadError::Raft(error.to_string()))?;
@@ -53,7 +53,7 @@ impl LeaderReads {
             let metrics = metrics.borrow_watched();
             (metrics.vote, Arc::clone(&metrics.membership_config))
         };
-        // The membership must be this leader's, not one that a successor has sent meanwhile.
+        // The membership must be this leader's, not one that a successor has sent in the meantime.
         if vote.leader_id != leader {
             return Err(LeaderReadError::LeaderChanged);
         }

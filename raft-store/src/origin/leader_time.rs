@@ -1,4 +1,4 @@
-//! Cluster time as a leader tells it with a `ReadIndex` (store.md 10).
+//! The cluster time that a leader returns with a `ReadIndex` (store.md 10).
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use raft_store_core::Timestamp;
 use super::stamper::Offsets;
 use crate::machine::Shared;
 
-/// Tells the time as a leader.
+/// Provides the cluster time on the leader.
 ///
-/// Only entries carry stamps. A cluster that nobody writes to, or that was down for an hour, knows from its last one and
-/// its own steady clock what time it would be, not what time it is.
+/// Only entries carry timestamps. A cluster that is idle, or was down for an hour, can only extrapolate the time from
+/// its last timestamp and its monotonic clock, which may differ from the real time.
 #[derive(Clone)]
 pub(crate) struct LeaderTime {
     node: u64,
@@ -23,8 +23,9 @@ impl LeaderTime {
         Self { node, shared, offsets }
     }
 
-    /// What this leader would stamp an entry with now; its own reading is put right by it. None while it knows no median
-    /// of the voters' clocks: its own last reading may be from before an outage.
+    /// Returns the timestamp that this leader would give an entry now, and corrects the local cluster clock to it.
+    /// Returns `None` while the median of the voters' clocks is unknown, because the last local reading may predate an
+    /// outage.
     pub(crate) fn tell(&self, voters: &[u64]) -> Option<Timestamp> {
         let clock = &self.shared.clock;
         let asked = clock.moment();

@@ -1,4 +1,4 @@
-//! Whatever depends on the time must be decided by the leader's time.
+//! Tests that every time-dependent decision uses the leader's time.
 
 use std::time::{Duration, SystemTime};
 
@@ -14,7 +14,7 @@ use crate::single_node::one_node;
 
 const HOUR_MS: u64 = 3_600_000;
 
-/// Clocks that stand still.
+/// An environment whose clocks do not advance.
 struct Standing {
     wall_ms: u64,
 }
@@ -63,8 +63,8 @@ fn wall_ms() -> u64 {
     u64::try_from(SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap()
 }
 
-/// The node's own probes correct its clock ten times a second, sometimes before the test's transaction runs; it is then
-/// repeated.
+/// The node's own probes correct its clock ten times a second, sometimes before the test's transaction runs. The test
+/// then retries.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_answer_judged_by_a_clock_that_ran_ahead_is_judged_again() {
     let (_folder, node) = one_node().await;

@@ -1,4 +1,4 @@
-//! From a closure to a committed transaction, at the node that received the request.
+//! Turns a closure into a committed transaction on the origin: the node that received the request.
 //!
 //! ```text
 //! transact ── evaluate on a local snapshot ── settle ── forward to the leader ── proposer ── Raft

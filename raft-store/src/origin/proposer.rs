@@ -1,4 +1,5 @@
-//! The leader's proposer: one task that checks, stamps and sends in order (store.md 7, 9, 21).
+//! The leader's proposer: a single task that validates, timestamps and proposes transactions in order (store.md 7, 9,
+//! 21).
 
 use openraft::async_runtime::WatchReceiver;
 use std::collections::BTreeSet;
@@ -20,26 +21,26 @@ use crate::machine::{Raft, Shared};
 use crate::proto::{self, RefusalKind};
 use crate::types::{Callback, LeaderId, Proposal};
 
-/// Proposals waiting for the proposer; more wait at their origins.
+/// Maximum number of proposals queued for the proposer. Further ones wait at their origins.
 const QUEUE: usize = 1024;
-/// Proposals stamped in one go.
+/// Maximum number of proposals timestamped in one batch.
 const BATCH: usize = 256;
-/// How long a new leader may take to apply what it has inherited before it stamps.
+/// How long a new leader waits for the entries of earlier leaders to be applied, before it assigns timestamps.
 const INHERIT: Duration = Duration::from_secs(2);
 
-/// A proposal as the leader sees it.
+/// A proposal received by the leader.
 pub(crate) struct Proposed {
     pub(crate) entry: wire::Entry,
-    /// Encoded length.
+    /// The encoded length of the entry, in bytes.
     pub(crate) bytes: usize,
     /// Whether an earlier send of this attempt may have been appended.
     pub(crate) again: bool,
-    /// The node it came from, by certificate.
+    /// The node that sent the proposal, according to its certificate.
     pub(crate) origin: u64,
     pub(crate) refusals: mpsc::Sender<ProposalRefused>,
 }
 
-/// A send that was not appended, or whose entry was discarded.
+/// The rejection of a send that was not appended, or whose entry was discarded.
 #[derive(Clone, Debug)]
 pub(crate) struct ProposalRefused {
     pub(crate) attempt: Vec<u8>,
@@ -58,7 +59,7 @@ impl ProposalRefused {
     }
 }
 
-/// A handle on the proposer's queue.
+/// A handle to the proposer's queue.
 #[derive(Clone)]
 pub(crate) struct Proposer {
     queue: mpsc::Sender<Proposed>,
@@ -66,7 +67,7 @@ pub(crate) struct Proposer {
     newer_origin: Arc<AtomicU64>,
 }
 
-/// While it lives, the proposer appends nothing.
+/// While this guard is held, the proposer appends nothing.
 pub(crate) struct Paused(Arc<AtomicBool>);
 
 impl Drop for Paused {
@@ -76,7 +77,7 @@ impl Drop for Paused {
 }
 
 impl Proposer {
-    /// Starts the task.
+    /// Starts the proposer task.
     pub(crate) fn start(
         raft: Raft,
         shared: Arc<Shared>,
@@ -104,18 +105,18 @@ impl Proposer {
         Self { queue: sender, paused, newer_origin }
     }
 
-    /// Queues a proposal; waits while the queue is full.
+    /// Queues a proposal, waiting while the queue is full.
     pub(crate) async fn submit(&self, proposed: Proposed) {
         drop(self.queue.send(proposed).await);
     }
 
-    /// The last node whose proposal was refused because it writes to a table that this version does not know. Answered
-    /// once.
+    /// Returns and clears the last node whose proposal was rejected because it writes to a table that this version does
+    /// not know.
     pub(crate) fn take_newer_origin(&self) -> Option<u64> {
         Some(self.newer_origin.swap(0, Ordering::SeqCst)).filter(|node| *node != 0)
     }
 
-    /// Refuses new proposals while the guard lives: their origins try again.
+    /// Rejects new proposals while the returned guard is held. Their origins retry them.
     pub(crate) fn pause(&self) -> Paused {
         self.paused.store(true, Ordering::SeqCst);
         Paused(Arc::clone(&self.paused))
@@ -127,19 +128,19 @@ struct Task {
     shared: Arc<Shared>,
     offsets: Arc<Offsets>,
     node: u64,
-    /// Every table this binary knows.
+    /// All tables that this binary knows.
     tables: BTreeSet<TableId>,
     room: DiskAdmission,
     /// Set while leadership is being transferred.
     paused: Arc<AtomicBool>,
-    /// See [`Proposer::take_newer_origin`]; 0: none.
+    /// See [`Proposer::take_newer_origin`]. Zero means none.
     newer_origin: Arc<AtomicU64>,
-    /// The leadership of this node whose inherited entries are all applied.
+    /// The leadership of this node for which all entries of earlier leaders have been applied.
     reign: Option<LeaderId>,
     last: Timestamp,
 }
 
-/// A proposal that may be appended.
+/// A validated and timestamped proposal that is ready to be appended.
 struct Stamped {
     bytes: Vec<u8>,
     attempt: Vec<u8>,
@@ -173,14 +174,15 @@ impl Task {
                     None => stamped.push(self.stamped(proposed)),
                 }
             }
-            // All at once, with no work between them: Raft appends and replicates together what it finds waiting.
+            // Propose them back to back, because Raft appends and replicates together all the entries that are waiting.
             for proposal in stamped {
                 self.propose(leader, proposal).await;
             }
         }
     }
 
-    /// This node's leadership, once all entries that it has inherited are applied: stamps must not fall below theirs.
+    /// Returns this node's leader ID once all entries of earlier leaders are applied, because new timestamps must not
+    /// be lower than theirs.
     async fn leadership(&mut self) -> Option<LeaderId> {
         let leader = self.raft.as_leader().ok().map(|leader| *leader.leader_id())?;
         if self.reign == Some(leader) {
@@ -199,23 +201,24 @@ impl Task {
 
     fn refuse(&self, proposed: &Proposed, kind: RefusalKind) {
         let refused = ProposalRefused { attempt: proposed.entry.attempt.clone(), kind, stamp: self.last };
-        // A full channel means an origin that reads no refusals: it will resend.
+        // A full channel means that the origin is not reading rejections. It will resend.
         drop(proposed.refusals.try_send(refused));
     }
 
-    /// Why a proposal must not be appended, if there is a reason. Of a resend only the form is checked, and that its
-    /// deadline is not too far ahead: apply decides the rest.
+    /// Returns the reason a proposal must not be appended, if there is one. A resend is only checked for being
+    /// well-formed and for a deadline that is not too far ahead; the state machine decides the rest.
     fn objection(&self, proposed: &Proposed, level: Level, voters: &[u64]) -> Option<RefusalKind> {
         let entry = &proposed.entry;
-        // Apply can't skip an entry that it does not understand: a malformed one in the log would stop every node.
+        // The state machine cannot skip an entry that it does not understand, so a malformed entry in the log would
+        // stop every node.
         let malformed = check(entry, |table| self.tables.contains(&table));
         if let Err(Malformed::Table(table)) = malformed {
-            tracing::warn!(origin = proposed.origin, %table, "this version does not know the table of a proposal");
+            tracing::warn!(origin = proposed.origin, %table, "a proposal writes to a table that this version does not know");
             self.newer_origin.store(proposed.origin, Ordering::SeqCst);
             return Some(RefusalKind::RefusalUnknownTable);
         }
         if malformed.is_err() || proposed.bytes > MAX_ENTRY_BYTES {
-            tracing::error!(origin = proposed.origin, ?malformed, "a malformed proposal was refused");
+            tracing::error!(origin = proposed.origin, ?malformed, "rejected a malformed proposal");
             return Some(RefusalKind::RefusalMalformed);
         }
         if entry.deadline_ms > self.last.0.saturating_add(MAX_DEADLINE_MS) {

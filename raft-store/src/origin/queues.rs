@@ -1,4 +1,4 @@
-//! Queues for transactions that met a conflict: those that conflicted on one key run again one after the other
+//! Queues for conflicting transactions. Transactions that conflicted on the same key are retried one at a time
 //! (docs/store.md, rule 5).
 
 use std::collections::HashMap;
@@ -7,12 +7,12 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tokio::sync::{Mutex as Turn, OwnedMutexGuard};
 
-/// Queues of this node by conflicting key.
+/// This node's queues, by conflicting key.
 #[derive(Default)]
 pub(crate) struct Queues(Mutex<HashMap<Vec<u8>, Arc<Turn<()>>>>);
 
 impl Queues {
-    /// Waits for this key's turn. The caller holds no other turn.
+    /// Waits for the lock of a key. The caller must not hold the lock of another key.
     pub(crate) async fn turn(&self, key: &[u8]) -> OwnedMutexGuard<()> {
         let turn = {
             let mut queues = self.0.lock();

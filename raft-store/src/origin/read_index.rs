@@ -1,4 +1,4 @@
-//! The shared `ReadIndex`: a reader joins only one that is sent after it arrived (store.md 13).
+//! Batches `ReadIndex` requests. A read shares only a request that is sent after the read arrived (store.md 13).
 
 use openraft::async_runtime::WatchReceiver;
 use std::error::Error as _;
@@ -21,15 +21,15 @@ use crate::metrics::StoreMetrics;
 use crate::net::{Channels, Line, Purpose};
 use crate::proto;
 
-/// How long a follower waits for the leader's answer.
+/// How long a follower waits for the leader's response.
 const CALL_WAIT: Duration = Duration::from_millis(450);
 
-/// Why there is no confirmation.
+/// The reason a read was not confirmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unconfirmed {
-    /// Nobody confirmed in time.
+    /// No confirmation arrived in time.
     Unanswered,
-    /// Too many readers wait. It says nothing about the quorum.
+    /// Too many reads are waiting. This shows nothing about the quorum.
     TooMany,
 }
 
@@ -37,7 +37,7 @@ use Unconfirmed::Unanswered;
 
 type Confirmed = Result<(u64, Sent), Unconfirmed>;
 
-/// A handle on the task that asks.
+/// A handle to the task that sends `ReadIndex` requests.
 #[derive(Clone)]
 pub(crate) struct ReadIndex {
     asks: mpsc::Sender<oneshot::Sender<Confirmed>>,
@@ -80,10 +80,11 @@ impl ReadIndex {
         Self { asks, raft, node, shared, freshness, time }
     }
 
-    /// The index that a node without any other member needs nobody to confirm.
+    /// Returns the applied index if this node is the only member, in which case no confirmation is needed.
     ///
-    /// Whatever was acknowledged was then applied here before: by this node, or by a member of the time before this
-    /// membership, whose entry comes after it in the log and is applied, too. And nobody else can commit anything.
+    /// Every acknowledged write has then already been applied here. It was acknowledged either by this node, or by a
+    /// member of an earlier membership, in which case it precedes the current membership entry, which is applied. No
+    /// other node can commit anything.
     fn alone(&self) -> Option<Revision> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -95,7 +96,7 @@ impl ReadIndex {
         counts.then(|| self.shared.applied_index())
     }
 
-    /// An index that covers everything acknowledged before this call, once it is applied here.
+    /// Returns an index that covers everything acknowledged before this call, once that index is applied on this node.
     pub(crate) async fn confirm(&self, within: Duration) -> Result<Revision, Unconfirmed> {
         let sent = self.freshness.sending();
         if let Some(index) = self.alone()
@@ -125,7 +126,7 @@ impl ReadIndex {
     }
 }
 
-/// The stream to a leader.
+/// An open `ReadIndex` stream to a leader.
 struct Kept {
     leader: u64,
     address: String,
@@ -142,7 +143,7 @@ struct Task {
     leader_reads: LeaderReads,
 }
 
-/// Asks once for all who have arrived, again and again.
+/// Repeatedly sends one request on behalf of all the reads that have arrived.
 async fn share<A: Future<Output = Result<u64, Unconfirmed>>>(
     freshness: Arc<Freshness>,
     mut asks: mpsc::Receiver<oneshot::Sender<Confirmed>>,
@@ -150,8 +151,8 @@ async fn share<A: Future<Output = Result<u64, Unconfirmed>>>(
 ) {
     let mut waiting = Vec::new();
     while asks.recv_many(&mut waiting, MAX_READERS).await > 0 {
-        // Readers in `waiting` arrived before this question is sent, so its answer counts for them. Later ones wait for
-        // the next.
+        // The reads in `waiting` arrived before this request is sent, so its response is valid for them. Later reads
+        // wait for the next request.
         let sent = freshness.sending();
         let answer = ask().await;
         let sent = if Mutant::GraceFromReceipt.lives() { freshness.sending() } else { sent };
@@ -168,7 +169,7 @@ async fn share<A: Future<Output = Result<u64, Unconfirmed>>>(
 }
 
 impl Task {
-    /// Asks the leader, on the stream of the call before while that lives.
+    /// Calls the leader, reusing the previous call's stream while it is open.
     async fn call(&self, leader: u64, address: &str) -> Result<proto::ReadIndexResponse, tonic::Status> {
         let kept = self.line.lock().take().filter(|kept| kept.leader == leader && kept.address == address);
         if let Some(Kept { line, address, .. }) = kept
@@ -194,7 +195,7 @@ impl Task {
             (leader, node)
         };
         let Ok(leader) = leader else {
-            // Not to spin while there is no leader.
+            // Avoids spinning while there is no leader.
             tokio::time::sleep(Duration::from_millis(10)).await;
             return Err(Unanswered);
         };
@@ -206,7 +207,7 @@ impl Task {
             return answer.map(|(index, _)| index).map_err(|_| Unanswered);
         }
         let Ok(Some(peer)) = address else {
-            // A leader that is no member as seen here: this node has not caught up, or was removed.
+            // The leader is not in this node's membership: this node has not caught up, or was removed.
             tokio::time::sleep(Duration::from_millis(10)).await;
             return Err(Unanswered);
         };
@@ -216,7 +217,7 @@ impl Task {
                 self.shared.clock.put_right(Timestamp(answer.clock_ms), asked);
                 return Ok(answer.index);
             }
-            // The transport's own error, not a word from the leader: its process is not there.
+            // A transport error rather than a response from the leader: its process is gone.
             Ok(Err(status)) if status.code() == tonic::Code::Unavailable && status.source().is_some() => {
                 self.freshness.leader_is_gone();
             }
@@ -234,11 +235,11 @@ mod tests {
 
     type Ask = oneshot::Sender<Result<u64, Unconfirmed>>;
 
-    /// Readers of a node where so many may wait.
+    /// The reads of a node with a limited queue.
     struct Readers(mpsc::Sender<oneshot::Sender<Confirmed>>);
 
     impl Readers {
-        /// With every question that the task asks, to be answered.
+        /// Also returns a receiver of the task's requests, which the test responds to.
         fn new(most: usize) -> (Self, mpsc::UnboundedReceiver<Ask>) {
             let freshness = Arc::new(Freshness::new(SharedEnv::system()));
             let (asks, receiver) = mpsc::channel(most);
@@ -290,7 +291,7 @@ mod tests {
             for late in late {
                 assert_eq!(late.await.unwrap().unwrap().0, 9, "of {number}");
             }
-            // Without readers the task ends, and with it what it could have asked.
+            // Without readers the task ends, so no further request can arrive.
             drop(readers);
             assert!(sendings.recv().await.is_none(), "one for {number}");
         }

@@ -17,34 +17,34 @@ use crate::machine::{Raft, Shared};
 use crate::proto::RefusalKind;
 use crate::types::Vote;
 
-/// An attempt without outcome is sent again after this long: a stream may have broken unnoticed.
+/// An attempt without an outcome is resent after this interval, because a stream may have broken unnoticed.
 const RESEND: Duration = Duration::from_secs(1);
-/// For so long after an attempt's deadline, in cluster time, every replica still remembers its outcome. Well below
-/// [`OUTCOME_RETENTION_MS`], because the attempt itself takes time.
+/// For this long after an attempt's deadline, in cluster time, every replica still retains its outcome. It is well
+/// below [`OUTCOME_RETENTION_MS`], because the attempt itself takes time.
 const REMEMBERED_MS: u64 = OUTCOME_RETENTION_MS / 3;
-/// Pause between a refusal and the next send.
+/// Delay between a rejection and the next send.
 const PAUSE: Duration = Duration::from_millis(15);
 
-/// How an attempt ended.
+/// The final result of an attempt.
 pub(super) enum Settled {
     /// The attempt was applied, with this result.
     Outcome(Applied),
-    /// No send of it was appended; nothing happened.
+    /// The attempt was rejected and none of its sends was appended, so it had no effect.
     Refused(RefusalKind, Timestamp),
-    /// Time ran out before any send may have been appended; nothing happened.
+    /// The deadline passed before any send could have been appended, so the attempt had no effect.
     NotSent,
-    /// Time ran out while a send may have been appended.
+    /// The deadline passed, and a send may have been appended.
     Unknown,
 }
 
-/// The dependencies of settling.
+/// Sends attempts to the leader and waits for their outcomes.
 pub(super) struct Settler<S = Forwarder> {
     pub(super) raft: Raft,
     pub(super) shared: Arc<Shared>,
     pub(super) forwarder: S,
 }
 
-/// Removes the attempt's waiter when its outcome is known or the attempt is given up.
+/// Removes the attempt's waiter when its outcome is known or the attempt is abandoned.
 struct Registered<'a> {
     shared: &'a Shared,
     attempt: AttemptId,
@@ -57,7 +57,7 @@ impl Drop for Registered<'_> {
 }
 
 impl<S: Sends> Settler<S> {
-    /// Sends the entry until its outcome is known or `deadline` has passed. The bytes never change.
+    /// Sends the entry until its outcome is known or `deadline` has passed. Every send carries the same bytes.
     pub(super) async fn settle(&self, entry: &wire::Entry, attempt: AttemptId, deadline: Instant) -> Settled {
         let mut outcome = self.shared.waiters.register(attempt);
         let _registered = Registered { shared: &self.shared, attempt };
@@ -71,7 +71,7 @@ impl<S: Sends> Settler<S> {
                 return give_up(&mut outcome, entry, in_doubt);
             }
             let send = Attempt { id: attempt.0.to_vec(), bytes: Arc::clone(&bytes), again: in_doubt };
-            // A send that still waits for a place in the queue at the deadline was certainly not sent.
+            // A send that is still waiting for room in the queue at the deadline was certainly not sent.
             let Ok(refusal) = timeout_at(deadline, self.forwarder.send(leader, &address, send)).await else {
                 return give_up(&mut outcome, entry, in_doubt);
             };
@@ -118,7 +118,7 @@ impl<S: Sends> Settler<S> {
         }
     }
 
-    /// The leader and its address.
+    /// Waits until a leader is known, and returns its ID and address.
     async fn leader(&self, deadline: Instant) -> Option<(u64, String)> {
         let mut metrics = self.raft.server_metrics();
         loop {
@@ -134,10 +134,11 @@ impl<S: Sends> Settler<S> {
         }
     }
 
-    /// Completes when another node leads. It watches the vote, because a follower's metrics change with every append and heartbeat.
+    /// Completes when another node becomes the leader. It watches the vote, because a follower's metrics change with
+    /// every append and heartbeat.
     async fn replacement_of(&self, leader: u64) {
         let mut votes = self.raft.watch_vote_progress();
-        // Until the vote for `leader` is flushed, this is still that of its predecessor.
+        // Until the vote for `leader` is synced, this is still the vote for its predecessor.
         let flushed = votes.get();
         if self.raft.server_metrics().borrow_watched().current_leader.is_some_and(|now| now != leader) {
             return;
@@ -159,25 +160,26 @@ impl<S: Sends> Settler<S> {
 }
 
 enum Answer {
-    /// This send was refused, or its entry discarded.
+    /// This send was rejected, or its entry was discarded.
     Refused(ProposalRefused),
     /// The stream broke.
     Lost,
-    /// Another node leads now.
+    /// Another node is now the leader.
     LeaderChanged,
-    /// No answer came in time.
+    /// No response arrived in time.
     Silent,
 }
 
-/// Whether the refusal means that this send was not appended. The refusal of a newer leader may have an unknown
-/// meaning.
+/// Returns whether a rejection proves that this send was not appended. A leader running a newer version may send a
+/// rejection whose meaning is unknown.
 const fn definite(kind: RefusalKind) -> bool {
     !matches!(kind, RefusalKind::RefusalDiscarded | RefusalKind::RefusalUnknown)
 }
 
-/// The result of an attempt, from what apply reported. If it may have been sent twice, a negative verdict may belong to
-/// the second entry while the first took effect: if cluster time has leapt ahead meanwhile, the first outcome may be
-/// forgotten, and this replica may have missed it by installing a snapshot. The outcome is then unknown.
+/// Derives an attempt's result from the state machine's verdict. If the attempt may have been sent twice, a negative
+/// verdict may belong to the second entry while the first took effect: if cluster time has jumped ahead in the
+/// meantime, the first outcome may no longer be retained, and this replica may have missed it by installing a snapshot.
+/// The outcome is then unknown.
 fn believed(applied: Applied, entry: &wire::Entry, in_doubt: bool) -> Settled {
     let forgotten = applied.stamp.0 > entry.deadline_ms.saturating_add(REMEMBERED_MS);
     let against = applied.verdict != Verdict::Committed && !applied.duplicate;

@@ -1,4 +1,4 @@
-//! Which result an attempt must have, depending on what happens to its sends.
+//! Tests an attempt's result for each combination of events that its sends can meet.
 
 use std::collections::VecDeque;
 
@@ -10,21 +10,21 @@ use super::*;
 use crate::node::Node;
 use crate::single_node::one_node;
 
-/// What happens to one send.
+/// The scripted behaviour of one send.
 #[derive(Clone, Copy)]
 enum Fate {
     Refused(RefusalKind),
     /// The stream breaks.
     Lost,
-    /// It never gets past the queue.
+    /// The send never gets past the queue.
     Stuck,
-    /// It was appended. The outcome comes from apply alone.
+    /// The send is appended. The outcome comes only from the state machine.
     Applied,
-    /// It was appended, and found late at this cluster time.
+    /// The send is appended, and found to be late at this cluster time.
     Late(u64),
 }
 
-/// Sends whose fates follow a script; the last fate repeats.
+/// A sender that follows a script of behaviours. The last behaviour repeats.
 struct Script {
     shared: Arc<Shared>,
     fates: Mutex<VecDeque<Fate>>,
@@ -84,7 +84,7 @@ impl World {
         Self { _folder: folder, node }
     }
 
-    /// How an attempt with these fates ends, and which of its sends were marked as repeated.
+    /// Submits an attempt with these behaviours, and returns its result and which of its sends were marked as resends.
     async fn settle(&self, fates: &[Fate]) -> (Settled, Vec<bool>) {
         let shared = Arc::clone(&self.node.cluster.shared);
         let fates = Mutex::new(fates.iter().copied().collect());
@@ -115,7 +115,7 @@ async fn refused_means_that_no_send_was_appended() {
     let (settled, _) = world.settle(&[Fate::Stuck]).await;
     assert!(matches!(settled, Settled::NotSent));
 
-    // If the outcome of one send is unknown, so is the attempt's, even if the next send is refused.
+    // If the outcome of one send is unknown, so is the attempt's, even if the next send is rejected.
     for doubtful in [Fate::Lost, Fate::Refused(RefusalDiscarded), Fate::Refused(RefusalUnknown)] {
         for next in [RefusalLate, RefusalFull, RefusalNotLeader] {
             let (settled, again) = world.settle(&[doubtful, Fate::Refused(next)]).await;

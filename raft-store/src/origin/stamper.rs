@@ -1,4 +1,4 @@
-//! The leader's stamps (store.md 9).
+//! Computes the leader's timestamps from the voters' clocks (store.md 9).
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,10 +8,10 @@ use raft_store_core::Timestamp;
 
 use crate::env::SharedEnv;
 
-/// How long an offset counts.
+/// How long a measured offset stays valid.
 const FRESH: Duration = Duration::from_secs(10);
 
-/// Wall clock minus this node's boot clock, of every voter that was heard.
+/// For each voter that has responded, its wall clock minus this node's boot clock.
 pub(crate) struct Offsets {
     env: SharedEnv,
     heard: Mutex<Heard>,
@@ -20,7 +20,7 @@ pub(crate) struct Offsets {
 #[derive(Default)]
 struct Heard {
     by_node: BTreeMap<u64, (i64, Duration)>,
-    /// The last median taken from a majority.
+    /// The last median that was computed from a majority.
     median: Option<i64>,
 }
 
@@ -33,14 +33,15 @@ impl Offsets {
         Self { env, heard: Mutex::default() }
     }
 
-    /// Takes in a peer's wall clock, read half a round trip ago.
+    /// Records a peer's wall clock, which was read half a round trip ago.
     pub(crate) fn heard(&self, node: u64, wall_ms: i64, round_trip: Duration) {
         let now = self.env.boot();
         let offset = wall_ms.saturating_add(ms(round_trip / 2)).saturating_sub(ms(now));
         self.heard.lock().by_node.insert(node, (offset, now));
     }
 
-    /// The lower median over the voters, from a majority heard in the last ten seconds; else the last one.
+    /// Returns the lower median of the voters' offsets, if a majority has responded in the last ten seconds. Otherwise
+    /// returns the last median.
     pub(crate) fn median(&self, own: u64, voters: &[u64]) -> Option<i64> {
         let now = self.env.boot();
         let mut heard = self.heard.lock();
@@ -59,20 +60,21 @@ impl Offsets {
         heard.median
     }
 
-    /// How far this node's wall clock is off the median, ms.
+    /// Returns the offset of this node's wall clock from the median, in ms.
     pub(crate) fn skew_ms(&self, own: u64, voters: &[u64]) -> Option<i64> {
         let median = self.median(own, voters)?;
         let own = self.env.wall_ms().saturating_sub(ms(self.env.boot()));
         Some(own.saturating_sub(median))
     }
 
-    /// How far the median is behind `time`, ms: so long a leader's time stands still there.
+    /// Returns how far the median is behind `time`, in ms. A leader's time is held at `time` for that long.
     pub(crate) fn behind_ms(&self, own: u64, voters: &[u64], time: Timestamp) -> Option<u64> {
         let now = ms(self.env.boot()).saturating_add(self.median(own, voters)?);
         Some(time.0.saturating_sub(u64::try_from(now).unwrap_or_default()))
     }
 
-    /// The next stamp: never below the last one; none when no median is known, and then the last one is to be repeated.
+    /// Returns the next timestamp, which is never lower than the last one. Returns `None` if no median is known; the
+    /// caller then repeats the last timestamp.
     pub(crate) fn stamp(&self, own: u64, voters: &[u64], last: Timestamp) -> Option<Timestamp> {
         let now = ms(self.env.boot()).saturating_add(self.median(own, voters)?);
         Some(last.max(Timestamp(u64::try_from(now).unwrap_or_default())))

@@ -1,4 +1,4 @@
-//! Makes a new cluster of the survivor, by one write.
+//! Turns the surviving node into a new cluster with one atomic write.
 
 use openraft::EntryPayload;
 use raft_store_core::apply::decode;
@@ -14,12 +14,12 @@ use crate::node::Options;
 use crate::trust::{RecoveryBundle, cluster_record, earlier_keys, keyring};
 use crate::types::Entry;
 
-/// Applies every entry that the log holds, whether it was known to be committed or not. A client may have been told
-/// that its write succeeded, so it must be kept; a write that nobody was told of may be kept as well.
+/// Applies every entry in the log, whether or not it was known to be committed. A client may have been told that its
+/// write succeeded, so that write must be kept; a write that was never acknowledged may be kept as well.
 fn adopt(tail: &[Entry], new: &mut NewCluster<'_>) -> Result<(), RecoverError> {
     for entry in tail {
         let index = entry.log_id.index;
-        // Bytes that are no entry take no effect, as on a running node.
+        // An entry that cannot be decoded has no effect, as on a running node.
         let decoded = match &entry.payload {
             EntryPayload::Normal(proposal) => decode(&proposal.0),
             _ => None,
@@ -35,14 +35,14 @@ fn adopt(tail: &[Entry], new: &mut NewCluster<'_>) -> Result<(), RecoverError> {
     Ok(())
 }
 
-/// Makes a new cluster of this one survivor. `confirmed` is the old cluster's id, as the operator typed it. Returns
-/// what was found, and the new cluster's recovery bundle.
+/// Turns this surviving node into a new single-node cluster. `confirmed` is the old cluster's ID as the operator
+/// entered it. Returns the survey of the survivor, and the new cluster's recovery bundle.
 ///
-/// After a crash before the one write, the folder is still the old member's. After a later crash it is the new one's,
-/// and the next start, or another call of this function, does the rest.
+/// After a crash before the atomic write, the data directory still belongs to the old member. After a later crash it
+/// belongs to the new one, and the next start, or another call of this function, completes the recovery.
 ///
 /// # Errors
-/// See [`RecoverError`]. The folder is still the old member's then.
+/// See [`RecoverError`]. The data directory then still belongs to the old member.
 pub async fn recover(
     options: Options,
     confirmed: &str,
@@ -55,7 +55,7 @@ pub async fn recover(
     let made = made?;
     // The new cluster exists from here on, so its bundle must reach the operator even if this fails.
     if let Err(error) = settle::finish_interrupted(&options) {
-        tracing::error!(%error, "the new cluster's files are not in place yet; the node's next start puts them there");
+        tracing::error!(%error, "failed to move the new cluster's files into place; the node's next start does that");
     }
     tracing::warn!(from = %made.0.cluster, to = %made.1.cluster, node = made.0.node, "recovered from a lost quorum");
     Ok(made)
@@ -105,7 +105,7 @@ async fn force_new_cluster(
     let earlier = earlier_keys::all(&new.view()?)?;
     let term = held.vote.map_or(0, |vote| vote.leader_id.term).max(held.last.leader_id.term) + 1;
     let begun = new.end(anew.id, term)?;
-    // The one write: state, log, vote and owner change together.
+    // The atomic write: state, log, vote and owner change together.
     held.database.begin_new_log(&kv, begun.state, &begun.meta)?;
     let created = Timestamp(u64::try_from(held.env.wall_ms()).unwrap_or_default());
     let cluster_key = (*cluster_key).clone();

@@ -1,10 +1,10 @@
-//! Recovery from a lost quorum (store.md 12): one survivor becomes a cluster of one, under a new cluster id.
+//! Recovery from a lost quorum (store.md 12): one surviving node becomes a single-node cluster with a new cluster ID.
 //!
-//! The node must be stopped: the command works on its data folder. Nothing is repaired in place. The survivor's state,
-//! with every entry that its log holds, begins a new log above incarnation × 2⁴⁴, so that revisions of the old and the new
-//! cluster never overlap. Raft's records, the state and the owner change together, by one synced write. Before it the
-//! folder is the old member's, after it the new one's; the files beside the database are then changed to match
-//! (`settle`).
+//! The node must be stopped, because the command works on its data directory. Nothing is repaired in place. The
+//! survivor's state, with every entry in its log applied, starts a new log above incarnation × 2⁴⁴, so that revisions
+//! of the old and the new cluster never overlap. Raft's metadata, the state and the owner change together in one synced
+//! write. Before that write the directory belongs to the old member, and after it to the new one; the files next to the
+//! database are then updated to match.
 
 mod force_new_cluster;
 mod new_cluster;
@@ -23,7 +23,7 @@ pub use force_new_cluster::recover;
 
 use crate::node::{Options, StartError};
 
-/// Ends what a crash interrupted: a recovery, or a restore. The folder is held by the caller.
+/// Completes a recovery or restore that a crash interrupted. The caller must hold the data directory's lock.
 ///
 /// # Errors
 /// When the files cannot be read or written.
@@ -32,53 +32,53 @@ pub(crate) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
     settle::finish_interrupted(options)
 }
 
-/// Revisions of incarnation n lie between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
+/// The revisions of incarnation n are between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
 pub(crate) const INCARNATION_BITS: u32 = 44;
 
-/// The first log index of a cluster that is restored or recovered at this time. Two attempts that don't know of each other choose the
-/// same incarnation, so the index also grows with the clock, faster than a log does (ADR 0058).
+/// Returns the first log index of a cluster that is restored or recovered at the given time. Two independent attempts
+/// choose the same incarnation, so the index also grows with the clock, faster than a log does (ADR 0058).
 fn first_index(incarnation: u64, wall_ms: i64) -> u64 {
     /// 2026-01-01.
     const EPOCH_MS: u64 = 1_767_225_600_000;
     const INDEXES_PER_MS: u64 = 4;
-    /// Half of an incarnation remains for its log, whatever the clock says.
+    /// Half of an incarnation's range remains for its log, regardless of the clock.
     const MAX_OFFSET: u64 = 1 << (INCARNATION_BITS - 1);
     let elapsed_ms = u64::try_from(wall_ms).unwrap_or_default().saturating_sub(EPOCH_MS);
     (incarnation << INCARNATION_BITS) + elapsed_ms.saturating_mul(INDEXES_PER_MS).min(MAX_OFFSET)
 }
 
-/// A change that the domain makes to the new cluster before any request is served. Each step is a transaction of its
-/// own.
+/// A change that the domain makes to the new cluster before any request is served. Each step is a separate transaction.
 pub type Step<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a>;
 
 /// Determines the domain's steps from the survivor's state.
 pub type Steps<'a> = &'a dyn Fn(&View<'_>) -> Result<Vec<Step<'a>>, Abort>;
 
-/// Why a survivor was not made a new cluster. For the state of the folder then, see [`recover`].
+/// The reason a survivor could not be turned into a new cluster. See [`recover`] for the resulting state of the data
+/// directory.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
-    /// The folder cannot be opened as a member's.
+    /// The data directory cannot be opened as a member's.
     #[error(transparent)]
     Start(#[from] StartError),
-    /// A quorum of voters answers, so nothing is lost.
+    /// A quorum of voters is reachable, so nothing has been lost.
     #[error(
-        "{answering} of {voters} voters are there, this one included: that is a quorum. Start this node instead; \
-         nothing is lost then"
+        "{answering} of {voters} voters are reachable, including this one: that is a quorum. Start this node \
+         instead, and nothing is lost"
     )]
     Quorum {
-        /// Voters that answer, this one included.
+        /// The number of reachable voters, including this one.
         answering: usize,
-        /// All of them.
+        /// The total number of voters.
         voters: usize,
     },
-    /// What was typed is not this cluster's id.
-    #[error("{0:?} is not this cluster's id")]
+    /// The confirmation that was entered is not this cluster's ID.
+    #[error("{0:?} is not this cluster's ID")]
     NotConfirmed(String),
-    /// Without the cluster key the new authority can't be sealed, nor anything served.
-    #[error("this node has no cluster key, or a wrong one: put the one from the recovery bundle into its place")]
+    /// Without the cluster key, the new CA's key cannot be sealed and no request can be served.
+    #[error("this node has no cluster key, or the wrong one: replace it with the key from the recovery bundle")]
     Sealed,
     /// The state or the log cannot be read.
-    #[error("the survivor's state: {0}")]
+    #[error("cannot use the surviving node's state: {0}")]
     State(String),
 }
 

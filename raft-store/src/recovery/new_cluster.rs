@@ -1,4 +1,5 @@
-//! A state that becomes another cluster's: its last steps, and the records with which its own log begins.
+//! Converts an existing state into that of a new cluster: runs the final steps and builds the metadata with which the
+//! new log starts.
 
 use openraft::vote::RaftLeaderId;
 use prost::Message;
@@ -16,7 +17,7 @@ use crate::proto;
 use crate::trust::{ClusterCa, ClusterId, KeyringSealer, NodeIdentity, NodeKey, PeerIdentity, ca};
 use crate::types::{LeaderId, LogId, StoredMembership, Vote};
 
-/// How far ahead of the last stamp the steps' deadlines lie; they are applied at once.
+/// How far a step's deadline is ahead of its timestamp. Steps are applied immediately.
 const DEADLINE_MS: u64 = 10_000;
 
 pub(super) fn state(error: impl std::fmt::Display) -> RecoverError {
@@ -32,7 +33,7 @@ pub(super) struct Founder<'a> {
     pub(super) node: u64,
 }
 
-/// The state of the new cluster, while it is being built.
+/// Builds the state of the new cluster.
 pub(super) struct NewCluster<'a> {
     pub(super) founder: Founder<'a>,
     pub(super) tail: Tail<'a>,
@@ -41,10 +42,10 @@ pub(super) struct NewCluster<'a> {
     pub(super) next: u64,
 }
 
-/// The changes that make the state and its log the new cluster's.
+/// The writes that hand the state and its log over to the new cluster.
 pub(super) struct Begun {
     pub(super) state: Batch,
-    /// Records beside the log; `None`: removed.
+    /// The metadata records stored next to the log. `None` deletes the record.
     pub(super) meta: [(&'static str, Option<Vec<u8>>); 4],
 }
 
@@ -83,11 +84,11 @@ impl<'a> NewCluster<'a> {
                 self.next += 1;
                 Ok(())
             }
-            other => Err(state(format_args!("a step of the recovery was not applied: {other:?}"))),
+            other => Err(state(format_args!("a recovery step was not applied: {other:?}"))),
         }
     }
 
-    /// Ends the building. `term` must be above every term of the old log.
+    /// Finishes the new cluster and returns its writes. `term` must be higher than every term of the old log.
     pub(super) fn end(mut self, cluster: ClusterId, term: u64) -> Result<Begun, RecoverError> {
         let Founder { options, node, .. } = self.founder;
         let leader = LeaderId::new(term, node);
@@ -105,7 +106,7 @@ impl<'a> NewCluster<'a> {
         let meta = [
             ("vote", Some(vote.encode_to_vec())),
             ("purged", Some(log_id_to(&last).encode_to_vec())),
-            // Versions up to 0.2 stored it.
+            // Versions up to 0.2 stored this record.
             ("committed", None),
             ("owner", Some(node::owner(node, cluster))),
         ];
@@ -113,7 +114,7 @@ impl<'a> NewCluster<'a> {
     }
 }
 
-/// The new cluster's id and authority, and its first node's identity in it.
+/// The new cluster's ID and CA, and the identity of its first node.
 pub(super) struct Anew {
     pub(super) id: ClusterId,
     pub(super) authority: ClusterCa,

@@ -1,4 +1,4 @@
-//! A state that is built again from copies: records first, then the log that followed them.
+//! Rebuilds a state from a backup: first the records, then the log entries that followed them.
 
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -19,17 +19,17 @@ use crate::proto;
 use crate::trust::{ClusterKey, KeyringSealer};
 use crate::types::Entry;
 
-/// Entries written in one batch at most.
+/// Maximum number of entries written in one batch.
 const BATCH: usize = 256;
 
-/// Where a replay of the log ends.
+/// The point at which a log replay stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Until {
-    /// Where the log ends.
+    /// At the end of the log.
     End,
-    /// After this entry.
+    /// After the entry with this index.
     Index(u64),
-    /// Before the first transaction that is later than this, cluster time in ms.
+    /// Before the first transaction that is later than this cluster time, in ms.
     Time(u64),
 }
 
@@ -49,7 +49,7 @@ struct OpenRun {
     last: Vec<u8>,
 }
 
-/// Takes the records of a copy, in their order.
+/// Loads the records of a backed-up state, in key order.
 pub struct Loading {
     env: SharedEnv,
     folder: PathBuf,
@@ -67,10 +67,10 @@ impl Loading {
         self.folder.join(format!("run-{section}"))
     }
 
-    /// Takes a piece of a section, see [`crate::backup::Piece`].
+    /// Loads one piece of a section; see [`crate::backup::Piece`].
     ///
     /// # Errors
-    /// When it is malformed or out of order, or the disk fails.
+    /// When the piece is malformed or out of order, or the disk fails.
     pub fn take(&mut self, section: &str, plain: &mut dyn Read) -> Result<(), RestoreError> {
         if !["state", "outcomes"].contains(&section) {
             return Err(RestoreError::Content(format!(
@@ -84,7 +84,7 @@ impl Loading {
         }
         let Some(open) = &mut self.open else { return Ok(()) };
         while let Some(key) = plain::next(plain)? {
-            let value = plain::next(plain)?.ok_or_else(|| malformed("copy: a key without its value"))?;
+            let value = plain::next(plain)?.ok_or_else(|| malformed("backup: a key has no value"))?;
             if !open.last.is_empty() && key <= open.last {
                 return Err(RestoreError::Content("its records are out of order".to_owned()));
             }
@@ -98,10 +98,10 @@ impl Loading {
         self.open.take().map_or(Ok(()), |mut open| open.writer.finish())
     }
 
-    /// The state, once every piece was taken.
+    /// Returns the state, after all pieces have been loaded.
     ///
     /// # Errors
-    /// When there is no state in it, or one of a newer version, or the disk fails.
+    /// When the backup contains no state or one from a newer version, or the disk fails.
     pub fn finish(mut self) -> Result<Rebuild, RestoreError> {
         self.close()?;
         let generation = self.database.generation.load_full();
@@ -116,7 +116,7 @@ impl Loading {
     }
 }
 
-/// A state outside of any cluster.
+/// A state rebuilt from a backup, which does not belong to any cluster yet.
 pub struct Rebuild {
     pub(super) env: SharedEnv,
     pub(super) folder: PathBuf,
@@ -129,7 +129,7 @@ impl Rebuild {
     fn over(env: SharedEnv, folder: PathBuf, database: Database) -> Result<Self, RestoreError> {
         let progress = load_progress(&StateView::open(&database)?)?;
         if progress.log_id.is_none() {
-            return Err(RestoreError::Content("it holds no state".to_owned()));
+            return Err(RestoreError::Content("it contains no state".to_owned()));
         }
         let (found, known) = (progress.position.level.0, Level::SUPPORTED.0);
         if found > known {
@@ -140,14 +140,14 @@ impl Rebuild {
         Ok(Self { env, folder, database: Arc::new(database), progress, sealer })
     }
 
-    /// The last entry that it holds, and the cluster time then.
+    /// Returns the last applied index and the cluster time at that entry.
     #[must_use]
     pub const fn position(&self) -> (Revision, Timestamp) {
         (self.progress.position.applied, self.progress.position.clock)
     }
 
-    /// Applies entries of a copy of the log, see [`crate::backup::LogCopy`]. Those that it holds already are left out.
-    /// Says whether the end that was asked for is reached.
+    /// Applies entries from a copy of the log (see [`crate::backup::LogCopy`]), skipping those that are already
+    /// applied. Returns whether the replay limit has been reached.
     ///
     /// # Errors
     /// When entries are missing or malformed, or the disk fails.
@@ -198,7 +198,7 @@ impl Rebuild {
         Ok(())
     }
 
-    /// A second state that begins as this one. Shares its files on disk.
+    /// Creates a second state that starts as a copy of this one. The two share their files on disk.
     ///
     /// # Errors
     /// When the disk fails.
@@ -214,10 +214,10 @@ impl Rebuild {
         Ok(branch)
     }
 
-    /// Opens its sealed fields with whichever of these keys is the right one.
+    /// Unseals the state with whichever of the given keys matches.
     ///
     /// # Errors
-    /// When none is.
+    /// When none of the keys matches.
     pub fn unseal(&self, keys: &[ClusterKey]) -> Result<(), RestoreError> {
         let kv = StateView::open(&self.database)?;
         let view = View::open(&kv, &*self.sealer, Timestamp(0))?;
@@ -228,20 +228,20 @@ impl Rebuild {
                 Err(error) => drop(why.get_or_insert(error)),
             }
         }
-        Err(RestoreError::Key(why.map_or_else(|| "there is none".to_owned(), |error| error.to_string())))
+        Err(RestoreError::Key(why.map_or_else(|| "no cluster key was given".to_owned(), |error| error.to_string())))
     }
 
-    /// Reads it.
+    /// Runs a closure on a view of the state.
     ///
     /// # Errors
-    /// When that fails.
+    /// When the state cannot be read, or the closure fails.
     pub fn view<A>(&self, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> Result<A, RestoreError> {
         let kv = StateView::open(&self.database)?;
         let view = View::open(&kv, &*self.sealer, self.progress.position.clock)?;
         Ok(f(&view)?)
     }
 
-    /// SHA-256 over all of it, as replicas compare it. Reads everything.
+    /// Computes the SHA-256 digest of the state, in the same way as replicas do to compare it. Reads the whole state.
     ///
     /// # Errors
     /// When the disk fails.

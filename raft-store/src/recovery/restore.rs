@@ -1,7 +1,8 @@
-//! Restore from a backup: the state of a copy begins a new cluster, with this machine as its first node.
+//! Restores from a backup: the backed-up state starts a new cluster, with this machine as its first node.
 //!
-//! Everything is built in a folder within the data folder. Once it is complete and marked so, what was in the data folder
-//! is moved aside within it, and the new files take its place; after a crash the node's next start goes on with that.
+//! Everything is built in a subdirectory of the data directory. Once it is complete and marked as such, the old
+//! contents of the data directory are moved into another subdirectory, and the new files take their place. After a
+//! crash, the node's next start completes that move.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,44 +22,44 @@ use crate::machine::load_progress;
 use crate::node::{self, Options, StartError};
 use crate::trust::{ClusterKey, RecoveryBundle, cluster_record, earlier_keys, keyring};
 
-/// The folder within the data folder in which it is built.
+/// The subdirectory of the data directory in which the restore is built.
 const FOLDER: &str = "restore";
-/// The new member's folder in that.
+/// The new member's directory within the work directory.
 const POINT: &str = "point";
-/// Says that the new member is complete, and where the old files go.
+/// A marker file showing that the new member is complete. It names the directory for the old files.
 const READY: &str = "ready";
-/// Says that the old files are aside.
+/// A marker file showing that the old files have been moved aside.
 const PLACING: &str = "placing";
-/// Steps that are written at once.
+/// Number of steps written in one batch.
 const STEPS: usize = 256;
-/// Incarnations that a restore skips at most. The domain records all of them in one transaction, and a stray file with an absurd
-/// index must not prevent a restore.
+/// Maximum number of incarnations that a restore skips. The domain records all of them in one transaction, and a stray
+/// file with an absurd index must not prevent a restore.
 const MAX_SKIPPED_INCARNATIONS: u64 = 256;
 
-/// Why nothing was restored.
+/// The reason a restore failed.
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {
-    /// The data folder cannot be used.
+    /// The data directory cannot be used.
     #[error(transparent)]
     Start(#[from] StartError),
-    /// The disk.
+    /// A disk operation failed.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// The copy is not what it should be.
-    #[error("the backup's content: {0}")]
+    /// The backup's content is invalid.
+    #[error("invalid backup: {0}")]
     Content(String),
     /// Log entries are missing.
-    #[error("the log after entry {after} is missing; it goes on at {next}")]
+    #[error("the log after entry {after} is missing; it resumes at entry {next}")]
     Gap {
-        /// The last entry before it.
+        /// The last entry before the gap.
         after: u64,
-        /// The first entry after it.
+        /// The first entry after the gap.
         next: u64,
     },
-    /// No cluster key at hand opens the state.
+    /// None of the available cluster keys opens the state.
     #[error("the recovery bundle does not open this state: {0}")]
     Key(String),
-    /// The new cluster could not be made.
+    /// The new cluster could not be created.
     #[error(transparent)]
     Recover(#[from] RecoverError),
 }
@@ -69,7 +70,8 @@ impl From<Abort> for RestoreError {
     }
 }
 
-/// A data folder in which a state is being restored. Dropped without [`Self::finish`], it leaves the folder as it was.
+/// A restore in progress in a data directory. If it is dropped without [`Self::finish`], the directory is left
+/// unchanged.
 pub struct Restoring {
     env: SharedEnv,
     options: Options,
@@ -79,30 +81,30 @@ pub struct Restoring {
     _lock: DataLock,
 }
 
-/// Which of the two states of a restore.
+/// Selects one of the two states that a restore builds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateOf {
-    /// That of the moment, which goes on living.
+    /// The state at the restore point, which the new cluster continues from.
     Point,
-    /// The last one known of the old cluster.
+    /// The last known state of the old cluster.
     Last,
 }
 
-/// The new cluster.
+/// The result of a completed restore.
 pub struct Restored {
-    /// Its recovery bundle, which opens the backups of the old cluster as well.
+    /// The new cluster's recovery bundle, which also opens the backups of the old cluster.
     pub bundle: RecoveryBundle,
-    /// The node's id.
+    /// The ID of the new cluster's first node.
     pub node: u64,
-    /// Where the files went that were in the data folder.
+    /// The directory to which the previous contents of the data directory were moved.
     pub aside: Option<PathBuf>,
 }
 
 impl Restoring {
-    /// Takes the data folder, which no process may use.
+    /// Starts a restore by locking the data directory.
     ///
     /// # Errors
-    /// When one does, or the disk fails.
+    /// When another process is using the directory, or the disk fails.
     pub fn begin(options: Options) -> Result<Self, RestoreError> {
         let lock = node::take(&options.data_dir)?;
         finish_interrupted(&options)?;
@@ -119,20 +121,21 @@ impl Restoring {
         Ok(restoring)
     }
 
-    /// Notes log indexes of other clusters, which earlier restores of the same backups may have created. A higher incarnation
-    /// rejects their tokens even if a clock is wrong. Clusters in the data directory are noted already.
+    /// Records log indexes of other clusters, which earlier restores of the same backups may have created. A higher
+    /// incarnation rejects their tokens even if a clock is wrong. Clusters in the data directory are already recorded.
     pub fn skip_incarnations_of(&mut self, indexes: impl IntoIterator<Item = u64>) {
         self.used_incarnations.extend(indexes.into_iter().map(|index| index >> INCARNATION_BITS));
     }
 
-    /// The incarnation of the new cluster: above that of the `last` state, and of every other known cluster.
+    /// Returns the incarnation of the new cluster, which is higher than that of the `last` state and of every other
+    /// known cluster.
     #[must_use]
     pub fn next_incarnation(&self, last: &Rebuild) -> u64 {
         let own = last.progress.log_id.map_or(0, |id| id.index >> INCARNATION_BITS);
         self.used_incarnations.range(own..=own + MAX_SKIPPED_INCARNATIONS).next_back().unwrap_or(&own) + 1
     }
 
-    /// Begins to take a copy of the state.
+    /// Starts loading a backed-up state.
     ///
     /// # Errors
     /// When the disk fails.
@@ -144,11 +147,11 @@ impl Restoring {
         Loading::begin(self.env.clone(), &self.folder.join(name))
     }
 
-    /// Makes a new cluster of `point`. `last` is the last state that is known of the old cluster, from which come the
-    /// data keys and the ids of nodes; `domain` determines the domain's own steps.
+    /// Creates a new cluster from `point`. `last` is the last known state of the old cluster, which provides the data
+    /// keys and the node IDs in use; `domain` determines the domain's own steps.
     ///
     /// # Errors
-    /// See [`RestoreError`]. The data folder is as it was then.
+    /// See [`RestoreError`]. The data directory is then unchanged.
     pub fn finish(
         self,
         mut point: Rebuild,
@@ -165,7 +168,7 @@ impl Restoring {
             Ok((highest + 1, keyring::wrapped_again(view, &held, &key, &fill)?, keyring::next_number(view)?))
         })?;
         let keys = keys.map_err(|error| RestoreError::Key(error.to_string()))?;
-        // Whoever has an old bundle and an old copy knows the old data keys.
+        // Anyone with an old bundle and an old backup knows the old data keys.
         let fresh = keyring::DataKey::generate(next_data_key, &fill);
         let fresh = keyring::wrapped(&fresh, &key, &fill).map_err(state)?;
         let anew = Anew::of(&self.env, &self.options, node)?;
@@ -173,7 +176,7 @@ impl Restoring {
         let incarnation = self.next_incarnation(last);
         let from = last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
         let address = self.options.peer_advertise.clone();
-        // Determined at the time of the point: later its records would count as expired.
+        // Determined at the cluster time of the restore point, because its records would count as expired later.
         let steps = point.view(domain)?;
 
         let sealer = std::sync::Arc::clone(&point.sealer);
@@ -224,7 +227,7 @@ impl Restoring {
         fs::File::open(&self.folder)?.sync_all()?;
         // The new cluster exists from here on, so its bundle must reach the operator even if this fails.
         let aside = place(&self.options).unwrap_or_else(|error| {
-            tracing::error!(%error, "the new cluster's files are not in place yet; the node's next start puts them there");
+            tracing::error!(%error, "failed to move the new cluster's files into place; the node's next start does that");
             None
         });
         let bundle = RecoveryBundle { cluster: anew.id, created, cluster_key: key, earlier, ca: anew.authority };
@@ -240,7 +243,7 @@ impl Drop for Restoring {
     }
 }
 
-/// Every cluster key that backups of the old cluster may be sealed under, the last one first.
+/// Returns every cluster key that backups of the old cluster may be sealed with, the most recent first.
 fn known_keys(last: &Rebuild, held: &ClusterKey, bundle: &RecoveryBundle) -> Result<Vec<ClusterKey>, RestoreError> {
     let mut known: Vec<ClusterKey> = vec![held.clone()];
     let stored = last.view(earlier_keys::all)?;
@@ -252,7 +255,7 @@ fn known_keys(last: &Rebuild, held: &ClusterKey, bundle: &RecoveryBundle) -> Res
     Ok(known)
 }
 
-/// The point's state on its way to the new cluster's.
+/// Converts the state at the restore point into the new cluster's state.
 struct Building<'a> {
     founder: Founder<'a>,
     point: &'a mut Rebuild,
@@ -297,8 +300,8 @@ fn remove(folder: &Path) -> io::Result<()> {
     }
 }
 
-/// Removes what is left of a complete restore. The file that says so goes last: as long as it is there, the next start goes on
-/// here after a crash.
+/// Removes the remains of a completed restore. The marker file is removed last: while it exists, the next start after a
+/// crash continues here.
 fn clear(folder: &Path) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
@@ -309,28 +312,29 @@ fn clear(folder: &Path) -> io::Result<()> {
     remove(folder)
 }
 
-/// Whether a complete restore waits to be put in place.
+/// Returns whether a completed restore is waiting to be moved into place.
 ///
 /// # Errors
-/// When the folder cannot be read.
+/// When the directory cannot be read.
 pub(crate) fn is_waiting(data: &Path) -> io::Result<bool> {
     let folder = data.join(FOLDER);
     Ok(folder.join(READY).try_exists()? || folder.join(PLACING).try_exists()?)
 }
 
-/// Goes on with what a crash interrupted, if a restore was complete by then. The folder is held by the caller.
+/// Finishes a restore that a crash interrupted, if it had been built completely. The caller must hold the data
+/// directory's lock.
 ///
 /// # Errors
 /// When the files cannot be moved.
 pub(crate) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
     if is_waiting(&options.data_dir)? {
-        tracing::warn!("an interrupted restore is finished");
+        tracing::warn!("finishing an interrupted restore");
         place(options)?;
     }
     Ok(())
 }
 
-/// Moves the old files aside and the new ones to their places. May be done again after a crash.
+/// Moves the old files aside and the new ones into place. It is safe to repeat after a crash.
 fn place(options: &Options) -> Result<Option<PathBuf>, StartError> {
     let data = &options.data_dir;
     let folder = data.join(FOLDER);
@@ -353,12 +357,12 @@ fn place(options: &Options) -> Result<Option<PathBuf>, StartError> {
             fs::remove_file(point.join("cluster.key"))?;
         }
     }
-    // Once all is in place the folder is removed, and a crash may come in between.
+    // The directory is removed once everything is in place, and a crash may have happened in between.
     let mut names: Vec<_> = match fs::read_dir(&point) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
         entries => entries?.map(|entry| Ok(entry?.file_name())).collect::<io::Result<_>>()?,
     };
-    // The file that says whose the folder is comes last.
+    // The member file, which identifies the directory's owner, is moved last.
     names.sort_by_key(|name| name == node::MEMBER_FILE);
     for name in names {
         fs::rename(point.join(&name), data.join(&name))?;

@@ -1,5 +1,5 @@
-//! Replaces the files beside a recovered node's database: written aside first, and put in place once the database is of
-//! the new cluster.
+//! Replaces the files next to a recovered node's database. They are staged first, and installed once the database
+//! belongs to the new cluster.
 
 use std::fs;
 use std::io;
@@ -12,10 +12,10 @@ use crate::disk::Sentinel;
 use crate::node::{self, Options, StartError};
 use crate::trust::{ClusterId, NodeIdentity};
 
-/// The folder within the data folder.
+/// The staging directory within the data directory.
 const ASIDE: &str = "recovery";
 
-/// New files that are not in their place yet.
+/// New files that are staged but not installed yet.
 pub(super) struct Aside(PathBuf);
 
 impl Aside {
@@ -23,7 +23,7 @@ impl Aside {
         Self(data.join(ASIDE))
     }
 
-    /// Writes member file, certificate and authority. Returns after they are on disk.
+    /// Writes the member file, the node's certificate and the CA certificate. Returns once they are synced.
     pub(super) fn write(
         &self,
         node: u64,
@@ -43,10 +43,10 @@ impl Aside {
         Ok(())
     }
 
-    /// Puts them into their places; the one that says whose the folder is comes last. May be done twice.
+    /// Installs the staged files, with the member file last. It is safe to repeat.
     fn settle(&self, options: &Options) -> Result<(), StartError> {
         let data = &options.data_dir;
-        // They are of the old log.
+        // These snapshots belong to the old log.
         for old in ["snapshots", "staged"] {
             remove(&data.join(old))?;
         }
@@ -56,7 +56,7 @@ impl Aside {
         }
         placed.store_cas(&aside.load_cas()?)?;
         let (node, cluster) = node::read_member(&self.0)?;
-        // The old sentinel's promises were made to the old cluster.
+        // The old sentinel records promises made to the old cluster.
         Sentinel::create(data, &cluster.to_string(), node)?;
         node::write_member(data, node, cluster)?;
         Ok(remove(&self.0)?)
@@ -70,8 +70,8 @@ fn remove(folder: &Path) -> io::Result<()> {
     }
 }
 
-/// Ends what a crash interrupted: forward when the database is the new cluster's already, back otherwise. The folder is
-/// held by the caller.
+/// Resolves a recovery that a crash interrupted: rolls forward if the database already belongs to the new cluster, and
+/// back otherwise. The caller must hold the data directory's lock.
 ///
 /// # Errors
 /// When the files cannot be read or written.
@@ -80,14 +80,14 @@ pub(super) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
     if !aside.0.try_exists()? {
         return Ok(());
     }
-    // A half-written folder is of no recovery that went further.
+    // If the staging directory is incomplete, the recovery cannot have gone any further.
     let owner = node::read_member(&aside.0).ok().map(|(node, cluster)| node::owner(node, cluster));
     let database = node::open_database(&options.data_dir, false)?;
     let found = database.meta("owner");
     database.close();
     drop(database);
     if owner.is_some() && found? == owner {
-        tracing::warn!("an interrupted recovery is finished");
+        tracing::warn!("finishing an interrupted recovery");
         return aside.settle(options);
     }
     Ok(remove(&aside.0)?)

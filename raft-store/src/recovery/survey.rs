@@ -1,4 +1,4 @@
-//! Looks at a survivor's data and at the other members, before a recovery.
+//! Inspects a surviving node's data and queries the other members, before a recovery.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,44 +20,45 @@ use crate::renewal::Renewal;
 use crate::trust::{ClusterId, KeyringSealer, NodeIdentity, PeerTls, WallClock};
 use crate::types::{Entry, LogId, Membership, Vote};
 
-/// How long the other voters are asked.
+/// How long to wait for the other voters to respond.
 const ASK: Duration = Duration::from_secs(2);
 
-/// Another voter, as this survivor found it.
+/// The status of another voter, as observed by the survivor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voter {
-    /// Its id.
+    /// The voter's node ID.
     pub node: u64,
-    /// Its peer listener.
+    /// The voter's peer address.
     pub address: String,
-    /// Term and index that it has applied, if it answered.
+    /// The term and index that the voter has applied, if it responded.
     pub applied: Option<(u64, u64)>,
-    /// Whether it answered.
+    /// Whether the voter responded.
     pub answers: bool,
 }
 
-/// What an operator compares before one survivor is chosen: the one whose (term, index) is highest has lost least.
+/// The report that an operator compares between survivors to choose one. The survivor with the highest (term, index)
+/// has lost the least.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survivor {
-    /// The cluster.
+    /// The cluster ID.
     pub cluster: String,
-    /// This node.
+    /// This node's ID.
     pub node: u64,
-    /// Term of the last entry in its log.
+    /// The term of the last entry in this node's log.
     pub last_term: u64,
-    /// Index of the last entry in its log.
+    /// The index of the last entry in this node's log.
     pub last_index: u64,
-    /// The last index that it has applied. What lies behind it in the log is adopted, too.
+    /// The last index that this node has applied. A recovery also applies the later entries in its log.
     pub applied: u64,
-    /// Whether this node votes.
+    /// Whether this node is a voter.
     pub votes: bool,
     /// The other voters.
     pub others: Vec<Voter>,
-    /// Whether those that answer would be a quorum together with this node.
+    /// Whether the voters that responded would form a quorum together with this node.
     pub quorum: bool,
 }
 
-/// A survivor's folder, open and held.
+/// A survivor's data directory, opened and locked.
 pub(super) struct Held {
     pub(super) env: SharedEnv,
     pub(super) options: Options,
@@ -69,16 +70,16 @@ pub(super) struct Held {
     pub(super) sealer: Arc<KeyringSealer>,
     pub(super) vote: Option<Vote>,
     pub(super) last: LogId,
-    /// Entries in the log that were not applied.
+    /// The log entries that have not been applied.
     pub(super) tail: Vec<Entry>,
-    /// The last membership in the log, or the applied one.
+    /// The last membership in the log, or else the applied one.
     pub(super) membership: Membership,
     identity: NodeIdentity,
     _lock: DataLock,
 }
 
 impl Held {
-    /// Opens the folder; nobody else may have it open.
+    /// Opens the data directory. No other process may have it open.
     pub(super) async fn open(options: Options) -> Result<Self, RecoverError> {
         let state = |error: &dyn std::fmt::Display| RecoverError::State(error.to_string());
         let env = SharedEnv::system();
@@ -89,7 +90,7 @@ impl Held {
         let identity = node::identity_of(&files, node, cluster)?;
         let database = Arc::new(node::open_database(&options.data_dir, false)?);
         node::check_owner(&database, node, cluster, false)?;
-        // A survivor that has lost what it had flushed is none.
+        // A node that has lost data that it had synced cannot serve as the survivor.
         let sentinel = Sentinel::open(&options.data_dir).map_err(StartError::from)?;
         sentinel.compare(&cluster.to_string(), node, &LogStore::present(&database)?).map_err(StartError::from)?;
         let random = env.clone();
@@ -112,7 +113,7 @@ impl Held {
             }
         }
         let last = tail.last().map(|entry| entry.log_id).or(applied);
-        let last = last.ok_or_else(|| state(&"it is empty: this node never heard from its cluster"))?;
+        let last = last.ok_or_else(|| state(&"it is empty: this node never received anything from its cluster"))?;
         let held = Self {
             env,
             options,
@@ -133,7 +134,7 @@ impl Held {
         Ok(held)
     }
 
-    /// With the first of its cluster keys that opens the keyring; otherwise it stays sealed.
+    /// Unseals the node with the first of its cluster keys that opens the keyring. If none does, it stays sealed.
     fn unseal(&self) -> Result<(), RecoverError> {
         let kv = self.machine.0.view()?;
         let view = raft_store_core::View::open(&kv, &*self.sealer, raft_store_core::Timestamp(0))?;
@@ -151,12 +152,12 @@ impl Held {
         database.close();
     }
 
-    /// The incarnation that the survivor's log is of.
+    /// Returns the incarnation that the survivor's log belongs to.
     pub(super) const fn incarnation(&self) -> u64 {
         self.last.index >> INCARNATION_BITS
     }
 
-    /// Asks every other voter whether it is there.
+    /// Queries every other voter, and builds the report.
     pub(super) async fn look_around(&self) -> Result<Survivor, RecoverError> {
         let mut others = Vec::new();
         let voters: BTreeSet<u64> = self.membership.voter_ids().collect();
@@ -229,24 +230,24 @@ impl Held {
 }
 
 impl Survivor {
-    /// Whether another survivor that answered has applied more than this one's whole log.
+    /// Returns the most advanced voter that responded, if it has applied more than this node's whole log.
     #[must_use]
     pub fn outdone_by(&self) -> Option<&Voter> {
         let own = (self.last_term, self.last_index);
         self.others.iter().filter(|voter| voter.applied > Some(own)).max_by_key(|voter| voter.applied)
     }
 
-    /// The lower bound of the revisions of the life that would follow.
+    /// Returns the lower bound of the revisions of the next incarnation.
     #[must_use]
     pub const fn next_life(&self) -> Revision {
         Revision(((self.last_index >> INCARNATION_BITS) + 1) << INCARNATION_BITS)
     }
 }
 
-/// Looks at a stopped survivor's folder, and whether the other voters answer. Changes nothing.
+/// Inspects a stopped survivor's data directory, and checks whether the other voters respond. Changes nothing.
 ///
 /// # Errors
-/// When the folder cannot be opened, is in use, or is no member's.
+/// When the directory cannot be opened, is in use, or does not belong to a member.
 pub async fn survey(options: Options) -> Result<Survivor, RecoverError> {
     let held = Held::open(options).await?;
     let found = held.look_around().await;

@@ -1,4 +1,4 @@
-//! A state with writes on top of it that are not on disk yet.
+//! A state with pending writes on top of it that are not on disk yet.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -8,7 +8,8 @@ use raft_store_core::{Keyspace, KvError, ReadKv};
 
 type Written = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
-/// Unlike apply's overlay it can be scanned. Kept in memory, because the log tail that it replays is small.
+/// An overlay that, unlike the state machine's, supports range scans. It is kept in memory, because the log tail that
+/// it replays is small.
 pub(super) struct Tail<'a> {
     base: &'a dyn ReadKv,
     state: Written,
@@ -21,7 +22,7 @@ impl<'a> Tail<'a> {
         Self { base, state: Written::new(), outcomes: Written::new(), batch: Batch::default() }
     }
 
-    /// Adds writes. Reads ignore removed ranges: only outcomes are removed so, and nobody reads them again by range.
+    /// Adds writes. Reads ignore range deletions: only outcomes are deleted that way, and they are not scanned again.
     pub(super) fn add(&mut self, batch: Batch) {
         for write in &batch.writes {
             match write {
@@ -54,7 +55,7 @@ impl ReadKv for Tail<'_> {
         if from >= to {
             return Ok(Vec::new());
         }
-        // Each write may hide one pair of the base, so this many more are read.
+        // Each write may shadow one pair of the base, so that many more pairs are read.
         let within = (Bound::Included(from), Bound::Excluded(to));
         let written: Vec<_> = self.written(space).range::<[u8], _>(within).collect();
         let below = self.base.range(space, from, to, limit.saturating_add(written.len()))?;

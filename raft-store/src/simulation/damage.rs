@@ -1,4 +1,4 @@
-//! A bit that flips in a snapshot on its way.
+//! Injects a bit flip into a snapshot in transit.
 
 use std::cell::Cell;
 
@@ -9,18 +9,18 @@ thread_local! {
     static DONE: Cell<u64> = const { Cell::new(0) };
 }
 
-/// Damages the next run of a snapshot that any member of this thread's simulation receives.
+/// Corrupts the next snapshot run that any member of this thread's simulation receives.
 pub fn damage_next_run() {
     DUE.set(true);
 }
 
-/// How many runs were damaged.
+/// Returns the number of runs that were corrupted.
 #[must_use]
 pub fn damaged_runs() -> u64 {
     DONE.get()
 }
 
-/// Flips the last bit of a run's middle value, if damage is due.
+/// Flips the last bit of a run's middle value, if corruption was requested.
 pub(crate) fn damage(run: &mut SnapshotRun) {
     let middle = run.pairs.len() / 2;
     if let Some(last) = run.pairs.get_mut(middle).and_then(|pair| pair.value.last_mut())

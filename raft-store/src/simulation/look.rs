@@ -1,4 +1,4 @@
-//! What the simulator reads from inside a member, to check Raft's safety rules.
+//! Exposes a member's internal state to the simulator, which checks Raft's safety properties.
 
 use std::collections::BTreeMap;
 
@@ -12,47 +12,47 @@ use crate::convert::record_to;
 use crate::node::Node;
 use crate::types::members_until_removal;
 
-/// A log id: index, term and the node that led in it.
+/// A log ID: the index, the term and the leader of that term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position {
     /// The term.
     pub term: u64,
-    /// The node that led in this term.
+    /// The leader of the term.
     pub leader: u64,
     /// The index.
     pub index: u64,
 }
 
-/// The state of a member at one moment.
+/// A member's Raft state at one point in time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Look {
-    /// Term, candidate, and whether a quorum has granted it.
+    /// The vote: term, candidate, and whether a quorum has granted it.
     pub vote: (u64, u64, bool),
-    /// Whether it takes itself for the leader of its term.
+    /// Whether the member considers itself the leader of its term.
     pub leads: bool,
-    /// The node that it takes for the leader.
+    /// The node that the member considers the leader.
     pub leader: Option<u64>,
-    /// The last entry of its log.
+    /// The last entry of the member's log.
     pub last: Option<Position>,
-    /// The highest entry it knows to be committed.
+    /// The highest entry that the member knows to be committed.
     pub committed: Option<Position>,
     /// The last entry applied.
     pub applied: Option<Position>,
-    /// The index of the last entry that its snapshot holds; zero: it has none.
+    /// The index of the last entry in the member's snapshot; zero if it has none.
     pub snapshot: u64,
-    /// The last entry purged from its log.
+    /// The last entry purged from the member's log.
     pub purged: Option<Position>,
-    /// The voters, as it knows them.
+    /// The voters known to the member.
     pub voters: Vec<u64>,
-    /// Whether a change of membership is not committed yet.
+    /// Whether a membership change is still uncommitted.
     pub is_changing: bool,
-    /// All members, as it knows them.
+    /// All members known to the member.
     pub members: Vec<u64>,
-    /// Whether it runs.
+    /// Whether Raft is running.
     pub running: bool,
-    /// Snapshots built, and installed.
+    /// The numbers of snapshots built and installed.
     pub snapshots: (u64, u64),
-    /// Entries applied, and how many of them were conflicts and duplicates.
+    /// The numbers of entries applied, of conflicts among them, and of duplicates among them.
     pub entries: (u64, u64, u64),
 }
 
@@ -61,7 +61,7 @@ fn position(id: crate::types::LogId) -> Position {
 }
 
 impl Node {
-    /// Reads the member's present state.
+    /// Returns the member's current Raft state.
     #[must_use]
     pub fn look(&self) -> Look {
         let metrics = self.raft.metrics();
@@ -87,22 +87,23 @@ impl Node {
         }
     }
 
-    /// Whether it has taken over a snapshot and has yet to purge its log, which does not fit the state until then.
+    /// Returns whether the member has installed a snapshot but not yet purged its log, which does not match the state
+    /// until then.
     #[must_use]
     pub fn installs(&self) -> bool {
         *self.cluster.shared.installed.lock() > self.log.ends().0
     }
 
-    /// The last entry that it would announce to a leader now.
+    /// Returns the last entry that the member would announce to a leader now.
     #[must_use]
     pub fn announced_last(&self) -> Option<Position> {
         self.cluster.last_held().map(position)
     }
 
-    /// The position and the checksum of each log entry from an index on.
+    /// Returns the position and checksum of each log entry, starting at an index.
     ///
     /// # Errors
-    /// When the log cannot be read or has a hole.
+    /// When the log cannot be read or has a gap.
     pub async fn entries(&self, from: u64) -> std::io::Result<Vec<(Position, u32)>> {
         let entries = self.log.clone().try_get_log_entries(from..).await?;
         Ok(entries
@@ -111,7 +112,7 @@ impl Node {
             .collect())
     }
 
-    /// The stamp of each transaction whose outcome is remembered, by its log index.
+    /// Returns the timestamp of each transaction whose outcome is retained, by log index.
     ///
     /// # Errors
     /// When the state cannot be read.
@@ -125,14 +126,14 @@ impl Node {
         stamps.collect()
     }
 
-    /// The highest vote that this node has granted to another since it started.
+    /// Returns the highest vote that this node has granted to another node since it started.
     #[must_use]
     pub fn answered_vote(&self) -> Option<(u64, u64, bool)> {
         let vote = (*self.cluster.answered.lock())?;
         Some((vote.leader_id.term, vote.leader_id.node_id, vote.committed))
     }
 
-    /// Why Raft has stopped; empty while it runs.
+    /// Returns the reason Raft has stopped; empty while it is running.
     #[must_use]
     pub fn why_stopped(&self) -> String {
         if let Some(fault) = self.cluster.shared.database.faults.first() {
@@ -141,10 +142,10 @@ impl Node {
         self.raft.metrics().borrow_watched().running_state.as_ref().err().map(ToString::to_string).unwrap_or_default()
     }
 
-    /// The vote that is stored on the disk.
+    /// Returns the vote that is stored on disk.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// When the vote cannot be read.
     pub async fn stored_vote(&self) -> std::io::Result<Option<(u64, u64, bool)>> {
         let vote = self.log.clone().read_vote().await?;
         Ok(vote.map(|vote| (vote.leader_id.term, vote.leader_id.node_id, vote.committed)))

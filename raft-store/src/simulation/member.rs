@@ -1,4 +1,4 @@
-//! Making, joining and starting a simulated member.
+//! Initialises, joins and restarts simulated members.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -18,37 +18,37 @@ use crate::trust::keyring::{self, DataKey};
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer};
 use crate::types::PeerNode;
 
-/// How long the next flush of a disk takes.
+/// Returns how long the disk's next sync takes.
 pub type Flush = Box<dyn FnMut() -> Duration + Send>;
 
-/// How long a new cluster may take to elect and to write its first record.
+/// How long a new cluster may take to elect a leader and write its first record.
 const FIRST_WRITE: Duration = Duration::from_secs(15);
 
-/// The parts of a simulated member.
+/// The components of a simulated member.
 pub struct Parts {
-    /// Its id.
+    /// The node ID.
     pub node: u64,
-    /// `host:port`, as the others know it.
+    /// The peer address as `host:port`, as the other members know it.
     pub address: String,
-    /// A real folder, which holds the cluster key and nothing else.
+    /// A real directory, which holds only the cluster key.
     pub folder: PathBuf,
     /// The simulated disk, which holds everything else.
     pub disk: FakeDisk,
-    /// How long the flushes of that disk take.
+    /// The latency of that disk's syncs.
     pub flush: Flush,
-    /// Clocks and randomness; work that blocks runs at once, in place.
+    /// Clocks and randomness. Blocking work runs immediately, on the calling task.
     pub env: SharedEnv,
-    /// Connections to the other members.
+    /// Opens connections to the other members.
     pub net: Arc<dyn Net>,
-    /// Connections from the other members.
+    /// Accepts connections from the other members.
     pub incoming: Box<dyn Incoming>,
-    /// When snapshots are built and the log is purged.
+    /// The policy for building snapshots and purging the log.
     pub compaction: Compaction,
     /// The domain's tables.
     pub tables: Vec<Declared>,
 }
 
-/// The id of every simulated cluster. Id and key are fixed, because nothing is secret there.
+/// Returns the ID of every simulated cluster. The ID and the key are fixed, because nothing is secret in a simulation.
 fn cluster_id() -> ClusterId {
     ClusterId::generate(&|bytes| bytes.fill(7))
 }
@@ -106,7 +106,8 @@ impl Parts {
     }
 }
 
-/// Makes a cluster of the given members, of which this is the first. The others must be opened with [`join`] meanwhile.
+/// Creates a cluster of the given members, of which this node is the first. The others must be opened with [`join`]
+/// concurrently.
 ///
 /// # Errors
 /// See [`StartError`].
@@ -137,11 +138,11 @@ pub async fn init(parts: Parts, members: &[(u64, String)]) -> Result<Node, Start
     Ok(node)
 }
 
-/// Assigns an id to a new node, as the cluster does once the node has proved its join token. From then on the leader
+/// Assigns an ID to a new node, as the cluster does once the node has presented a valid join token. The leader then
 /// makes it a learner, and a voter once it has caught up.
 ///
 /// # Errors
-/// As for any transaction.
+/// When the transaction fails.
 pub async fn admit(node: &Node, address: &str) -> Result<u64, raft_store_core::StoreError> {
     let request = Request::new("join");
     let given =
@@ -149,7 +150,7 @@ pub async fn admit(node: &Node, address: &str) -> Result<u64, raft_store_core::S
     Ok(given.await?.answer)
 }
 
-/// Opens a member that was let in and has no data yet.
+/// Opens a member that has been admitted and has no data yet.
 ///
 /// # Errors
 /// See [`StartError`].
@@ -157,7 +158,7 @@ pub async fn join(parts: Parts) -> Result<Node, StartError> {
     parts.open(Entering::Join, None).await
 }
 
-/// Opens a member again.
+/// Restarts an existing member.
 ///
 /// # Errors
 /// See [`StartError`].

@@ -1,4 +1,4 @@
-//! openraft's runtime with randomness from a seed.
+//! A runtime for openraft with seeded randomness.
 
 use std::cell::RefCell;
 use std::future::Future;
@@ -15,13 +15,13 @@ thread_local! {
     static SOURCE: RefCell<Option<SmallRng>> = const { RefCell::new(None) };
 }
 
-/// Seeds what openraft draws on this thread from here on. A thread that never calls it draws from the operating
-/// system: a build that carries this runtime by chance behaves as one without it.
+/// Seeds the random numbers that openraft generates on this thread from now on. A thread that never calls this uses the
+/// operating system's randomness, so a build that includes this runtime by accident behaves like one without it.
 pub fn seed(seed: u64) {
     SOURCE.set(Some(SmallRng::seed_from_u64(seed)));
 }
 
-/// tokio, with [`seed`]'s randomness.
+/// The tokio runtime, with randomness from [`seed`].
 #[derive(Debug)]
 pub struct SeededRuntime(TokioRuntime);
 

@@ -1,15 +1,15 @@
-//! Where a node's peer listener is reached.
+//! The address of a node's peer listener.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::str::FromStr;
 
-/// Longest host name of the DNS (RFC 1035 §2.3.4).
+/// Maximum length of a DNS host name (RFC 1035 §2.3.4).
 const MAX_HOST: usize = 253;
-/// Longest label of a host name (RFC 1035 §2.3.4).
+/// Maximum length of a label in a host name (RFC 1035 §2.3.4).
 const MAX_LABEL: usize = 63;
 
-/// `host:port`; the host is a DNS name, an IPv4 address, or an IPv6 address in brackets.
+/// An address of the form `host:port`. The host is a DNS name, an IPv4 address, or an IPv6 address in brackets.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerAddress {
     host: Host,
@@ -19,25 +19,25 @@ pub struct PeerAddress {
 /// The host of a [`PeerAddress`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Host {
-    /// An address.
+    /// An IP address.
     Ip(IpAddr),
-    /// A name, in lower case.
+    /// A DNS name, in lower case.
     Name(String),
 }
 
-/// The text is not `host:port`.
+/// The text is not of the form `host:port`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not an address of the form host:port")]
 pub struct NotAnAddress;
 
 impl PeerAddress {
-    /// The host.
+    /// Returns the host.
     #[must_use]
     pub const fn host(&self) -> &Host {
         &self.host
     }
 
-    /// The port; never 0.
+    /// Returns the port, which is never 0.
     #[must_use]
     pub const fn port(&self) -> u16 {
         self.port
@@ -65,7 +65,8 @@ impl FromStr for PeerAddress {
     }
 }
 
-/// A host name by RFC 952 and RFC 1123 §2.1. Its last label is not a number: that would be a misspelt IPv4 address.
+/// Parses a host name as defined by RFC 952 and RFC 1123 §2.1. Its last label must not be numeric, because that would
+/// be a mistyped IPv4 address.
 fn name(text: &str) -> Result<String, NotAnAddress> {
     let label = |label: &str| {
         (1..=MAX_LABEL).contains(&label.len())

@@ -1,4 +1,5 @@
-//! The recovery bundle: all that opens a copy of the cluster's data when every node is gone. Shown once, by `init`.
+//! The recovery bundle: everything needed to open a backup of the cluster's data when all nodes are lost. It is shown
+//! once, by `init`.
 
 use raft_store_core::Timestamp;
 use rustls_pki_types::pem::PemObject;
@@ -11,43 +12,43 @@ use super::cluster_id::ClusterId;
 use super::cluster_key::ClusterKey;
 use super::pem;
 
-/// Says what the text is.
+/// Identifies the format and its version.
 const FORMAT: &str = "woad-recovery-bundle-1";
-/// A bundle takes about 1 KiB, and 50 bytes for each cluster key that was replaced.
+/// A bundle takes about 1 KiB, plus 50 bytes for each cluster key that was replaced.
 const MAX_BYTES: usize = 64 * 1024;
 
-/// Why a text is no bundle. Never quotes it.
+/// The reason a text is not a valid bundle. It never quotes the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BundleError {
-    /// Not the JSON object that `init` prints.
+    /// The text is not the JSON object that `init` prints.
     #[error("not a recovery bundle")]
     Malformed,
-    /// Of a version that this software doesn't know.
-    #[error("recovery bundle of an unknown version")]
+    /// The bundle has a version that this software does not know.
+    #[error("the recovery bundle has an unknown version")]
     Version,
-    /// The authority's certificate and key are no pair.
-    #[error("recovery bundle's authority is damaged")]
+    /// The CA's certificate and key are malformed or do not match.
+    #[error("the recovery bundle's CA is damaged")]
     Authority,
-    /// The cluster key is no key.
-    #[error("recovery bundle's cluster key is damaged")]
+    /// A cluster key is malformed.
+    #[error("the recovery bundle's cluster key is damaged")]
     ClusterKey,
 }
 
-/// Cluster key and authority. Has no `Debug`.
+/// The cluster key and the CA. It does not implement `Debug`.
 pub struct RecoveryBundle {
-    /// The cluster.
+    /// The cluster ID.
     pub cluster: ClusterId,
-    /// When it was made, ms.
+    /// The creation time, in ms.
     pub created: Timestamp,
-    /// Wraps the data keys.
+    /// The key that wraps the data keys.
     pub cluster_key: ClusterKey,
-    /// Cluster keys that this one has replaced: backups of their time open with them.
+    /// The cluster keys that this one has replaced, which open the backups made while they were in use.
     pub earlier: Vec<ClusterKey>,
-    /// Signs the nodes.
+    /// The CA that issues the nodes' certificates.
     pub ca: ClusterCa,
 }
 
-/// The bundle as it is printed.
+/// The serialised form of a bundle.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Text {
@@ -69,17 +70,17 @@ impl Drop for Text {
     }
 }
 
-/// Only what tells versions apart.
+/// Only the field that distinguishes versions.
 #[derive(Deserialize)]
 struct Format {
     format: String,
 }
 
 impl RecoveryBundle {
-    /// The bundle as JSON, for an operator to put away: a secret.
+    /// Serialises the bundle as JSON, for an operator to store safely. The result is a secret.
     ///
     /// # Errors
-    /// Never in practice: strings and a number are written.
+    /// Never in practice, because only strings and a number are serialised.
     pub fn to_text(&self) -> Result<Zeroizing<String>, BundleError> {
         let text = Text {
             format: FORMAT.to_owned(),
@@ -93,7 +94,7 @@ impl RecoveryBundle {
         serde_json::to_string_pretty(&text).map(Zeroizing::new).map_err(|_| BundleError::Malformed)
     }
 
-    /// Reads what [`Self::to_text`] wrote.
+    /// Parses the output of [`Self::to_text`].
     ///
     /// # Errors
     /// See [`BundleError`].

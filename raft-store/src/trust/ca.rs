@@ -1,4 +1,4 @@
-//! The cluster's own certificate authority.
+//! The cluster's own certificate authority (CA).
 
 use std::{fmt, iter};
 
@@ -22,33 +22,34 @@ use super::peer_identity::PeerIdentity;
 use super::x509;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// Ten years: the authority is replaced by a rotation, not by its end.
+/// The CA's lifetime: ten years. The CA is replaced by a rotation, not because it expires.
 pub const CA_LIFETIME_MS: u64 = 3653 * DAY_MS;
-/// Ninety days, renewed at two thirds: a month for an operator to notice that renewal fails.
+/// A node certificate's lifetime: ninety days. Renewal at two thirds leaves an operator a month to notice that it is
+/// failing.
 pub const NODE_LIFETIME_MS: u64 = 90 * DAY_MS;
-/// Certificates begin an hour early, so that a peer whose clock is a little behind accepts a new one.
+/// Certificates are backdated by an hour, so that a peer whose clock is slightly behind accepts a new one.
 pub const BACKDATE_MS: u64 = 3600 * 1000;
 
-/// 128 random bits (RFC 5280 §4.1.2.2 allows 20 bytes).
+/// A serial number of 128 random bits (RFC 5280 §4.1.2.2 allows 20 bytes).
 pub type Serial = [u8; 16];
 
-/// Why the authority can't do what it is asked.
+/// The reason a CA operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CaError {
-    /// The request is not one, its key is not P-256, or its signature doesn't prove possession of the key.
-    #[error("certificate request refused: malformed, not a P-256 key, or not signed by it")]
+    /// The CSR is malformed, its key is not P-256, or its signature does not prove possession of the key.
+    #[error("invalid certificate request: it is malformed, has no P-256 key, or is not signed by that key")]
     BadRequest,
-    /// Certificate or key of the authority can't be read, or don't belong together.
-    #[error("certificate and key of the cluster's authority are not a pair")]
+    /// The CA's certificate or key cannot be parsed, or the two do not match.
+    #[error("the certificate and key of the cluster's CA do not match")]
     NotAPair,
-    /// The authority itself has expired.
-    #[error("the cluster's authority has expired")]
+    /// The CA itself has expired.
+    #[error("the cluster's CA has expired")]
     Expired,
-    /// The time can't be written in a certificate.
+    /// The time cannot be represented in a certificate.
     #[error("time out of range")]
     Time,
     /// The crypto provider failed.
-    #[error("certificate could not be made")]
+    #[error("the certificate could not be generated")]
     Provider,
 }
 
@@ -58,12 +59,12 @@ impl From<BadKey> for CaError {
     }
 }
 
-/// SHA-256 of the authority's `SubjectPublicKeyInfo`. A joining node accepts the authority with this pin and no other.
+/// The SHA-256 of a CA's `SubjectPublicKeyInfo`. A joining node accepts only the CA with this pin.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct CaPin(pub [u8; 32]);
 
 impl CaPin {
-    /// The pin of a certificate's key.
+    /// Computes the pin of a certificate's key.
     #[must_use]
     pub fn of(certificate: &CertificateDer<'_>) -> Option<Self> {
         let info = x509::public_key_info(certificate)?;
@@ -83,23 +84,23 @@ impl fmt::Debug for CaPin {
     }
 }
 
-/// The content of a node's certificate. Of the request only the key is taken.
+/// The content of a node's certificate. Only the public key is taken from the CSR.
 pub struct CertificateRequest<'a> {
-    /// PKCS #10, DER.
+    /// The certificate signing request (PKCS #10, DER).
     pub csr: &'a [u8],
-    /// Who it is for: decided by the cluster, not by the request.
+    /// The certificate's subject, which the cluster decides rather than the CSR.
     pub node: PeerIdentity,
     /// The node's advertised address.
     pub address: &'a PeerAddress,
-    /// The present.
+    /// The current time.
     pub now: Timestamp,
-    /// Random.
+    /// A random serial number.
     pub serial: Serial,
-    /// How long it is to be valid, ms: [`NODE_LIFETIME_MS`], except in tests.
+    /// The certificate's lifetime in ms: [`NODE_LIFETIME_MS`], except in tests.
     pub lifetime_ms: u64,
 }
 
-/// An ECDSA P-256 authority. Holds the private key.
+/// An ECDSA P-256 CA, including its private key.
 pub struct ClusterCa {
     issuer: Issuer<'static, P256Key>,
     certificate: CertificateDer<'static>,
@@ -108,14 +109,14 @@ pub struct ClusterCa {
 }
 
 impl ClusterCa {
-    /// A new authority for a new cluster, valid for [`CA_LIFETIME_MS`].
+    /// Generates a CA for a new cluster, valid for [`CA_LIFETIME_MS`].
     ///
     /// # Errors
     /// [`CaError::Time`], [`CaError::Provider`].
     pub fn generate(cluster: ClusterId, now: Timestamp, serial: Serial) -> Result<Self, CaError> {
         let mut params = params(now, now.plus_ms(CA_LIFETIME_MS), serial)?;
         params.distinguished_name = common_name(&format!("Woad cluster {cluster}"));
-        // Signs nodes, never another authority.
+        // The CA may issue node certificates, but never an intermediate CA.
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let key = P256Key::generate().map_err(|_| CaError::Provider)?;
@@ -123,7 +124,7 @@ impl ClusterCa {
         Self::from_parts(certificate.der().clone(), key.pkcs8())
     }
 
-    /// An authority from its certificate (DER) and private key (PKCS #8).
+    /// Creates a CA from its certificate (DER) and private key (PKCS #8).
     ///
     /// # Errors
     /// [`CaError::NotAPair`].
@@ -138,25 +139,25 @@ impl ClusterCa {
         Ok(Self { issuer, certificate, pin, not_after })
     }
 
-    /// The authority's certificate.
+    /// Returns the CA's certificate.
     #[must_use]
     pub const fn certificate(&self) -> &CertificateDer<'static> {
         &self.certificate
     }
 
-    /// The private key, PKCS #8. Leaves this process only sealed, or in the recovery bundle.
+    /// Returns the private key (PKCS #8). It leaves this process only sealed, or in the recovery bundle.
     #[must_use]
     pub fn private_key(&self) -> &Zeroizing<Vec<u8>> {
         self.issuer.key().pkcs8()
     }
 
-    /// See [`CaPin`].
+    /// Returns the CA's pin; see [`CaPin`].
     #[must_use]
     pub const fn pin(&self) -> CaPin {
         self.pin
     }
 
-    /// A certificate for a node (DER), valid for what was asked at most, as server and as client.
+    /// Issues a node certificate (DER) for server and client authentication, valid for at most the requested lifetime.
     ///
     /// # Errors
     /// See [`CaError`].
@@ -190,7 +191,7 @@ fn params(now: Timestamp, not_after: Timestamp, serial: Serial) -> Result<Certif
     let mut params = CertificateParams::default();
     params.not_before = date(Timestamp(now.0.saturating_sub(BACKDATE_MS)))?;
     params.not_after = date(not_after)?;
-    // Positive in DER, and not of zero's short form.
+    // Makes the serial number positive in DER, without a leading zero byte that would shorten it.
     let [first, rest @ ..] = serial;
     let first = (first & 0x7f) | 0x40;
     params.serial_number = Some(SerialNumber::from(iter::once(first).chain(rest).collect::<Vec<u8>>()));

@@ -1,12 +1,13 @@
-//! Whether a node's wall clock can be right.
+//! Checks whether a node's wall clock is plausible.
 
 /// 2026-01-01: before this software existed.
 const EARLIEST_MS: u64 = 1_767_225_600_000;
-/// 2100-01-01: no node made today runs then, and certificates of ten years must end before X.509's short years do.
+/// 2100-01-01: no node built today will still be running then, and ten-year certificates must expire before X.509's
+/// short year format ends.
 const LATEST_MS: u64 = 4_102_444_800_000;
 
-/// Whether a wall clock at `now_ms` (milliseconds since the Unix epoch) is not visibly wrong. A cluster is not made
-/// under a clock that is: its certificates and its time would start there.
+/// Returns whether a wall clock reading of `now_ms` (milliseconds since the Unix epoch) is plausible. A cluster is not
+/// created under an implausible clock, because its certificates and its cluster time would start from there.
 #[must_use]
 pub const fn clock_plausible(now_ms: u64) -> bool {
     EARLIEST_MS <= now_ms && now_ms < LATEST_MS

@@ -1,4 +1,4 @@
-//! The cluster's id.
+//! The cluster ID.
 
 use std::fmt;
 use std::str::FromStr;
@@ -7,17 +7,17 @@ use uuid::{Builder, Uuid};
 
 use super::{Fill, random};
 
-/// Names one cluster for ever: a UUID, written in lower case with hyphens and in no other way.
+/// The permanent ID of a cluster: a UUID, written only in lower case with hyphens.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterId(Uuid);
 
-/// The text is not a cluster id.
+/// The text is not a cluster ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("not a cluster id")]
+#[error("not a cluster ID")]
 pub struct NotAClusterId;
 
 impl ClusterId {
-    /// A new id (RFC 9562 version 4).
+    /// Generates a new ID (RFC 9562 version 4).
     #[must_use]
     pub fn generate(fill: Fill<'_>) -> Self {
         Self(Builder::from_random_bytes(random(fill)).into_uuid())

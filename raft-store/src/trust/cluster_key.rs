@@ -1,4 +1,5 @@
-//! The cluster key: wraps the data keys, and is in no log, snapshot or message but the one that lets a node join.
+//! The cluster key, which wraps the data keys. It appears in no log, snapshot or message, except the one that admits a
+//! joining node.
 
 use std::fmt;
 use std::path::Path;
@@ -14,17 +15,17 @@ use zeroize::Zeroizing;
 use super::private_file::{self, FileError};
 use super::{Fill, random};
 
-/// Bytes of an AES-256 key.
+/// Size of an AES-256 key, in bytes.
 pub const KEY_BYTES: usize = 32;
-/// Keeps the id's hash apart from any other hash of the key.
+/// Domain separator that distinguishes the ID's hash from any other hash of the key.
 const ID_DOMAIN: &[u8] = b"woad cluster key id\0";
-/// Keeps wrapped data keys apart from whatever else the key may come to seal.
+/// Domain separator that distinguishes wrapped data keys from anything else that the key may seal in future.
 const WRAP_DOMAIN: &[u8] = b"woad data key\0";
 
-/// Keeps the secret of backups apart.
+/// Domain separator for the backup secret.
 const BACKUP_DOMAIN: &[u8] = b"woad backup\0";
 
-/// Names a cluster key without telling it.
+/// Identifies a cluster key without revealing it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClusterKeyId(pub [u8; 8]);
 
@@ -40,23 +41,23 @@ impl fmt::Debug for ClusterKeyId {
     }
 }
 
-/// The wrapped key was changed, or wrapped under another cluster key.
+/// The wrapped key was modified, or was wrapped with another cluster key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("data key does not unwrap")]
+#[error("the data key cannot be unwrapped")]
 pub struct Unwrappable;
 
-/// 256 random bits. Has no `Debug`.
+/// A key of 256 random bits. It does not implement `Debug`.
 #[derive(Clone)]
 pub struct ClusterKey(Zeroizing<[u8; KEY_BYTES]>);
 
 impl ClusterKey {
-    /// A new key.
+    /// Generates a new key.
     #[must_use]
     pub fn generate(fill: Fill<'_>) -> Self {
         Self(Zeroizing::new(random(fill)))
     }
 
-    /// The key that these bytes are; `None` unless there are [`KEY_BYTES`].
+    /// Creates a key from raw bytes. Returns `None` unless there are exactly [`KEY_BYTES`].
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let mut key = Zeroizing::new([0; KEY_BYTES]);
@@ -67,13 +68,13 @@ impl ClusterKey {
         Some(Self(key))
     }
 
-    /// The key itself, for a node that joins and for the recovery bundle.
+    /// Returns the raw key, for a joining node and for the recovery bundle.
     #[must_use]
     pub fn expose(&self) -> &[u8; KEY_BYTES] {
         &self.0
     }
 
-    /// Names it: a truncated hash.
+    /// Returns the key's ID, which is a truncated hash.
     #[must_use]
     pub fn id(&self) -> ClusterKeyId {
         let mut context = Context::new(&SHA256);
@@ -84,7 +85,7 @@ impl ClusterKey {
         ClusterKeyId(id)
     }
 
-    /// The key under which backups are sealed. It opens them, and does not reveal the cluster key.
+    /// Derives the key with which backups are sealed. It opens them, and does not reveal the cluster key.
     #[must_use]
     pub fn backup_secret(&self) -> Zeroizing<[u8; KEY_BYTES]> {
         let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, self.0.as_ref()), BACKUP_DOMAIN);
@@ -93,7 +94,7 @@ impl ClusterKey {
         secret
     }
 
-    /// The key in base64: the content of its file, and its form in the recovery bundle.
+    /// Encodes the key in base64, as it appears in its file and in the recovery bundle.
     pub(super) fn to_text(&self) -> Zeroizing<String> {
         Zeroizing::new(STANDARD.encode(self.0.as_ref()))
     }
@@ -103,10 +104,10 @@ impl ClusterKey {
         Self::from_bytes(&bytes)
     }
 
-    /// Writes the key in base64, mode 0600. Returns after it is on disk.
+    /// Writes the key in base64 to a file with mode 0600. Returns once the file is synced.
     ///
     /// # Errors
-    /// When the file can't be written.
+    /// When the file cannot be written.
     pub fn save(&self, path: &Path) -> Result<(), FileError> {
         let mut text = Zeroizing::new(String::with_capacity(KEY_BYTES * 2));
         text.push_str(&self.to_text());
@@ -114,10 +115,10 @@ impl ClusterKey {
         private_file::write(path, text.as_bytes())
     }
 
-    /// Reads the key: one line of base64. `None` when there is no file.
+    /// Reads the key from a file with one line of base64. Returns `None` if the file does not exist.
     ///
     /// # Errors
-    /// When the file is unreadable, open to others, or holds no key.
+    /// When the file is unreadable, is accessible to other users, or does not contain a key.
     pub fn load(path: &Path) -> Result<Option<Self>, FileError> {
         let Some(text) = private_file::read(path)? else { return Ok(None) };
         let line = text.strip_suffix(b"\n").unwrap_or(&text);
@@ -125,12 +126,12 @@ impl ClusterKey {
         Ok(Some(key))
     }
 
-    /// Wraps data key number `id`: nonce, ciphertext, tag.
+    /// Wraps the data key with the given ID. Returns the nonce, ciphertext and tag.
     pub(super) fn wrap(&self, id: u32, key: &[u8; KEY_BYTES], fill: Fill<'_>) -> Result<Vec<u8>, Unwrappable> {
         seal(&self.aead()?, &wrap_aad(id), key, fill).map_err(|Failed| Unwrappable)
     }
 
-    /// Takes data key number `id` out again.
+    /// Unwraps the data key with the given ID.
     pub(super) fn unwrap(&self, id: u32, wrapped: &[u8]) -> Result<Zeroizing<Vec<u8>>, Unwrappable> {
         let key = open(&self.aead()?, &wrap_aad(id), wrapped).map_err(|Failed| Unwrappable)?;
         if key.len() == KEY_BYTES { Ok(key) } else { Err(Unwrappable) }
@@ -145,19 +146,19 @@ fn wrap_aad(id: u32) -> Vec<u8> {
     [WRAP_DOMAIN, &id.to_be_bytes()].concat()
 }
 
-/// Sealing or opening failed; there is never more to say.
+/// Encryption or decryption failed. There are never any further details.
 #[derive(Debug)]
 pub(super) struct Failed;
 
-/// An AES-256-GCM-SIV key (RFC 8452): a nonce drawn twice tells only that two equal texts are equal.
+/// Creates an AES-256-GCM-SIV key (RFC 8452). With it, a repeated nonce reveals only whether two plaintexts are equal.
 pub(super) fn aead(key: &[u8]) -> Result<LessSafeKey, Failed> {
     UnboundKey::new(&AES_256_GCM_SIV, key).map(LessSafeKey::new).map_err(|_| Failed)
 }
 
-/// Nonce, ciphertext, tag.
+/// Encrypts a plaintext, and returns the nonce, ciphertext and tag.
 pub(super) fn seal(key: &LessSafeKey, aad: &[u8], plain: &[u8], fill: Fill<'_>) -> Result<Vec<u8>, Failed> {
     let nonce: [u8; NONCE_LEN] = random(fill);
-    // Reserved in one piece, so that no outgrown copy of the plain text stays behind.
+    // Allocated up front, so that no reallocation leaves a copy of the plaintext behind.
     let mut body = Vec::with_capacity(plain.len() + key.algorithm().tag_len());
     body.extend_from_slice(plain);
     let nonce_bytes = nonce;
@@ -165,7 +166,7 @@ pub(super) fn seal(key: &LessSafeKey, aad: &[u8], plain: &[u8], fill: Fill<'_>) 
     Ok([nonce_bytes.as_slice(), &body].concat())
 }
 
-/// The inverse of [`seal`].
+/// Decrypts the output of [`seal`].
 pub(super) fn open(key: &LessSafeKey, aad: &[u8], sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, Failed> {
     let (nonce, body) = sealed.split_first_chunk::<NONCE_LEN>().ok_or(Failed)?;
     let mut body = Zeroizing::new(body.to_vec());

@@ -1,4 +1,4 @@
-//! The cluster's record of itself: one row, written by the transaction that makes the cluster.
+//! The cluster record: a single row, written by the transaction that creates the cluster.
 
 use prost::Message;
 use raft_store_core::{Abort, Read, Sealed, Table, TableId, Tx};
@@ -9,25 +9,25 @@ use super::cluster_id::ClusterId;
 use super::cluster_key::ClusterKey;
 use super::{events, keyring, rotation, sealer};
 
-/// One record, at the empty key.
+/// The table of the cluster record, which has a single row at the empty key.
 pub struct ClusterRecord;
 
-/// The fields of the cluster's record.
+/// The stored fields of the cluster record.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct ClusterRow {
-    /// The cluster's id.
+    /// The cluster ID.
     #[prost(string, tag = "1")]
     pub cluster_id: String,
-    /// Cluster time at which it was made, ms.
+    /// The cluster time at which the cluster was created, in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
-    /// The authority's certificate, DER.
+    /// The CA certificate (DER).
     #[prost(bytes = "vec", tag = "3")]
     pub ca_certificate: Vec<u8>,
-    /// The authority's private key (PKCS #8), sealed.
+    /// The CA's private key (PKCS #8), sealed.
     #[prost(bytes = "vec", tag = "4")]
     pub ca_key_sealed: Vec<u8>,
-    /// Cluster time at which an operator confirmed the recovery bundle's custody, ms; 0: not yet.
+    /// The cluster time at which an operator confirmed custody of the recovery bundle, in ms; 0 if not confirmed yet.
     #[prost(uint64, tag = "5")]
     pub custody_confirmed_ms: u64,
 }
@@ -41,26 +41,26 @@ impl Table for ClusterRecord {
     const NAME: &'static str = "cluster";
 }
 
-/// This state belongs to a cluster already.
+/// The state already belongs to a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the cluster exists already")]
+#[error("the cluster already exists")]
 pub struct Exists;
 
-/// The record as it is read.
+/// The parsed cluster record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cluster {
-    /// Its id.
+    /// The cluster ID.
     pub id: ClusterId,
-    /// The authority's certificate.
+    /// The CA certificate.
     pub ca_certificate: CertificateDer<'static>,
     /// Whether an operator confirmed that the recovery bundle is in safe custody.
     pub custody_confirmed: bool,
 }
 
-/// Writes the record, the authority's key sealed.
+/// Writes the cluster record, with the CA's key sealed.
 ///
 /// # Errors
-/// Inner: [`Exists`]; nothing is written then. Outer: an [`Abort`], to be passed on with `?`.
+/// Inner error: [`Exists`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
 pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(), Exists>, Abort> {
     let Sealed(ca_key_sealed) = tx.seal::<ClusterRecord>(&(), ca.private_key())?;
     let row = ClusterRow {
@@ -77,10 +77,11 @@ pub fn create(tx: &mut Tx<'_>, id: ClusterId, ca: &ClusterCa) -> Result<Result<(
     Ok(Ok(()))
 }
 
-/// The record; `None` before the cluster was made, or before it arrived at this node.
+/// Returns the cluster record, or `None` if the cluster has not been created yet or the record has not reached this
+/// node.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn get(read: &impl Read) -> Result<Option<Cluster>, Abort> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
     let id = stored.row.cluster_id.parse().map_err(|_| Abort::corrupt("cluster id"))?;
@@ -91,21 +92,22 @@ pub fn get(read: &impl Read) -> Result<Option<Cluster>, Abort> {
     }))
 }
 
-/// The authority with its private key: on any member that isn't sealed.
+/// Loads the CA with its private key. This works on any member that is not sealed.
 ///
 /// # Errors
-/// When the node is sealed, or the record was changed; pass it on.
+/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
 pub fn ca(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
     let Some(stored) = read.get::<ClusterRecord>(&())? else { return Ok(None) };
     let key = read.open::<ClusterRecord>(&(), &Sealed(stored.row.ca_key_sealed))?;
     let certificate = CertificateDer::from(stored.row.ca_certificate);
-    ClusterCa::from_parts(certificate, &key).map(Some).map_err(|_| Abort::corrupt("cluster authority"))
+    ClusterCa::from_parts(certificate, &key).map(Some).map_err(|_| Abort::corrupt("cluster CA"))
 }
 
-/// Records that an operator has the recovery bundle in safe custody. Returns whether that is new; commit only then.
+/// Records that an operator has the recovery bundle in safe custody. Returns whether that changed anything; commit only
+/// if it did.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, Abort> {
     let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Ok(false) };
     let mut row = stored.row;
@@ -120,12 +122,12 @@ pub fn confirm_custody(tx: &mut Tx<'_>) -> Result<bool, Abort> {
     Ok(true)
 }
 
-/// Withdraws the confirmation of custody, because a new recovery bundle was shown.
+/// Resets the confirmation of custody, because a new recovery bundle has been issued.
 pub(super) fn custody_wanted(tx: &mut Tx<'_>) -> Result<(), Abort> {
     change(tx, |row| row.custody_confirmed_ms = 0)
 }
 
-/// Replaces the authority. `sealed` is the new one's private key, sealed for this record.
+/// Replaces the CA. `sealed` is the new CA's private key, sealed for this record.
 pub(super) fn replace_authority(tx: &mut Tx<'_>, next: &ClusterCa, sealed: Vec<u8>) -> Result<(), Abort> {
     change(tx, |row| {
         row.ca_certificate = next.certificate().to_vec();
@@ -133,20 +135,20 @@ pub(super) fn replace_authority(tx: &mut Tx<'_>, next: &ClusterCa, sealed: Vec<u
     })
 }
 
-/// Seals the authority's key again, under the data key that seals now. Commit afterwards.
+/// Reseals the CA's key with the current data key. Commit afterwards.
 ///
 /// # Errors
-/// When the node is sealed; pass it on.
+/// An [`Abort`] when the node is sealed. The caller must propagate it.
 pub fn reseal(tx: &mut Tx<'_>) -> Result<(), Abort> {
     let Some(authority) = ca(tx)? else { return Ok(()) };
     let Sealed(sealed) = tx.seal::<ClusterRecord>(&(), authority.private_key())?;
     change(tx, |row| row.ca_key_sealed = sealed)
 }
 
-/// Whether the authority's key is sealed under another data key than this one.
+/// Returns whether the CA's key is sealed with a data key other than the given one.
 ///
 /// # Errors
-/// An [`Abort`], to be passed on with `?`.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn sealed_under_another(read: &impl Read, data_key: u32) -> Result<bool, Abort> {
     let stored = read.get::<ClusterRecord>(&())?;
     Ok(stored.is_some_and(|stored| sealer::data_key_of(&stored.row.ca_key_sealed) != Some(data_key)))
@@ -154,20 +156,20 @@ pub fn sealed_under_another(read: &impl Read, data_key: u32) -> Result<bool, Abo
 
 /// The cluster that lost its quorum, as its survivor knows it.
 pub(crate) struct PreviousCluster<'a> {
-    /// The old cluster's id.
+    /// The old cluster's ID.
     pub(crate) from: &'a str,
     /// The incarnation of the new cluster.
     pub(crate) incarnation: u64,
-    /// Term and index of the last entry that the survivor had in the old cluster's log.
+    /// The term and index of the survivor's last entry in the old cluster's log.
     pub(crate) last: (u64, u64),
     /// The cluster key that the survivor holds.
     pub(crate) key: &'a ClusterKey,
-    /// The number that the next data key gets.
+    /// The ID of the next data key.
     pub(crate) next_data_key: u32,
 }
 
-/// Turns the record into the new cluster's, with a new id and authority. Tokens and rotations of the old cluster become
-/// void.
+/// Rewrites the record for the new cluster, with a new ID and CA. The old cluster's join tokens and rotations become
+/// invalid.
 pub(crate) fn begin_again(
     tx: &mut Tx<'_>,
     id: ClusterId,
@@ -189,7 +191,7 @@ pub(crate) fn begin_again(
 }
 
 fn change(tx: &mut Tx<'_>, f: impl FnOnce(&mut ClusterRow)) -> Result<(), Abort> {
-    let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Err(Abort::corrupt("no cluster record")) };
+    let Some(stored) = tx.get::<ClusterRecord>(&())? else { return Err(Abort::corrupt("the cluster record is missing")) };
     let mut row = stored.row;
     f(&mut row);
     // Cannot fail with `Taken`: the table has no unique index.
@@ -241,7 +243,8 @@ mod tests {
         let wrapping = keyring::wrapped(&data, &key, &fill).unwrap();
         let authority = testing::ca(1);
         let empty = MemoryStore::new(NOW, crate::trust::TABLES);
-        // An empty state is of no level; the first transaction of a real cluster follows the entry that sets one.
+        // An empty state has no cluster level. In a real cluster, the first transaction follows the entry that sets
+        // one.
         let raise = |tx: &mut Tx<'_>| {
             tx.raise_level(Level::FIRST);
             Ok(TxDecision::Commit(()))

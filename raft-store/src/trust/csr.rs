@@ -1,4 +1,4 @@
-//! A certificate request (PKCS #10, RFC 2986), of which only the key counts.
+//! Parses a certificate signing request (PKCS #10, RFC 2986), of which only the public key is used.
 
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 use rcgen::{PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm};
@@ -6,16 +6,17 @@ use x509_parser::certification_request::X509CertificationRequest;
 use x509_parser::oid_registry::{OID_EC_P256, OID_KEY_TYPE_EC_PUBLIC_KEY, OID_SIG_ECDSA_WITH_SHA256};
 use x509_parser::prelude::FromDer;
 
-/// A request with a P-256 key and no names takes about 250 bytes; foreign tools add some.
+/// A CSR with a P-256 key and no names takes about 250 bytes; other tools add a little more.
 pub(super) const MAX_CSR_BYTES: usize = 4096;
-/// An uncompressed P-256 point (SEC 1 §2.3.3).
+/// Size of an uncompressed P-256 point (SEC 1 §2.3.3).
 const POINT_BYTES: usize = 65;
 
-/// The public key of a request whose signature proved that the sender holds the private one.
+/// The public key of a CSR whose signature has proved possession of the private key.
 pub(crate) struct ProvenKey([u8; POINT_BYTES]);
 
 impl ProvenKey {
-    /// `None` when it is no request, has another kind of key, or is not signed by that key.
+    /// Verifies a CSR and returns its key. Returns `None` if the CSR is malformed, has another kind of key, or is not
+    /// signed by that key.
     pub(crate) fn of(request: &[u8]) -> Option<Self> {
         if request.len() > MAX_CSR_BYTES {
             return None;

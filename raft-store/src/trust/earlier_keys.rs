@@ -1,21 +1,21 @@
-//! Cluster keys that were replaced by a rotation. Backups of their time open with nothing else, so each new recovery
-//! bundle carries them. They wrap no data key any more, and open nothing that was written later.
+//! Cluster keys that a rotation has replaced. Only they open the backups made while they were in use, so each new
+//! recovery bundle includes them. They no longer wrap any data key, and open nothing that was written later.
 
 use prost::Message;
 use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Tx, View};
 
 use super::cluster_key::ClusterKey;
 
-/// Replaced cluster keys, by their ids.
+/// The table of replaced cluster keys, by key ID.
 pub struct EarlierKeys;
 
-/// The fields.
+/// The stored fields of a replaced cluster key.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct EarlierKeyRow {
     /// The key, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub sealed: Vec<u8>,
-    /// Cluster time at which its rotation began, ms.
+    /// The cluster time at which its rotation started, in ms.
     #[prost(uint64, tag = "2")]
     pub replaced_ms: u64,
 }
@@ -30,26 +30,26 @@ impl Table for EarlierKeys {
     const SINCE: Level = Level::BACKUPS;
 }
 
-/// Remembers a key that is being replaced. On a cluster whose level is too low nothing is written; the bundle that is
-/// made now has the key all the same.
+/// Archives a key that is being replaced. If the cluster level is too low, nothing is written; the bundle that is
+/// issued now still contains the key.
 ///
 /// # Errors
-/// When the node is sealed; pass it on.
+/// An [`Abort`] when the node is sealed. The caller must propagate it.
 pub fn remember(tx: &mut Tx<'_>, key: &ClusterKey) -> Result<(), Abort> {
     if tx.level() < EarlierKeys::SINCE {
         return Ok(());
     }
     let id = u64::from_be_bytes(key.id().0);
     let Sealed(sealed) = tx.seal::<EarlierKeys>(&id, key.expose())?;
-    // Never taken: the table has no unique index.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<EarlierKeys>(id, EarlierKeyRow { sealed, replaced_ms: tx.now().0 })?;
     Ok(())
 }
 
-/// All of them, the one that was replaced last first.
+/// Returns all earlier keys, the most recently replaced first.
 ///
 /// # Errors
-/// When the node is sealed, or a key was changed; pass it on.
+/// An [`Abort`] when the node is sealed or a key was tampered with. The caller must propagate it.
 pub fn all(view: &View<'_>) -> Result<Vec<ClusterKey>, Abort> {
     let mut rows = view.scan::<EarlierKeys>(&(), None, usize::MAX)?;
     rows.sort_by_key(|stored| std::cmp::Reverse(stored.row.replaced_ms));

@@ -1,4 +1,4 @@
-//! A node's own key and certificate, and their file.
+//! A node's own key and certificate, and the file that stores them.
 
 use std::path::Path;
 
@@ -15,25 +15,25 @@ use super::pem;
 use super::private_file::{self, FileError};
 use super::x509;
 
-/// Key and chain in one file, so that a crash never leaves a key beside another key's certificate.
+/// The key and the chain share one file, so that a crash never leaves a key next to another key's certificate.
 const FILE: &str = "peer.pem";
-/// The node's certificate, the authority's, and a cross-signed one during a rotation.
+/// Maximum chain length. It allows for the node's certificate, the CA's, and a cross-signed one during a rotation.
 pub(super) const MAX_CHAIN: usize = 4;
 
-/// Why key and certificates are no identity.
+/// The reason a key and certificates do not form a valid identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IdentityError {
     /// The key is unusable.
-    #[error("node key unusable")]
+    #[error("the node key is unusable")]
     Key,
-    /// The first certificate is not of this key.
-    #[error("certificate is not of the node's key")]
+    /// The first certificate does not match the key.
+    #[error("the certificate does not match the node's key")]
     NotAPair,
-    /// It names no node, or can't be read.
-    #[error("certificate names no node of a cluster")]
+    /// The certificate does not identify a node, or cannot be parsed.
+    #[error("the certificate does not identify a cluster node")]
     Nameless,
-    /// No certificate, or more than a chain has.
-    #[error("certificate chain empty or too long")]
+    /// The chain is empty or too long.
+    #[error("the certificate chain is empty or too long")]
     Chain,
 }
 
@@ -47,7 +47,7 @@ impl From<BadKey> for IdentityError {
 pub struct NodeKey(P256Key);
 
 impl NodeKey {
-    /// A new ECDSA P-256 key.
+    /// Generates a new ECDSA P-256 key.
     ///
     /// # Errors
     /// [`IdentityError::Key`] when the crypto provider fails.
@@ -55,8 +55,8 @@ impl NodeKey {
         Ok(Self(P256Key::generate()?))
     }
 
-    /// A certificate request (PKCS #10, DER) that proves possession of the key and asks for nothing: who the node is,
-    /// the cluster decides.
+    /// Creates a certificate signing request (PKCS #10, DER) that proves possession of the key. It requests no name,
+    /// because the cluster decides the node's identity.
     ///
     /// # Errors
     /// [`IdentityError::Key`] when the crypto provider fails.
@@ -68,7 +68,7 @@ impl NodeKey {
     }
 }
 
-/// Key and certificate chain of a node.
+/// The key and certificate chain of a node.
 pub struct NodeIdentity {
     key: NodeKey,
     chain: Vec<CertificateDer<'static>>,
@@ -78,7 +78,7 @@ pub struct NodeIdentity {
 }
 
 impl NodeIdentity {
-    /// Puts together what belongs together. `chain` is the node's certificate and then the authority's.
+    /// Creates an identity from a key and its matching chain. `chain` is the node's certificate followed by the CA's.
     ///
     /// # Errors
     /// See [`IdentityError`].
@@ -92,25 +92,26 @@ impl NodeIdentity {
         Ok(Self { key, chain, name, not_before, not_after })
     }
 
-    /// Who this is.
+    /// Returns the cluster and node that the certificate identifies.
     #[must_use]
     pub const fn name(&self) -> PeerIdentity {
         self.name
     }
 
-    /// The node's certificate, then the authority's.
+    /// Returns the node's certificate followed by the CA's.
     #[must_use]
     pub fn chain(&self) -> &[CertificateDer<'static>] {
         &self.chain
     }
 
-    /// When the certificate expires.
+    /// Returns the certificate's expiry time.
     #[must_use]
     pub const fn not_after(&self) -> Timestamp {
         self.not_after
     }
 
-    /// Whether two thirds of the certificate's life are over, or it has not begun: it was made under a wrong clock.
+    /// Returns whether two thirds of the certificate's lifetime have passed, or it is not valid yet because it was
+    /// issued under a wrong clock.
     #[must_use]
     pub const fn renew_due(&self, now: Timestamp) -> bool {
         if now.0 < self.not_before.0 {
@@ -121,16 +122,16 @@ impl NodeIdentity {
         now.0 >= issued.saturating_add(life / 3 * 2)
     }
 
-    /// The private key, PKCS #8.
+    /// Returns the private key (PKCS #8).
     pub(super) fn private_key(&self) -> &Zeroizing<Vec<u8>> {
         self.key.0.pkcs8()
     }
 
-    /// Writes key and chain into a folder, mode 0600. Returns after they are on disk; a crash leaves the old ones or
-    /// these.
+    /// Writes the key and chain into a directory, with mode 0600. Returns once they are synced; a crash leaves either
+    /// the old or the new ones.
     ///
     /// # Errors
-    /// When the file can't be written.
+    /// When the file cannot be written.
     pub fn store(&self, folder: &Path) -> Result<(), FileError> {
         let key = pem::encode(pem::PRIVATE_KEY, self.private_key());
         let certificates: Vec<_> = self.chain.iter().map(|der| pem::encode(pem::CERTIFICATE, der)).collect();
@@ -143,10 +144,10 @@ impl NodeIdentity {
         private_file::write(&folder.join(FILE), text.as_bytes())
     }
 
-    /// Reads what [`Self::store`] wrote; `None` when there is nothing.
+    /// Reads the file that [`Self::store`] wrote. Returns `None` if it does not exist.
     ///
     /// # Errors
-    /// When the file is unreadable, open to others, or holds no key with its certificate.
+    /// When the file is unreadable, is accessible to other users, or does not contain a key with its certificate.
     pub fn load(folder: &Path) -> Result<Option<Self>, FileError> {
         let path = folder.join(FILE);
         let Some(text) = private_file::read(&path)? else { return Ok(None) };

@@ -1,4 +1,4 @@
-//! TLS of a node that has no certificate yet.
+//! TLS for a node that has no certificate yet.
 
 use std::sync::Arc;
 
@@ -8,8 +8,8 @@ use super::ca::CaPin;
 use super::peer_tls::{self, PeerTlsError, WallClock};
 use super::verify::PinnedServer;
 
-/// For the one call that joins: without client certificate, to any member whose chain ends in the authority that the
-/// token pins. No other authority is accepted, on first use or ever.
+/// Builds the client configuration for the join call. It presents no client certificate, and accepts any member whose
+/// chain ends in the CA that the token pins. No other CA is ever accepted, not even on first use.
 ///
 /// # Errors
 /// When the provider lacks TLS 1.3.

@@ -1,8 +1,8 @@
-//! A join token as an operator carries it to a new node.
+//! The join token that an operator copies to a new node.
 //!
-//! `woad1.<token id>.<secret>.<pin of the authority>.<addresses>`: all that a node needs to find the cluster, to know
-//! that it is the right one, and to prove that it may join. The id is in hex, the rest in base64url without padding
-//! (RFC 4648 §5); the addresses are `host:port`, separated by commas.
+//! The format is `woad1.<token id>.<secret>.<CA pin>.<addresses>`: everything that a node needs to find the cluster, to
+//! authenticate it, and to prove that it may join. The ID is in hex, and the rest in base64url without padding (RFC
+//! 4648 §5); the addresses are `host:port`, separated by commas.
 
 use std::fmt;
 use std::str::FromStr;
@@ -19,12 +19,13 @@ use super::ca::CaPin;
 use super::{Fill, random};
 
 const VERSION: &str = "woad1";
-/// A cluster has three to five members; learners and moves allow for more. Bounds what is tried one after another.
+/// Maximum number of addresses in a token, which bounds how many are tried in turn. A cluster has three to five
+/// members, plus learners and members that are being moved.
 pub const MAX_ADDRESSES: usize = 16;
-/// The longest token: 16 of the longest addresses in base64, and the rest.
+/// Maximum size of a token: 16 addresses of maximum length in base64, plus the other parts.
 pub const MAX_TOKEN_BYTES: usize = 8 * 1024;
 
-/// Names a token in logs and in the audit chain. Not secret.
+/// Identifies a token in logs and in the audit chain. It is not secret.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TokenId(pub [u8; 8]);
 
@@ -52,24 +53,24 @@ impl FromStr for TokenId {
     }
 }
 
-/// 256 random bits. Never printed; stored as a hash only.
+/// A secret of 256 random bits. It is never printed, and is stored only as a hash.
 #[derive(Clone)]
 pub struct TokenSecret(Zeroizing<[u8; 32]>);
 
 impl TokenSecret {
-    /// A new secret.
+    /// Generates a new secret.
     #[must_use]
     pub fn generate(fill: Fill<'_>) -> Self {
         Self(Zeroizing::new(random(fill)))
     }
 
-    /// The secret as it travels to the cluster.
+    /// Returns the raw secret, to be sent to the cluster.
     #[must_use]
     pub fn expose(&self) -> &[u8; 32] {
         &self.0
     }
 
-    /// The secret as it came.
+    /// Creates a secret from received bytes. Returns `None` unless there are exactly 32.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let mut secret = Zeroizing::new([0; 32]);
@@ -80,12 +81,12 @@ impl TokenSecret {
         Some(Self(secret))
     }
 
-    /// SHA-256: the secret has 256 bits of its own, so nothing slower is needed.
+    /// Hashes the secret with SHA-256. It has 256 bits of entropy, so no slower hash is needed.
     pub(super) fn hash(&self) -> Vec<u8> {
         digest(&SHA256, self.0.as_ref()).as_ref().to_vec()
     }
 
-    /// Compares in constant time.
+    /// Compares the secret with a stored hash, in constant time.
     pub(super) fn matches(&self, hash: &[u8]) -> bool {
         constant_time::verify_slices_are_equal(&self.hash(), hash).is_ok()
     }
@@ -97,33 +98,33 @@ impl fmt::Debug for TokenSecret {
     }
 }
 
-/// The text is not a join token. Doesn't say what it was.
+/// The text is not a join token. The error does not quote the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a join token")]
 pub struct Malformed;
 
-/// A parsed token.
+/// A parsed join token.
 #[derive(Clone, Debug)]
 pub struct JoinToken {
-    /// Which one.
+    /// The token's ID.
     pub id: TokenId,
-    /// What proves it.
+    /// The secret that authenticates the token.
     pub secret: TokenSecret,
-    /// The authority that the cluster must show.
+    /// The pin of the CA that the cluster must present.
     pub pin: CaPin,
-    /// Members' peer listeners; at least one, at most [`MAX_ADDRESSES`].
+    /// The peer addresses of members: at least one, and at most [`MAX_ADDRESSES`].
     pub addresses: Vec<PeerAddress>,
 }
 
 impl JoinToken {
-    /// A new token. `None` when there is no address, or too many.
+    /// Generates a new token. Returns `None` if there are no addresses, or too many.
     #[must_use]
     pub fn generate(pin: CaPin, addresses: Vec<PeerAddress>, fill: Fill<'_>) -> Option<Self> {
         let bounded = (1..=MAX_ADDRESSES).contains(&addresses.len());
         bounded.then(|| Self { id: TokenId(random(fill)), secret: TokenSecret::generate(fill), pin, addresses })
     }
 
-    /// The token's text: a secret.
+    /// Encodes the token as text. The result is a secret.
     #[must_use]
     pub fn to_text(&self) -> Zeroizing<String> {
         let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();

@@ -1,4 +1,5 @@
-//! The cluster's side of join tokens: each is created, stored as a hash, and used up by the first node that proves it.
+//! The cluster's side of join tokens. Each token is stored as a hash, and is consumed by the first node that presents
+//! it.
 
 use std::time::Duration;
 
@@ -13,33 +14,34 @@ use super::rotation::JoinTokensNotBefore;
 
 /// The default lifetime of a token: long enough to start a machine.
 pub const DEFAULT_LIFETIME: Duration = Duration::from_secs(3600);
-/// The longest life of a token: it lets a machine read everything, so it must not lie about for long.
+/// The maximum lifetime of a token. A token lets a machine read all data, so it must not stay valid for long.
 pub const MAX_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3600);
-/// The shortest life of a token: less could not be carried to another machine.
+/// The minimum lifetime of a token. Any shorter, and it could not be copied to another machine in time.
 pub const MIN_LIFETIME: Duration = Duration::from_secs(10);
 
-/// Live join tokens by id.
+/// The table of unredeemed join tokens, by ID.
 pub struct JoinTokens;
 
-/// The record of a join token.
+/// The stored fields of a join token.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct JoinTokenRow {
-    /// SHA-256 of the secret.
+    /// The SHA-256 of the secret.
     #[prost(bytes = "vec", tag = "1")]
     pub secret_hash: Vec<u8>,
-    /// Cluster time at which it ceases to work, ms.
+    /// The cluster time at which the token expires, in ms.
     #[prost(uint64, tag = "2")]
     pub expires_ms: u64,
-    /// Cluster time at which it was made, ms.
+    /// The cluster time at which the token was created, in ms.
     #[prost(uint64, tag = "3")]
     pub created_ms: u64,
-    /// The one advertised address that may use it; empty: any.
+    /// The only advertised address that may use the token; empty if any may.
     #[prost(string, tag = "4")]
     pub bound_address: String,
-    /// The node becomes a read replica. Written from [`Level::READERS`](raft_store_core::Level::READERS) on, as the next field.
+    /// Whether the node becomes a read replica. This and the next field are written from
+    /// [`Level::READERS`](raft_store_core::Level::READERS) on.
     #[prost(bool, tag = "5")]
     pub reader: bool,
-    /// The member whose place the node takes; 0: nobody's.
+    /// The member that the node replaces; 0 if none.
     #[prost(uint64, tag = "6")]
     pub replaces: u64,
 }
@@ -56,29 +58,29 @@ impl Table for JoinTokens {
     }
 }
 
-/// A life below [`MIN_LIFETIME`] or above [`MAX_LIFETIME`] was asked for.
+/// The requested lifetime is below [`MIN_LIFETIME`] or above [`MAX_LIFETIME`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a join token lives between {} and {} seconds", MIN_LIFETIME.as_secs(), MAX_LIFETIME.as_secs())]
+#[error("a join token's lifetime must be between {} and {} seconds", MIN_LIFETIME.as_secs(), MAX_LIFETIME.as_secs())]
 pub struct BadLifetime;
 
-/// Why a token doesn't let a node in. For the log: the caller is told only that the token was refused.
+/// The reason a token does not admit a node. It is only logged: the caller learns only that the token was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum JoinRefused {
-    /// It never existed, has expired, or was used.
+    /// The token never existed, has expired, or was already used.
     #[error("join token is unknown, expired or used")]
     Unknown,
-    /// The id is right and the secret is not.
+    /// The ID is valid but the secret is wrong.
     #[error("join token's secret is wrong")]
     WrongSecret,
-    /// It is bound to another node's address.
+    /// The token is bound to another node's address.
     #[error("join token is bound to another address")]
     WrongAddress,
 }
 
-/// Stores a new token, valid for `valid` from now. Returns when it expires.
+/// Stores a new token that is valid for `valid` from now. Returns its expiry time.
 ///
 /// # Errors
-/// Inner: [`BadLifetime`]; nothing is written then. Outer: an [`Abort`], to be passed on with `?`.
+/// Inner error: [`BadLifetime`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
 pub fn create(
     tx: &mut Tx<'_>,
     token: &JoinToken,
@@ -100,19 +102,19 @@ pub fn create(
         replaces: newcomer.replaces.map_or(0, |node| node.0),
     };
     if tx.insert::<JoinTokens>(token.id, row)?.is_err() {
-        // Two tokens got the same 64 random bits. Better to fail than to replace the other token.
-        return Err(Abort::corrupt("join token id drawn twice"));
+        // Two tokens got the same 64 random bits. It is better to fail than to replace the other token.
+        return Err(Abort::corrupt("duplicate join token ID"));
     }
     let detail = format!("expires_ms={}", expires.0);
     events::record(tx, events::TOKEN_CREATED, token.id.to_string(), detail);
     Ok(Ok(expires))
 }
 
-/// Uses up a token, in the transaction that lets the node in, and says as what. The caller must commit after `Ok`, and must not commit
-/// after a refusal. A wrong secret leaves the token as it was.
+/// Consumes a token in the transaction that admits the node, and returns the node's join options. The caller must
+/// commit after `Ok`, and must not commit after a rejection. A wrong secret leaves the token unchanged.
 ///
 /// # Errors
-/// Inner: [`JoinRefused`]; nothing is written then. Outer: an [`Abort`], to be passed on with `?`.
+/// Inner error: [`JoinRefused`]; nothing is written then. Outer error: an [`Abort`], which the caller must propagate.
 pub fn redeem(
     tx: &mut Tx<'_>,
     id: TokenId,
@@ -120,7 +122,7 @@ pub fn redeem(
     address: &PeerAddress,
 ) -> Result<Result<Newcomer, JoinRefused>, Abort> {
     let Some(token) = tx.get::<JoinTokens>(&id)? else {
-        // The same work as for a token that exists, so that the time taken does not tell them apart.
+        // Does the same work as for an existing token, so that timing does not distinguish the two cases.
         let _ = secret.matches(&[0; 32]);
         return Ok(Err(JoinRefused::Unknown));
     };

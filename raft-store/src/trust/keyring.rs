@@ -1,4 +1,4 @@
-//! The replicated keyring: data keys by number, wrapped by the cluster key.
+//! The replicated keyring: data keys by ID, wrapped by the cluster key.
 
 use data_encoding::HEXLOWER;
 use prost::Message;
@@ -8,19 +8,19 @@ use zeroize::Zeroizing;
 use super::cluster_key::{ClusterKey, ClusterKeyId, KEY_BYTES, Unwrappable};
 use super::{Fill, events, random};
 
-/// The number of a new cluster's data key.
+/// The ID of a new cluster's first data key.
 pub const FIRST: u32 = 1;
 
-/// Data keys by number.
+/// The table of data keys, by ID.
 pub struct DataKeys;
 
-/// A data key as it is kept. The key with the highest number seals; all open.
+/// A stored data key. The key with the highest ID is used for sealing, and all keys for opening.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct DataKeyRow {
-    /// The key, once under each cluster key in use: one, or two while the cluster key is rotated.
+    /// The key, wrapped once for each cluster key in use: one normally, or two while the cluster key is being rotated.
     #[prost(message, repeated, tag = "1")]
     pub wrappings: Vec<Wrapping>,
-    /// Cluster time at which it was made, ms.
+    /// The cluster time at which the key was created, in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
     /// See [`DataKeyState`].
@@ -28,26 +28,26 @@ pub struct DataKeyRow {
     pub state: i32,
 }
 
-/// A data key under one cluster key.
+/// A data key wrapped with one cluster key.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct Wrapping {
-    /// Which cluster key.
+    /// The ID of the cluster key.
     #[prost(bytes = "vec", tag = "1")]
     pub cluster_key: Vec<u8>,
-    /// Nonce, ciphertext, tag.
+    /// The nonce, ciphertext and tag.
     #[prost(bytes = "vec", tag = "2")]
     pub wrapped: Vec<u8>,
 }
 
-/// The purpose of a data key.
+/// The operations that a data key may be used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, prost::Enumeration)]
 #[repr(i32)]
 pub enum DataKeyState {
     /// Never written.
     Unspecified = 0,
-    /// Seals, when it has the highest number, and opens.
+    /// Used for opening, and for sealing if it has the highest ID.
     Active = 1,
-    /// Only opens.
+    /// Used only for opening.
     Retired = 2,
 }
 
@@ -60,7 +60,7 @@ impl Table for DataKeys {
     const NAME: &'static str = "data_keys";
 }
 
-/// A data key in the clear, with its number. Has no `Debug`.
+/// A plaintext data key with its ID. It does not implement `Debug`.
 #[derive(Clone)]
 pub struct DataKey {
     id: u32,
@@ -68,13 +68,13 @@ pub struct DataKey {
 }
 
 impl DataKey {
-    /// A new key.
+    /// Generates a new key.
     #[must_use]
     pub fn generate(id: u32, fill: Fill<'_>) -> Self {
         Self { id, key: Zeroizing::new(random(fill)) }
     }
 
-    /// Its number.
+    /// Returns the key's ID.
     #[must_use]
     pub const fn id(&self) -> u32 {
         self.id
@@ -85,26 +85,27 @@ impl DataKey {
     }
 }
 
-/// Why the keyring can't be opened. Names keys by their ids.
+/// The reason the keyring cannot be opened. It refers to keys only by their IDs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyringError {
-    /// The node holds another cluster key than the keyring was wrapped under.
+    /// The node's cluster key is not the one that the keyring was wrapped with.
     #[error("wrong cluster key: this node holds {held}, the keyring needs {needed}")]
     WrongClusterKey {
-        /// The one held.
+        /// The ID of the key that the node holds.
         held: ClusterKeyId,
-        /// The one needed; of several, the first.
+        /// The ID of the required key; the first one if there are several.
         needed: String,
     },
-    /// A data key doesn't unwrap although the cluster key is the right one: it was changed.
+    /// A data key cannot be unwrapped although the cluster key is right, so it was modified.
     #[error("data key {0} is damaged")]
     Damaged(u32),
-    /// This state has no keyring, or none that seals.
+    /// The state has no keyring, or no data key that can be used for sealing.
     #[error("no keyring")]
     Empty,
 }
 
-/// The row of a data key under this cluster key. Drawn once for a request, outside of its transaction.
+/// Wraps a data key with a cluster key. Call this once per request, outside its transaction, because it uses
+/// randomness.
 ///
 /// # Errors
 /// When the crypto provider fails.
@@ -113,50 +114,50 @@ pub fn wrapped(key: &DataKey, under: &ClusterKey, fill: Fill<'_>) -> Result<Wrap
     Ok(Wrapping { cluster_key: under.id().0.to_vec(), wrapped })
 }
 
-/// Puts a data key into the keyring; it seals from then on.
+/// Adds a data key to the keyring. It is used for sealing from then on.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn add(tx: &mut Tx<'_>, id: u32, wrapping: &Wrapping) -> Result<(), Abort> {
     let row =
         DataKeyRow { wrappings: vec![wrapping.clone()], created_ms: tx.now().0, state: DataKeyState::Active.into() };
     if tx.insert::<DataKeys>(id, row)?.is_err() {
-        return Err(Abort::corrupt("data key exists"));
+        return Err(Abort::corrupt("the data key already exists"));
     }
     events::record(tx, events::DATA_KEY_CREATED, id.to_string(), String::new());
     Ok(())
 }
 
-/// Changes the wrappings of a data key.
+/// Modifies the wrappings of a data key.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub(super) fn rewrap(tx: &mut Tx<'_>, id: u32, change: impl FnOnce(&mut Vec<Wrapping>)) -> Result<(), Abort> {
-    let Some(stored) = tx.get::<DataKeys>(&id)? else { return Err(Abort::corrupt("data key is gone")) };
+    let Some(stored) = tx.get::<DataKeys>(&id)? else { return Err(Abort::corrupt("the data key is missing")) };
     let mut row = stored.row;
     change(&mut row.wrappings);
-    // Never taken: the table has no unique index.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<DataKeys>(id, row)?;
     Ok(())
 }
 
-/// Puts a data key of another state into the keyring, under this wrapping alone.
+/// Imports a data key from another state into the keyring, with only the given wrapping.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub(crate) fn adopt(tx: &mut Tx<'_>, id: u32, wrapping: &Wrapping) -> Result<(), Abort> {
     let held = tx.get::<DataKeys>(&id)?.map(|stored| stored.row);
     let (created_ms, state) = (tx.now().0, DataKeyState::Active.into());
     let held = held.unwrap_or(DataKeyRow { wrappings: Vec::new(), created_ms, state });
-    // Never taken: the table has no unique index.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<DataKeys>(id, DataKeyRow { wrappings: vec![wrapping.clone()], ..held })?;
     Ok(())
 }
 
-/// Leaves of every data key below `end` the wrapping under one cluster key.
+/// For every data key with an ID below `end`, removes all wrappings except the one for the given cluster key.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub(super) fn only_under(tx: &mut Tx<'_>, cluster_key: &[u8], end: u32) -> Result<(), Abort> {
     for id in FIRST..end {
         if tx.get::<DataKeys>(&id)?.is_some() {
@@ -166,19 +167,19 @@ pub(super) fn only_under(tx: &mut Tx<'_>, cluster_key: &[u8], end: u32) -> Resul
     Ok(())
 }
 
-/// The number that the next data key gets, as a view knows it.
+/// Returns the ID of the next data key, according to a view.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn next_number(view: &View<'_>) -> Result<u32, Abort> {
     let rows = view.scan::<DataKeys>(&(), None, usize::MAX)?;
     Ok(rows.last().map_or(FIRST, |stored| stored.key + 1))
 }
 
-/// Every data key of a view, wrapped under a further cluster key.
+/// Returns every data key of a view, wrapped with another cluster key.
 ///
 /// # Errors
-/// Inner: when `held` doesn't open it. Outer: pass it on.
+/// Inner error: `held` does not open the keyring. Outer error: an [`Abort`], which the caller must propagate.
 pub fn wrapped_again(
     view: &View<'_>,
     held: &ClusterKey,
@@ -192,13 +193,13 @@ pub fn wrapped_again(
     Ok(open(view, held)?.and_then(|keys| keys.into_iter().map(wrap).collect()))
 }
 
-/// Every data key of a view, unwrapped, with what it is for.
+/// Unwraps every data key of a view, and returns each with its state.
 pub(super) fn open(view: &View<'_>, under: &ClusterKey) -> Result<Result<Vec<Opened>, KeyringError>, Abort> {
     let rows = view.scan::<DataKeys>(&(), None, usize::MAX)?;
     Ok(rows.iter().map(|stored| open_one(stored.key, &stored.row, under)).collect())
 }
 
-/// A data key out of the keyring.
+/// An unwrapped data key from the keyring.
 pub(super) struct Opened {
     pub(super) key: DataKey,
     pub(super) seals: bool,

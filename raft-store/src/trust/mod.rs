@@ -1,12 +1,12 @@
 //! Certificates, keys and secrets of the cluster (docs/store.md, rules 21 and 22).
 //!
-//! One certificate authority, made with the cluster, signs a certificate for every node: [`ca`], [`identity`]. Peers
-//! know each other by it alone: [`peer_tls`]. A new node proves a single-use token instead: [`join_token`],
-//! [`join_tokens`]. Secrets in the replicated state are sealed under data keys ([`sealer`]) that stand in a replicated
-//! [`keyring`], wrapped by the [`cluster_key`], which is never in the log.
+//! One certificate authority (CA), created with the cluster, issues a certificate to every node: [`ca`], [`identity`].
+//! Peers authenticate each other only by these certificates: [`peer_tls`]. A new node presents a single-use token
+//! instead: [`join_token`], [`join_tokens`]. Secrets in the replicated state are sealed with data keys ([`sealer`]).
+//! These are stored in a replicated [`keyring`], wrapped by the [`cluster_key`], which never appears in the log.
 //!
-//! Nothing here reads a clock or waits. Time comes in as an argument, and so do the bytes of tokens, keys and nonces;
-//! only key pairs and signatures draw their randomness from the crypto provider.
+//! Nothing here reads a clock or waits. The time is passed in as an argument, and so are the random bytes of tokens,
+//! keys and nonces; only key pairs and signatures take their randomness from the crypto provider.
 
 use raft_store_core::Declared;
 
@@ -53,7 +53,7 @@ pub use private_file::FileError;
 pub use sealer::KeyringSealer;
 pub(crate) use x509::split as split_certificates;
 
-/// The tables of this module. Numbers 10 to 19 are its own.
+/// The tables of this module. Table IDs 10 to 19 are reserved for it.
 pub const TABLES: [Declared; 6] = [
     Declared::of::<join_tokens::JoinTokens>(),
     Declared::of::<keyring::DataKeys>(),
@@ -63,10 +63,10 @@ pub const TABLES: [Declared; 6] = [
     Declared::of::<earlier_keys::EarlierKeys>(),
 ];
 
-/// Fills a slice with random bytes fit for keys.
+/// A function that fills a slice with cryptographically secure random bytes.
 pub type Fill<'a> = &'a dyn Fn(&mut [u8]);
 
-/// `N` random bytes.
+/// Returns `N` random bytes.
 pub(crate) fn random<const N: usize>(fill: Fill<'_>) -> [u8; N] {
     let mut bytes = [0; N];
     fill(&mut bytes);

@@ -1,17 +1,17 @@
-//! An ECDSA P-256 key pair that leaves no copy of itself behind.
+//! An ECDSA P-256 key pair that leaves no copies of itself in memory.
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
 use rcgen::{PKCS_ECDSA_P256_SHA256, PublicKeyData, SignatureAlgorithm, SigningKey};
 use zeroize::Zeroizing;
 
-/// Signs certificates and requests.
+/// A key that signs certificates and CSRs.
 pub(super) struct P256Key {
     pair: EcdsaKeyPair,
     pkcs8: Zeroizing<Vec<u8>>,
 }
 
-/// The bytes are no P-256 private key, or the provider failed.
+/// The bytes are not a P-256 private key, or the crypto provider failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a P-256 private key")]
 pub struct BadKey;
@@ -31,7 +31,7 @@ impl P256Key {
         &self.pkcs8
     }
 
-    /// The encoded point.
+    /// Returns the public key as an encoded point.
     pub(super) fn public(&self) -> &[u8] {
         self.pair.public_key().as_ref()
     }

@@ -1,4 +1,4 @@
-//! The identity in a node's certificate: which node of which cluster.
+//! The identity in a node's certificate: its cluster ID and node ID.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,26 +11,26 @@ use super::x509;
 
 const SCHEME: &str = "woad://";
 
-/// One node of one cluster: the URI `woad://<cluster-id>/<node-id>` in the subject alternative names.
+/// Identifies one node of one cluster. It is the URI `woad://<cluster-id>/<node-id>` in the subject alternative names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct PeerIdentity {
-    /// The cluster.
+    /// The cluster ID.
     pub cluster: ClusterId,
-    /// The node; never 0.
+    /// The node ID, which is never 0.
     pub node: NodeId,
 }
 
-/// The certificate, or the text, names no node of a cluster.
+/// The certificate or text does not identify a cluster node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("certificate names no node of a cluster")]
+#[error("the certificate does not identify a cluster node")]
 pub struct Nameless;
 
 impl PeerIdentity {
-    /// Reads an end-entity certificate. Says nothing of whether it is to be trusted: only certificates that
-    /// [`PeerTls`](super::PeerTls) let through are.
+    /// Reads the identity from an end-entity certificate. This does not verify the certificate: only those that
+    /// [`PeerTls`](super::PeerTls) has accepted are trusted.
     ///
     /// # Errors
-    /// When it has no URI, or more than one, or one of another form.
+    /// When the certificate has no URI, more than one, or one of another form.
     pub fn of_certificate(certificate: &CertificateDer<'_>) -> Result<Self, Nameless> {
         let uris = x509::uris(certificate).ok_or(Nameless)?;
         match uris.as_slice() {
@@ -49,7 +49,7 @@ impl FromStr for PeerIdentity {
             cluster: cluster.parse().map_err(|_| Nameless)?,
             node: NodeId(node.parse().ok().filter(|node| *node != 0).ok_or(Nameless)?),
         };
-        // One spelling: no sign, no leading zero.
+        // Only the canonical form is accepted: no sign and no leading zero.
         if identity.to_string() == text { Ok(identity) } else { Err(Nameless) }
     }
 }

@@ -1,7 +1,7 @@
-//! TLS between members: 1.3 only, both sides proven by the cluster's own authority, peers known by node id.
+//! TLS between members: TLS 1.3 only, with both sides authenticated by the cluster's own CA and identified by node ID.
 //!
-//! Sessions are never resumed: a resumed session is not verified again, so it would outlive an expired certificate, and
-//! a ticket won from one node would answer for another.
+//! Sessions are never resumed. A resumed session is not verified again, so it would outlive an expired certificate, and
+//! a ticket obtained from one node would be valid for another.
 
 use std::fmt;
 use std::sync::Arc;
@@ -25,21 +25,21 @@ use super::identity::NodeIdentity;
 use super::peer_identity::PeerIdentity;
 use super::verify::{self, MemberClient, MemberServer};
 
-/// HTTP/2, which is all that gRPC speaks.
+/// HTTP/2, the only protocol that gRPC uses.
 const ALPN: &[u8] = b"h2";
 
-/// Why the peer side can't be set up.
+/// The reason peer TLS cannot be configured.
 #[derive(Debug, thiserror::Error)]
 pub enum PeerTlsError {
-    /// The node's certificate is of another cluster, or a renewed one is of another node.
-    #[error("certificate is of {found}, not of {expected}")]
+    /// The node's certificate belongs to another cluster, or a renewed certificate belongs to another node.
+    #[error("the certificate belongs to {found}, not to {expected}")]
     Foreign {
-        /// What was expected: a cluster, or a node of one.
+        /// The expected cluster, or the expected node of a cluster.
         expected: String,
-        /// Who the certificate is of.
+        /// The identity in the certificate.
         found: PeerIdentity,
     },
-    /// The authority's certificate, the node's key or the provider's algorithms are unusable.
+    /// The CA certificate, the node's key or the provider's algorithms are unusable.
     #[error(transparent)]
     Tls(#[from] rustls::Error),
 }
@@ -49,7 +49,7 @@ pub enum PeerTlsError {
 pub struct WallClock(Arc<dyn Fn() -> u64 + Send + Sync>);
 
 impl WallClock {
-    /// A clock.
+    /// Creates a clock from a function that returns the current time.
     pub fn new(now_ms: impl Fn() -> u64 + Send + Sync + 'static) -> Self {
         Self(Arc::new(now_ms))
     }
@@ -67,23 +67,23 @@ impl fmt::Debug for WallClock {
     }
 }
 
-/// This node's side of every peer connection. Configurations made from it follow [`Self::replace`]: a renewed
+/// This node's TLS state for all peer connections. Configurations built from it follow [`Self::replace`]: a renewed
 /// certificate is presented from the next handshake on.
 pub struct PeerTls {
     name: PeerIdentity,
     trusted: ArcSwap<Trusted>,
-    /// Counts the changes of `trusted`.
+    /// Incremented whenever the trusted CAs change.
     changes: AtomicU64,
     presented: Presented,
-    /// When the presented certificate expires, ms.
+    /// The expiry time of the presented certificate, in ms.
     until: AtomicU64,
-    /// The authority of the presented certificate.
+    /// The CA that issued the presented certificate.
     presented_by: ArcSwapOption<CaPin>,
     provider: Arc<CryptoProvider>,
     clock: WallClock,
 }
 
-/// The authorities that are trusted: one, or two while they are rotated.
+/// The trusted CAs: one normally, or two during a rotation.
 struct Trusted {
     certificates: Vec<CertificateDer<'static>>,
     roots: Arc<RootCertStore>,
@@ -100,7 +100,7 @@ impl Trusted {
 }
 
 impl PeerTls {
-    /// The side of `identity` in `cluster`, which trusts these authorities and no other.
+    /// Creates the TLS state for `identity` in `cluster`, trusting only the given CAs.
     ///
     /// # Errors
     /// See [`PeerTlsError`].
@@ -124,7 +124,7 @@ impl PeerTls {
         Ok(Self { name, trusted, changes, presented, until, presented_by, provider, clock })
     }
 
-    /// Who this node is.
+    /// Returns this node's identity.
     #[must_use]
     pub const fn name(&self) -> PeerIdentity {
         self.name
@@ -133,7 +133,7 @@ impl PeerTls {
     /// Presents a renewed certificate from the next handshake on.
     ///
     /// # Errors
-    /// When it is of another node, or unusable; the old one stays.
+    /// When the certificate belongs to another node or is unusable. The old one then stays in use.
     pub fn replace(&self, identity: &NodeIdentity) -> Result<(), PeerTlsError> {
         if identity.name() != self.name {
             return Err(PeerTlsError::Foreign { expected: self.name.to_string(), found: identity.name() });
@@ -144,54 +144,56 @@ impl PeerTls {
         Ok(())
     }
 
-    /// The pin of the authority that the presented certificate is of.
+    /// Returns the pin of the CA that issued the presented certificate.
     #[must_use]
     pub fn presented_by(&self) -> Option<CaPin> {
         self.presented_by.load_full().map(|pin| *pin)
     }
 
-    /// Trusts these authorities and no other: from the next handshake on, and connections that another one proved end.
+    /// Trusts only the given CAs from the next handshake on. Existing connections that another CA authenticated are
+    /// closed.
     ///
     /// # Errors
-    /// When one is no certificate; nothing changes then.
+    /// When one of them is not a valid certificate. Nothing changes then.
     pub fn trust(&self, authorities: &[CertificateDer<'static>]) -> Result<(), PeerTlsError> {
         self.trusted.store(Arc::new(Trusted::of(authorities)?));
         self.changes.fetch_add(1, Ordering::Release);
         Ok(())
     }
 
-    /// Whether exactly these are trusted, in this order.
+    /// Returns whether exactly these CAs are trusted, in this order.
     #[must_use]
     pub fn trusts(&self, authorities: &[CertificateDer<'_>]) -> bool {
         self.trusted.load().certificates == authorities
     }
 
-    /// The pins of the trusted authorities.
+    /// Returns the pins of the trusted CAs.
     #[must_use]
     pub fn trusted_pins(&self) -> Vec<CaPin> {
         self.trusted.load().certificates.iter().filter_map(|der| CaPin::of(der)).collect()
     }
 
-    /// Counts up when the trusted authorities change.
+    /// Returns a counter that increases whenever the trusted CAs change.
     pub(crate) fn changes(&self) -> u64 {
         self.changes.load(Ordering::Acquire)
     }
 
-    /// Whether what a peer presented when its connection was made is still of a trusted authority.
+    /// Returns whether the chain that a peer presented in its handshake is still issued by a trusted CA.
     pub(crate) fn still_trusts(&self, presented: &[CertificateDer<'_>]) -> bool {
         let Some((leaf, more)) = presented.split_first() else { return false };
         let algorithms = self.provider.signature_verification_algorithms.all;
         verify::is_of_authority(leaf, more, &self.trusted.load().roots, algorithms)
     }
 
-    /// When the presented certificate expires.
+    /// Returns the expiry time of the presented certificate.
     #[must_use]
     pub fn presented_until(&self) -> Timestamp {
         Timestamp(self.until.load(Ordering::Relaxed))
     }
 
-    /// For the peer listener. A client certificate may be absent, because joining is the one call without; every other
-    /// call must be refused unless [`Self::peer`] names a member. One that is presented must be of this cluster.
+    /// Builds the configuration of the peer listener. A client certificate is optional, because the join call has none;
+    /// every other call must be rejected unless [`Self::peer`] returns a member. A certificate that is presented must
+    /// belong to this cluster.
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.
@@ -208,7 +210,8 @@ impl PeerTls {
         Ok(Arc::new(config))
     }
 
-    /// For connections to node `expected`, and to it alone: the server name given to the connection is not looked at.
+    /// Builds the configuration for connections that accept only node `expected`. The server name given to the
+    /// connection is ignored.
     ///
     /// # Errors
     /// When the provider lacks TLS 1.3.
@@ -219,8 +222,8 @@ impl PeerTls {
         Ok(Arc::new(finish(config.with_client_cert_resolver(Arc::new(self.presented.clone())))))
     }
 
-    /// The identity that a handshake has proved; `None` for a connection without client certificate. Whether it is
-    /// still a member must be checked elsewhere.
+    /// Returns the identity that a handshake has authenticated, or `None` for a connection without a client
+    /// certificate. Whether the node is still a member must be checked separately.
     #[must_use]
     pub fn peer(&self, certificates: Option<&[CertificateDer<'_>]>) -> Option<PeerIdentity> {
         let peer = PeerIdentity::of_certificate(certificates?.first()?).ok()?;
@@ -228,14 +231,14 @@ impl PeerTls {
     }
 }
 
-/// The one crypto provider.
+/// Returns the crypto provider used for all peer TLS.
 pub(super) fn provider() -> Arc<CryptoProvider> {
     Arc::new(aws_lc_rs::default_provider())
 }
 
 type AwaitsIdentity = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
 
-/// A client that verifies servers in its own way.
+/// Starts a client configuration with a custom server verifier.
 pub(super) fn client(
     provider: &Arc<CryptoProvider>,
     clock: &WallClock,
@@ -245,12 +248,12 @@ pub(super) fn client(
     Ok(builder.with_protocol_versions(&[&TLS13])?.dangerous().with_custom_certificate_verifier(verifier))
 }
 
-/// What every peer client has in common.
+/// Applies the settings that all peer clients share.
 pub(super) fn finish(mut config: ClientConfig) -> ClientConfig {
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
     config.enable_early_data = false;
-    // The name means nothing here, and needn't be told to whoever listens.
+    // The server name has no meaning here, and need not be revealed to an eavesdropper.
     config.enable_sni = false;
     config
 }
@@ -260,12 +263,12 @@ fn certified(identity: &NodeIdentity, provider: &CryptoProvider) -> Result<Certi
     CertifiedKey::from_der(identity.chain().to_vec(), key, provider)
 }
 
-/// The authority that issued an identity: the second certificate of its chain.
+/// Returns the pin of the CA that issued an identity, which is the second certificate of its chain.
 fn issuer(identity: &NodeIdentity) -> Option<CaPin> {
     identity.chain().get(1).and_then(CaPin::of)
 }
 
-/// The certificate and key that this node presents at the moment.
+/// Provides rustls with the certificate and key that this node currently presents.
 #[derive(Clone, Debug)]
 struct Presented(Arc<ArcSwap<CertifiedKey>>);
 

@@ -1,4 +1,4 @@
-//! Handshakes between real rustls connections, in memory.
+//! Tests handshakes between real rustls connections, in memory.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -18,14 +18,14 @@ use super::testing::{self, NOW};
 use super::verify::{PeerRefused, refusal};
 use super::{NodeIdentity, PeerIdentity, PeerTls, WallClock};
 
-/// Both ends of a handshake that held.
+/// Both ends of a completed handshake.
 struct Held {
     client: ClientConnection,
     server: ServerConnection,
 }
 
-/// Carries bytes to and fro until both ends are done, or one refuses. The refusal is that of the end that refused
-/// first, not the alert which the other end then gets.
+/// Exchanges bytes until both ends have completed the handshake, or one fails. The error is that of the end that failed
+/// first, not the alert that the other end then receives.
 fn shake(client: Arc<ClientConfig>, server: Arc<ServerConfig>) -> Result<Held, Error> {
     let name = ServerName::try_from("whatever.invalid").unwrap();
     let mut client: Connection = ClientConnection::new(client, name).unwrap().into();
@@ -68,7 +68,7 @@ fn member(ca: &ClusterCa, of: u8, node: u64) -> PeerTls {
     side_of(&testing::node(ca, of, node, NOW), ca, of)
 }
 
-/// A client that trusts everything `side` trusts but presents `chain`, as a hostile one would.
+/// Builds a client that trusts everything `side` trusts but presents `chain`, as a hostile client would.
 fn presenting(side: &PeerTls, expected: u64, chain: Vec<CertificateDer<'static>>, key: &[u8]) -> Arc<ClientConfig> {
     let mut config = Arc::unwrap_or_clone(side.client(NodeId(expected)).unwrap());
     let key = PrivateKeyDer::from(PrivatePkcs8KeyDer::from(key)).clone_key();
@@ -77,7 +77,7 @@ fn presenting(side: &PeerTls, expected: u64, chain: Vec<CertificateDer<'static>>
     Arc::new(config)
 }
 
-/// A self-signed certificate that says it is `node` of cluster `of`.
+/// Generates a self-signed certificate that claims to be `node` of cluster `of`.
 fn self_signed(of: u8, node: u64) -> (Vec<CertificateDer<'static>>, Vec<u8>) {
     let key = rcgen::KeyPair::generate().unwrap();
     let mut params = CertificateParams::default();
@@ -134,12 +134,12 @@ fn a_client_without_certificate_is_nobody() {
 fn a_client_of_another_cluster_is_refused() {
     let (ca, other) = (testing::ca(1), testing::ca(2));
     let server = member(&ca, 1, 1).server().unwrap();
-    // It doesn't care whom it talks to: the server must refuse it.
+    // This client accepts the server, so it is the server that must reject it.
     let foreign = testing::node(&other, 2, 2, NOW);
     let side = member(&ca, 1, 9);
     let client = presenting(&side, 1, foreign.chain().to_vec(), foreign.private_key());
     assert_eq!(refused(shake(client, Arc::clone(&server))), PeerRefused::ForeignCluster(foreign.name()));
-    // Nor does it help to claim this cluster's name under the other authority.
+    // Claiming this cluster's ID under the other CA does not help either.
     let forged = testing::node(&other, 1, 2, NOW);
     let client = presenting(&side, 1, forged.chain().to_vec(), forged.private_key());
     assert_eq!(invalid(shake(client, server)), CertificateError::UnknownIssuer);
@@ -229,7 +229,7 @@ fn expired_and_future_certificates_are_refused_on_both_sides() {
             let identity = testing::node(&ca, 1, node, NOW);
             PeerTls::new(testing::cluster(1), std::slice::from_ref(ca.certificate()), &identity, at(clock)).unwrap()
         };
-        // Whose clock says so: the client's, then the server's.
+        // First the client's clock is at that time, then the server's.
         let client_sees = shake(side(2, now).client(NodeId(1)).unwrap(), side(1, NOW).server().unwrap());
         assert_eq!(client_sees.is_ok(), held, "client at {now}");
         let server_sees = shake(side(2, NOW).client(NodeId(1)).unwrap(), side(1, now).server().unwrap());
@@ -282,7 +282,7 @@ fn joining_accepts_the_pinned_authority_and_no_other() {
     assert_eq!(refused(join(ca.pin(), &member(&other, 2, 1))), PeerRefused::PinMismatch);
     assert_eq!(refused(join(CaPin([0; 32]), &member(&ca, 1, 1))), PeerRefused::PinMismatch);
 
-    // An impostor shows the right authority's certificate beside a chain of its own.
+    // An impostor presents the right CA's certificate together with its own chain.
     let impostor = testing::node(&other, 1, 1, NOW);
     let chain = vec![impostor.chain()[0].clone(), ca.certificate().clone()];
     let server = ServerConfig::builder_with_provider(peer_tls::provider())
@@ -292,7 +292,7 @@ fn joining_accepts_the_pinned_authority_and_no_other() {
         .with_single_cert(chain, PrivatePkcs8KeyDer::from(impostor.private_key().to_vec()).into())
         .unwrap();
     let result = shake(joining(ca.pin(), &at(NOW)).unwrap(), Arc::new(server));
-    // Its issuer's name is not the pinned authority's.
+    // Its issuer name is not that of the pinned CA.
     assert_eq!(invalid(result), CertificateError::UnknownIssuer);
 }
 
@@ -324,7 +324,7 @@ fn garbage_ends_the_connection() {
 
 #[test]
 fn while_authorities_rotate_both_are_trusted_and_afterwards_one() {
-    // Both have one name: that of the cluster.
+    // Both CAs have the same name: that of the cluster.
     let (old, new) = (testing::ca(1), ClusterCa::generate(testing::cluster(1), NOW, [9; 16]).unwrap());
     let of = |ca: &ClusterCa, node| testing::node(ca, 1, node, NOW);
     let both = [new.certificate().clone(), old.certificate().clone()];

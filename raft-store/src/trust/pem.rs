@@ -1,4 +1,4 @@
-//! Writing PEM (RFC 7468); reading it is rustls-pki-types' work.
+//! Writes PEM (RFC 7468). Reading it is left to rustls-pki-types.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -6,13 +6,13 @@ use zeroize::Zeroizing;
 
 pub(super) const CERTIFICATE: &str = "CERTIFICATE";
 pub(super) const PRIVATE_KEY: &str = "PRIVATE KEY";
-/// Characters of a line (RFC 7468 §2).
+/// Number of characters per line (RFC 7468 §2).
 const LINE: usize = 64;
 
-/// One PEM block, with a final newline.
+/// Encodes one PEM block, with a final newline.
 pub(super) fn encode(label: &str, der: &[u8]) -> Zeroizing<String> {
     let body = Zeroizing::new(STANDARD.encode(der));
-    // Reserved in one piece, so that no outgrown copy of a private key stays behind.
+    // Allocated up front, so that no reallocation leaves a copy of a private key behind.
     let mut out = Zeroizing::new(String::with_capacity(body.len() + body.len() / LINE + 2 * label.len() + 64));
     out.push_str("-----BEGIN ");
     out.push_str(label);

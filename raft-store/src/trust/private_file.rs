@@ -1,4 +1,4 @@
-//! Files that only their owner may read: keys.
+//! Reads and writes key files, which only their owner may read.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -9,52 +9,52 @@ use rustix::fs::{Mode, OFlags};
 use rustix::io::Errno;
 use zeroize::Zeroizing;
 
-/// Owner reads and writes, nobody else does anything.
+/// The owner may read and write; other users have no access.
 const MODE: u32 = 0o600;
-/// The mode bits of group and others, which a private file must not have.
+/// The mode bits for group and others, which a private file must not have.
 const OTHERS: u32 = 0o077;
-/// A key file holds a key and a few certificates; anything larger is another file.
+/// A key file holds a key and a few certificates, so anything larger is the wrong file.
 const MAX_BYTES: u64 = 64 * 1024;
 
-/// Why a key file can't be used. Names the file, never its content.
+/// The reason a key file cannot be used. It names the file, but never its content.
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
-    /// The system refused.
+    /// A file system operation failed.
     #[error("{}: {error}", path.display())]
     Io {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
-        /// What it said.
+        /// The underlying error.
         error: io::Error,
     },
-    /// Others than the owner may read or write it.
-    #[error("{}: mode {mode:04o} lets others than the owner in; it must be 0600 or stricter", path.display())]
+    /// Users other than the owner have access to the file.
+    #[error("{}: mode {mode:04o} grants access to users other than the owner; it must be 0600 or stricter", path.display())]
     Exposed {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
-        /// Its permission bits.
+        /// The file's permission bits.
         mode: u32,
     },
-    /// It belongs neither to this process's user nor to root.
+    /// The file belongs neither to this process's user nor to root.
     #[error("{}: belongs to user {owner}, who is neither this process's user nor root", path.display())]
     Foreign {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
-        /// Its owner.
+        /// The user ID of the file's owner.
         owner: u32,
     },
-    /// It is not a regular file.
+    /// The path is not a regular file.
     #[error("{}: not a regular file", path.display())]
     NotAFile {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
     },
-    /// It doesn't hold what it should.
+    /// The file's content is invalid.
     #[error("{}: {what}", path.display())]
     Malformed {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
-        /// What is wrong.
+        /// A description of the problem.
         what: &'static str,
     },
 }
@@ -65,8 +65,8 @@ impl FileError {
     }
 }
 
-/// Writes a file that only its owner may read. Returns after it and its name are on disk; a crash leaves the old
-/// content or the new.
+/// Writes a file that only its owner may read. Returns once the file and its directory are synced; a crash leaves
+/// either the old or the new content.
 pub(super) fn write(path: &Path, content: &[u8]) -> Result<(), FileError> {
     replace(path, content).map_err(|error| FileError::Io { path: path.to_owned(), error })
 }
@@ -88,16 +88,16 @@ fn replace(path: &Path, content: &[u8]) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// Reads a file that only its owner may read; `None` when there is none.
+/// Reads a file that only its owner may read. Returns `None` if it does not exist.
 pub(super) fn read(path: &Path) -> Result<Option<Zeroizing<Vec<u8>>>, FileError> {
     let io = |error| FileError::Io { path: path.to_owned(), error };
-    // Without waiting: opening a pipe would otherwise hang until somebody writes.
+    // Non-blocking, because opening a pipe would otherwise hang until it has a writer.
     let mut file = match rustix::fs::open(path, OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()) {
         Ok(file) => File::from(file),
         Err(Errno::NOENT) => return Ok(None),
         Err(error) => return Err(io(error.into())),
     };
-    // Of the open file, so that what is checked is what is read.
+    // Taken from the open file, so that the file that is checked is the one that is read.
     let metadata = file.metadata().map_err(io)?;
     if !metadata.is_file() {
         return Err(FileError::NotAFile { path: path.to_owned() });
@@ -113,7 +113,7 @@ pub(super) fn read(path: &Path) -> Result<Option<Zeroizing<Vec<u8>>>, FileError>
     if metadata.len() > MAX_BYTES {
         return Err(FileError::malformed(path, "too large"));
     }
-    // Reserved in one piece, so that no outgrown copy stays behind.
+    // Allocated up front, so that no reallocation leaves a copy behind.
     let size = usize::try_from(metadata.len()).unwrap_or_default();
     let mut content = Zeroizing::new(Vec::with_capacity(size + 1));
     Read::by_ref(&mut file).take(MAX_BYTES).read_to_end(&mut content).map_err(io)?;

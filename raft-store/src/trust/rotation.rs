@@ -1,11 +1,11 @@
-//! Rotation of cluster key and authority, as desired state (store.md 22): rows say what is to become of them, every
-//! member notes how far it is, and whoever leads goes on once all have noted it.
+//! Rotation of the cluster key and the CA, modelled as desired state (store.md 22). Rows describe the target, every
+//! member confirms its progress, and the leader advances once all have confirmed.
 //!
-//! The cluster key: every data key is wrapped under the old and the new one; each member keeps the new key in its file,
-//! then notes it; when all have, the old wrappings go, and a new data key seals. The authority: both are trusted, and
-//! each member notes that it does; then the new one issues, and each notes that it presents its certificate; then the
-//! old one is trusted no more. While the authority changes, no member hands the new cluster key to another: whoever holds
-//! the old authority's key could ask for it.
+//! Cluster key: every data key is wrapped with both the old and the new key. Each member stores the new key in its file
+//! and confirms that. Once all have, the old wrappings are removed and a new data key is used for sealing. CA: both CAs
+//! are trusted, and each member confirms that. Then the new CA issues certificates, and each member confirms that it
+//! presents one. Then the old CA is no longer trusted. While the CA is being rotated, no member sends the new cluster
+//! key to another, because anyone holding the old CA's key could request it.
 
 use data_encoding::HEXLOWER;
 use prost::Message;
@@ -18,31 +18,31 @@ use super::cluster_record::{self, ClusterRecord};
 use super::keyring::{self, DataKeys, Wrapping};
 use super::{earlier_keys, events};
 
-/// What is being rotated, one row each.
+/// The table of rotations in progress, with one row per target.
 pub struct Rotations;
 
-/// The fields.
+/// The stored fields of a rotation in progress.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct RotationRow {
-    /// Names the new cluster key.
+    /// The ID of the new cluster key.
     #[prost(bytes = "vec", tag = "1")]
     pub cluster_key: Vec<u8>,
-    /// The node that made it, the first that has it.
+    /// The node that generated the new key, and is the first to have it.
     #[prost(uint64, tag = "2")]
     pub holder: u64,
-    /// The new authority's certificate, DER.
+    /// The new CA's certificate (DER).
     #[prost(bytes = "vec", tag = "3")]
     pub ca_certificate: Vec<u8>,
-    /// The new authority's private key (PKCS #8), sealed.
+    /// The new CA's private key (PKCS #8), sealed.
     #[prost(bytes = "vec", tag = "4")]
     pub ca_key_sealed: Vec<u8>,
-    /// Whether the new authority issues.
+    /// Whether the new CA already issues certificates.
     #[prost(bool, tag = "5")]
     pub issues: bool,
-    /// Nodes that nobody waits for: the operator left them behind.
+    /// The nodes that the rotation does not wait for, because an operator chose to leave them behind.
     #[prost(uint64, repeated, tag = "6")]
     pub excused: Vec<u64>,
-    /// Cluster time at which it began, ms.
+    /// The cluster time at which the rotation started, in ms.
     #[prost(uint64, tag = "7")]
     pub since_ms: u64,
 }
@@ -56,12 +56,12 @@ impl Table for Rotations {
     const NAME: &'static str = "rotations";
 }
 
-/// What is rotated.
+/// The target of a rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum What {
     /// The cluster key.
     ClusterKey,
-    /// The authority.
+    /// The CA.
     Authority,
 }
 
@@ -73,7 +73,7 @@ impl What {
         }
     }
 
-    /// For operators.
+    /// Returns the name shown to operators, which is also the subject of audit events.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -83,19 +83,19 @@ impl What {
     }
 }
 
-/// How far each node is, by its id.
+/// The table of each node's rotation progress, by node ID.
 pub struct Confirmations;
 
-/// The fields.
+/// The rotation progress that a node has confirmed.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct ConfirmationRow {
-    /// The cluster key that is in its file.
+    /// The ID of the cluster key in the node's file.
     #[prost(bytes = "vec", tag = "1")]
     pub cluster_key: Vec<u8>,
-    /// Pins of the authorities that it trusts.
+    /// The pins of the CAs that the node trusts.
     #[prost(bytes = "vec", repeated, tag = "2")]
     pub trusts: Vec<Vec<u8>>,
-    /// Pin of the authority that its certificate is of.
+    /// The pin of the CA that issued the node's certificate.
     #[prost(bytes = "vec", tag = "3")]
     pub presents: Vec<u8>,
 }
@@ -109,7 +109,7 @@ impl Table for Confirmations {
     const NAME: &'static str = "rotation_confirmations";
 }
 
-/// Join tokens made before this was touched work no more.
+/// A marker that invalidates all join tokens created before it was last touched.
 pub struct JoinTokensNotBefore;
 
 impl Marker for JoinTokensNotBefore {
@@ -117,28 +117,28 @@ impl Marker for JoinTokensNotBefore {
     const ID: MarkerId = MarkerId(1);
 }
 
-/// An authority that is to replace the present one issues already.
+/// A CA that is to replace the current one already issues certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a rotation of the authority is under way")]
+#[error("a CA rotation is already in progress")]
 pub struct UnderWay;
 
-/// The rotation that is under way, if one is.
+/// Returns the rotation in progress for a target, if there is one.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn running(read: &impl Read, what: What) -> Result<Option<RotationRow>, Abort> {
     Ok(read.get::<Rotations>(&what.key())?.map(|stored| stored.row))
 }
 
-/// A node's confirmation of a rotation.
+/// Returns the rotation progress that a node has confirmed.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn confirmation(read: &impl Read, node: u64) -> Result<ConfirmationRow, Abort> {
     Ok(read.get::<Confirmations>(&node)?.map(|stored| stored.row).unwrap_or_default())
 }
 
-/// Whether a node is as far as the rotation wants it now.
+/// Returns whether a node has confirmed the rotation's current phase.
 fn follows(row: &RotationRow, what: What, noted: &ConfirmationRow) -> bool {
     match what {
         What::ClusterKey => noted.cluster_key == row.cluster_key,
@@ -150,10 +150,10 @@ fn follows(row: &RotationRow, what: What, noted: &ConfirmationRow) -> bool {
     }
 }
 
-/// The nodes among `nodes` that the rotation still waits for.
+/// Returns the nodes among `nodes` that the rotation is still waiting for.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn awaited(read: &impl Read, what: What, row: &RotationRow, nodes: &[u64]) -> Result<Vec<u64>, Abort> {
     let mut out = Vec::new();
     for node in nodes.iter().filter(|node| !row.excused.contains(node)) {
@@ -164,10 +164,10 @@ pub fn awaited(read: &impl Read, what: What, row: &RotationRow, nodes: &[u64]) -
     Ok(out)
 }
 
-/// The authorities to be trusted: the one that issues first.
+/// Returns the CAs to trust, with the issuing CA first.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn trusted(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abort> {
     let Some(record) = cluster_record::get(read)? else { return Ok(Vec::new()) };
     let mut out = vec![record.ca_certificate];
@@ -178,10 +178,10 @@ pub fn trusted(read: &impl Read) -> Result<Vec<CertificateDer<'static>>, Abort> 
     Ok(out)
 }
 
-/// The authority that issues, with its private key.
+/// Loads the issuing CA, with its private key.
 ///
 /// # Errors
-/// When the node is sealed, or the record was changed; pass it on.
+/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
 pub fn issuing(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
     match running(read, What::Authority)?.filter(|row| row.issues) {
         Some(row) => next_authority(read, row).map(Some),
@@ -192,13 +192,13 @@ pub fn issuing(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
 fn next_authority(read: &impl Read, row: RotationRow) -> Result<ClusterCa, Abort> {
     let key = read.open::<Rotations>(&What::Authority.key(), &Sealed(row.ca_key_sealed))?;
     let certificate = CertificateDer::from(row.ca_certificate);
-    ClusterCa::from_parts(certificate, &key).map_err(|_| Abort::corrupt("next authority"))
+    ClusterCa::from_parts(certificate, &key).map_err(|_| Abort::corrupt("next CA"))
 }
 
-/// The authority that will be the only one: the next, or the present one.
+/// Loads the CA that will remain: the new one during a rotation, and otherwise the current one.
 ///
 /// # Errors
-/// When the node is sealed, or the record was changed; pass it on.
+/// An [`Abort`] when the node is sealed or the record was tampered with. The caller must propagate it.
 pub fn lasting(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
     match running(read, What::Authority)? {
         Some(row) => next_authority(read, row).map(Some),
@@ -207,17 +207,18 @@ pub fn lasting(read: &impl Read) -> Result<Option<ClusterCa>, Abort> {
 }
 
 fn put(tx: &mut Tx<'_>, what: What, row: RotationRow) -> Result<(), Abort> {
-    // Never taken: the table has no unique index.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Rotations>(what.key(), row)?;
     Ok(())
 }
 
-/// Begins a rotation of the authority. Join tokens pin an authority, so those that are out are void.
+/// Starts a CA rotation. Join tokens pin a CA, so all outstanding tokens become invalid.
 ///
 /// # Errors
-/// Inner: [`UnderWay`]; nothing is written then. Outer: when the node is sealed; pass it on.
+/// Inner error: [`UnderWay`]; nothing is written then. Outer error: an [`Abort`] when the node is sealed, which the
+/// caller must propagate.
 pub fn begin_authority(tx: &mut Tx<'_>, next: &ClusterCa) -> Result<Result<(), UnderWay>, Abort> {
-    // A new one that does not issue yet is given up for this one.
+    // A new CA that does not issue certificates yet is abandoned in favour of this one.
     if running(tx, What::Authority)?.is_some_and(|row| row.issues) {
         return Ok(Err(UnderWay));
     }
@@ -232,11 +233,12 @@ pub fn begin_authority(tx: &mut Tx<'_>, next: &ClusterCa) -> Result<Result<(), U
     Ok(Ok(()))
 }
 
-/// Begins a rotation of the cluster key `held` to `key`, made by `holder`: each data key gets a wrapping more. A new key that is under
-/// way is given up for this one: the old one, which still opens everything, brings all over to it.
+/// Starts rotating the cluster key from `held` to `key`, which `holder` generated. Each data key gets an additional
+/// wrapping. An unfinished rotation's key is abandoned in favour of this one: the old key still opens everything, and
+/// so lets every node move to the new one.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn begin_key(
     tx: &mut Tx<'_>,
     held: &ClusterKey,
@@ -259,10 +261,10 @@ pub fn begin_key(
     Ok(())
 }
 
-/// Notes how far a node is. Says whether that is news; commit if so.
+/// Records a node's progress. Returns whether that changed anything; commit if it did.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool, Abort> {
     if confirmation(tx, node)? == *row {
         return Ok(false);
@@ -271,10 +273,10 @@ pub fn confirm(tx: &mut Tx<'_>, node: u64, row: &ConfirmationRow) -> Result<bool
     Ok(true)
 }
 
-/// Goes on with the authority's rotation, if nobody is awaited. Says whether it did; commit if so.
+/// Advances the CA rotation to its next phase, if no node is pending. Returns whether it advanced; commit if it did.
 ///
 /// # Errors
-/// When the node is sealed; pass it on.
+/// An [`Abort`] when the node is sealed. The caller must propagate it.
 pub fn advance_authority(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> {
     let Some(row) = running(tx, What::Authority)? else { return Ok(false) };
     if !awaited(tx, What::Authority, &row, nodes)?.is_empty() {
@@ -288,18 +290,19 @@ pub fn advance_authority(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> 
         let detail = format!("ca_pin={}", next.pin());
         events::record(tx, events::ROTATION_ENDED, What::Authority.name().to_owned(), detail);
     } else {
-        // Tokens made meanwhile pin the one that issues no more.
+        // Tokens created in the meantime pin the CA that no longer issues certificates.
         tx.touch::<JoinTokensNotBefore>(&());
         put(tx, What::Authority, RotationRow { issues: true, ..row })?;
     }
     Ok(true)
 }
 
-/// Ends the cluster key's rotation, if nobody is awaited and the authority is not changing: the old wrappings go, and a
-/// new data key, which the old cluster key never wrapped, seals from now on. Says whether it did; commit if so.
+/// Finishes the cluster key rotation, if no node is pending and the CA is not being rotated. The old wrappings are
+/// removed, and a new data key, which the old cluster key never wrapped, is used for sealing from now on. Returns
+/// whether it finished; commit if it did.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn end_key(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &Wrapping) -> Result<bool, Abort> {
     let Some(row) = running(tx, What::ClusterKey)? else { return Ok(false) };
     let changing = running(tx, What::Authority)?.is_some();
@@ -318,11 +321,11 @@ pub fn end_key(tx: &mut Tx<'_>, nodes: &[u64], data_key: u32, wrapping: &Wrappin
     Ok(true)
 }
 
-/// Waits no longer for these nodes: they can't come back once the rotations have ended. Says whether there was anything
-/// to wait for; commit if so.
+/// Stops waiting for these nodes, which cannot return once the rotations have finished. Returns whether any rotation
+/// was in progress; commit if so.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn leave_behind(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> {
     let mut any = false;
     for what in [What::ClusterKey, What::Authority] {
@@ -339,10 +342,10 @@ pub fn leave_behind(tx: &mut Tx<'_>, nodes: &[u64]) -> Result<bool, Abort> {
     Ok(any)
 }
 
-/// Forgets all rotations: a new life begins with what its one node holds.
+/// Discards all rotations, because a new incarnation starts with the keys that its only node holds.
 ///
 /// # Errors
-/// Pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub(super) fn forget(tx: &mut Tx<'_>) -> Result<(), Abort> {
     for what in [What::ClusterKey, What::Authority] {
         tx.delete::<Rotations>(&what.key())?;

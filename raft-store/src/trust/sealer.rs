@@ -1,8 +1,8 @@
-//! Sealing of fields under the keyring.
+//! Seals fields with the keyring's data keys.
 //!
-//! Sealed: version (1 byte, 1), data key number (4 bytes, big endian), nonce (12 bytes), ciphertext with tag. The
-//! record's physical key is associated data, so that a ciphertext opens in the record it was sealed for and in no
-//! other.
+//! A sealed value consists of a version (1 byte, value 1), the data key's ID (4 bytes, big endian), a nonce (12 bytes),
+//! and the ciphertext with its tag. The record's physical key is the associated data, so that a ciphertext opens only
+//! in the record that it was sealed for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,14 +18,15 @@ use super::keyring::{self, DataKey, KeyringError};
 
 const VERSION: u8 = 1;
 
-/// Fills buffers with random nonces, on whichever thread seals.
+/// Fills buffers with random nonces. It may be called from any thread.
 type FillShared = dyn Fn(&mut [u8]) + Send + Sync;
 
-/// Data keys in the clear.
+/// The plaintext data keys.
 struct Ring {
-    /// The revision of the view that they were read from. Keys of an earlier view never replace those of a later one.
+    /// The revision of the view that the keys were read from. Keys from an earlier view never replace those from a
+    /// later one.
     at: Revision,
-    /// The number of the data key under which fields are sealed now.
+    /// The ID of the data key that is currently used for sealing.
     sealing: u32,
     keys: BTreeMap<u32, LessSafeKey>,
 }
@@ -44,7 +45,8 @@ impl Ring {
     }
 }
 
-/// A [`Sealer`] over the replicated keyring. Without a cluster key every call answers [`SealError::NodeSealed`].
+/// A [`Sealer`] that uses the replicated keyring. Without a cluster key, every call fails with
+/// [`SealError::NodeSealed`].
 pub struct KeyringSealer {
     fill: Box<FillShared>,
     cluster_key: ArcSwapOption<ClusterKey>,
@@ -52,13 +54,13 @@ pub struct KeyringSealer {
 }
 
 impl KeyringSealer {
-    /// For a node that has no cluster key yet. `fill` gives the nonces.
+    /// Creates a sealer for a node that has no cluster key yet. `fill` generates the nonces.
     pub fn new(fill: impl Fn(&mut [u8]) + Send + Sync + 'static) -> Self {
         Self { fill: Box::new(fill), cluster_key: ArcSwapOption::empty(), ring: ArcSwapOption::empty() }
     }
 
-    /// Begins with the first data key of a new keyring, before that is stored: the transaction that writes the keyring
-    /// and the cluster record already seals under this key.
+    /// Initialises the sealer with the first data key of a new keyring before that is stored, because the transaction
+    /// that writes the keyring and the cluster record already seals with this key.
     ///
     /// # Errors
     /// [`KeyringError::Damaged`] when the crypto provider fails.
@@ -69,20 +71,19 @@ impl KeyringSealer {
         Ok(())
     }
 
-    /// Opens the keyring of a view with a cluster key, and keeps both. When it fails, nothing changes.
+    /// Opens the keyring of a view with a cluster key, and keeps both. On failure, nothing changes.
     ///
     /// # Errors
-    /// Inner: [`KeyringError`]. Outer: when storage fails.
+    /// Inner error: a [`KeyringError`]. Outer error: when storage fails.
     pub fn unseal(&self, cluster_key: ClusterKey, view: &View<'_>) -> Result<Result<(), KeyringError>, Abort> {
         let opened = self.open_ring(&cluster_key, view)?;
         Ok(opened.map(|()| self.cluster_key.store(Some(Arc::new(cluster_key)))))
     }
 
-    /// Reads the keyring of a view again, after it was written. A sealed node stays sealed. When it fails, nothing
-    /// changes.
+    /// Reloads the keyring from a view after it has changed. A sealed node stays sealed. On failure, nothing changes.
     ///
     /// # Errors
-    /// Inner: [`KeyringError`]. Outer: when storage fails.
+    /// Inner error: a [`KeyringError`]. Outer error: when storage fails.
     pub fn reload(&self, view: &View<'_>) -> Result<Result<(), KeyringError>, Abort> {
         match self.cluster_key.load_full() {
             Some(key) => self.open_ring(&key, view),
@@ -102,19 +103,19 @@ impl KeyringSealer {
         }))
     }
 
-    /// Whether the node can neither seal nor open.
+    /// Returns whether the node can neither seal nor open fields.
     #[must_use]
     pub fn is_sealed(&self) -> bool {
         self.ring.load().is_none()
     }
 
-    /// The number of the data key under which fields are sealed now.
+    /// Returns the ID of the data key that is currently used for sealing.
     #[must_use]
     pub fn sealing(&self) -> Option<u32> {
         self.ring.load().as_ref().map(|ring| ring.sealing)
     }
 
-    /// The cluster key, for a node that joins.
+    /// Returns the cluster key, to be sent to a joining node.
     #[must_use]
     pub fn cluster_key(&self) -> Option<Arc<ClusterKey>> {
         self.cluster_key.load_full()
@@ -138,13 +139,13 @@ impl Sealer for KeyringSealer {
         if *version != VERSION {
             return Err(SealError::Forged);
         }
-        // This node doesn't have that data key yet, so for this record it counts as sealed.
+        // This node does not have that data key yet, so it counts as sealed for this record.
         let key = ring.keys.get(&u32::from_be_bytes(*id)).ok_or(SealError::NodeSealed)?;
         cluster_key::open(key, record, body).map_err(|_| SealError::Forged)
     }
 }
 
-/// The number of the data key that a field is sealed under.
+/// Returns the ID of the data key that a field is sealed with.
 pub(super) fn data_key_of(sealed: &[u8]) -> Option<u32> {
     let (_, rest) = sealed.split_first()?;
     rest.first_chunk::<4>().map(|id| u32::from_be_bytes(*id))
@@ -222,7 +223,7 @@ mod tests {
         assert_eq!(HEXLOWER.encode(&field[17..]), GOLDEN);
     }
 
-    /// What the first release wrote for the test above.
+    /// The output of the first release for the test above.
     const GOLDEN: &str = "229878da7f7a071fd72907d9bc8c643b03108baee52b";
 
     #[test]

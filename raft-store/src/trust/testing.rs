@@ -1,4 +1,4 @@
-//! A small world for the tests of this module.
+//! Fixtures for the tests of this module.
 
 use aws_lc_rs::rand;
 use raft_store_core::{NodeId, Timestamp};
@@ -21,7 +21,7 @@ pub(super) fn ca(of: u8) -> ClusterCa {
     ClusterCa::generate(cluster(of), NOW, [of; 16]).unwrap()
 }
 
-/// A node whose certificate was issued by `ca` at `now` and names cluster `of`.
+/// Creates a node identity whose certificate was issued by `ca` at `now` for cluster `of`.
 pub(super) fn node(ca: &ClusterCa, of: u8, node: u64, now: Timestamp) -> NodeIdentity {
     let key = NodeKey::generate().unwrap();
     let mut serial = [0; 16];

@@ -1,4 +1,4 @@
-//! How members verify each other's certificates.
+//! Verifiers for the certificates that members present to each other.
 
 use std::io;
 use std::sync::Arc;
@@ -21,28 +21,28 @@ use super::identity::MAX_CHAIN;
 use super::peer_identity::PeerIdentity;
 use super::x509;
 
-/// Why a certificate that may well be valid is not this peer's.
+/// The reason a certificate, which may otherwise be valid, is not accepted for this peer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PeerRefused {
-    /// It names no node.
-    #[error("certificate names no node of a cluster")]
+    /// The certificate does not identify a node.
+    #[error("the certificate does not identify a cluster node")]
     Nameless,
-    /// It names a node of another cluster.
-    #[error("certificate is of another cluster: {0}")]
+    /// The certificate belongs to a node of another cluster.
+    #[error("the certificate belongs to another cluster: {0}")]
     ForeignCluster(PeerIdentity),
-    /// It names another node than the one that was called.
-    #[error("called {expected}, but {found} answered")]
+    /// The certificate belongs to a node other than the one that was called.
+    #[error("called {expected}, but {found} responded")]
     WrongNode {
-        /// Who was called.
+        /// The node that was called.
         expected: PeerIdentity,
-        /// Who answered.
+        /// The node that responded.
         found: PeerIdentity,
     },
-    /// The chain is longer than any of ours.
-    #[error("certificate chain too long")]
+    /// The chain is longer than any that this cluster issues.
+    #[error("the certificate chain is too long")]
     LongChain,
     /// No certificate in the chain has the key that the join token pins.
-    #[error("server's authority is not the one that the join token pins")]
+    #[error("the server's CA does not match the join token's pin")]
     PinMismatch,
 }
 
@@ -52,17 +52,17 @@ impl From<PeerRefused> for Error {
     }
 }
 
-/// Whether a handshake with a caller failed because the two nodes are of different clusters.
+/// Returns whether a handshake with a caller failed because the two nodes belong to different clusters.
 #[must_use]
 pub fn is_of_another_cluster(error: &io::Error) -> bool {
     let Some(error) = error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) else { return false };
-    // A caller that refuses this node's certificate never shows its own. All that it says is this alert, which nodes send for
-    // a certificate that is valid but not the right one.
+    // A caller that rejects this node's certificate never presents its own. It sends only this alert, which nodes use
+    // for a certificate that is valid but not the expected one.
     matches!(error, Error::AlertReceived(AlertDescription::CertificateUnknown))
         || matches!(refusal(error), Some(PeerRefused::ForeignCluster(_)))
 }
 
-/// The reason within a TLS error, when it is one of ours.
+/// Extracts the reason from a TLS error, if one of these verifiers raised it.
 #[must_use]
 pub fn refusal(error: &Error) -> Option<&PeerRefused> {
     match error {
@@ -79,7 +79,7 @@ fn name(end_entity: &CertificateDer<'_>) -> Result<PeerIdentity, Error> {
     PeerIdentity::of_certificate(end_entity).map_err(|_| PeerRefused::Nameless.into())
 }
 
-/// Whether a certificate was issued by one of these authorities, whenever it is valid.
+/// Returns whether a certificate was issued by one of these CAs, regardless of its validity period.
 pub(super) fn is_of_authority(
     leaf: &CertificateDer<'_>,
     intermediates: &[CertificateDer<'_>],
@@ -91,7 +91,8 @@ pub(super) fn is_of_authority(
     verify_server_cert_signed_by_trust_anchor(&parsed, roots, intermediates, at, algorithms).is_ok()
 }
 
-/// A node of another cluster is named before its chain is looked at: it is what an operator needs to know.
+/// Detects a node of another cluster before its chain is verified, because that is the error that an operator needs to
+/// see.
 fn not_foreign(end_entity: &CertificateDer<'_>, cluster: ClusterId) -> Result<(), Error> {
     match PeerIdentity::of_certificate(end_entity) {
         Ok(found) if found.cluster != cluster => Err(PeerRefused::ForeignCluster(found).into()),
@@ -99,12 +100,12 @@ fn not_foreign(end_entity: &CertificateDer<'_>, cluster: ClusterId) -> Result<()
     }
 }
 
-/// Only TLS 1.3 is spoken; whoever asks for an older signature is refused.
+/// Rejects a TLS 1.2 signature, because only TLS 1.3 is supported.
 fn no_tls12() -> Result<HandshakeSignatureValid, Error> {
     Err(Error::PeerIncompatible(PeerIncompatible::Tls12NotOffered))
 }
 
-/// A server that must be one certain member.
+/// Verifies that a server is one specific member.
 #[derive(Debug)]
 pub(super) struct MemberServer {
     roots: Arc<RootCertStore>,
@@ -163,7 +164,7 @@ impl ServerCertVerifier for MemberServer {
     }
 }
 
-/// A server whose authority has the key that a join token pins. Which member it is doesn't matter.
+/// Verifies that a server's CA has the key that a join token pins. Any member is accepted.
 #[derive(Debug)]
 pub(super) struct PinnedServer {
     algorithms: WebPkiSupportedAlgorithms,
@@ -219,7 +220,7 @@ impl ServerCertVerifier for PinnedServer {
     }
 }
 
-/// A client that is a node of this cluster, or presents nothing.
+/// Verifies that a client is a node of this cluster, or presents no certificate.
 #[derive(Debug)]
 pub(super) struct MemberClient {
     chain: Arc<dyn ClientCertVerifier>,

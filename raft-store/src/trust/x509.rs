@@ -1,15 +1,15 @@
-//! The few things that are read out of a certificate.
+//! Reads the few fields of an X.509 certificate that the store needs.
 
 use raft_store_core::Timestamp;
 use rustls_pki_types::CertificateDer;
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 
-/// The whole of `der` as one certificate.
+/// Parses all of `der` as one certificate.
 fn parse<'a>(der: &'a CertificateDer<'_>) -> Option<X509Certificate<'a>> {
     X509Certificate::from_der(der).ok().filter(|(rest, _)| rest.is_empty()).map(|(_, parsed)| parsed)
 }
 
-/// Certificates that lie one behind the other. `None` when there is anything else.
+/// Splits concatenated DER certificates. Returns `None` if the input is empty or contains anything else.
 pub(crate) fn split(mut der: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
     let mut out = Vec::new();
     while !der.is_empty() {
@@ -21,7 +21,7 @@ pub(crate) fn split(mut der: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
     (!out.is_empty()).then_some(out)
 }
 
-/// The URIs among the subject alternative names.
+/// Returns the URIs among the subject alternative names.
 pub(super) fn uris(certificate: &CertificateDer<'_>) -> Option<Vec<String>> {
     let parsed = parse(certificate)?;
     let names = parsed.subject_alternative_name().ok()??;
@@ -32,17 +32,17 @@ pub(super) fn uris(certificate: &CertificateDer<'_>) -> Option<Vec<String>> {
     Some(names.value.general_names.iter().filter_map(uri).collect())
 }
 
-/// The encoded `SubjectPublicKeyInfo`.
+/// Returns the encoded `SubjectPublicKeyInfo`.
 pub(super) fn public_key_info(certificate: &CertificateDer<'_>) -> Option<Vec<u8>> {
     Some(parse(certificate)?.public_key().raw.to_vec())
 }
 
-/// The public key's bits: for an elliptic curve, the encoded point.
+/// Returns the public key's bits, which for an elliptic curve are the encoded point.
 pub(super) fn public_key(certificate: &CertificateDer<'_>) -> Option<Vec<u8>> {
     Some(parse(certificate)?.public_key().subject_public_key.data.to_vec())
 }
 
-/// When it begins and ceases to be valid.
+/// Returns the start and end of the validity period.
 pub(super) fn validity(certificate: &CertificateDer<'_>) -> Option<(Timestamp, Timestamp)> {
     let parsed = parse(certificate)?;
     let ms = |seconds: i64| u64::try_from(seconds).ok().and_then(|seconds| seconds.checked_mul(1000)).map(Timestamp);

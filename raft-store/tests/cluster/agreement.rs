@@ -1,4 +1,5 @@
-//! Compares replicas: one that differs or cannot be read is found and leaves service; a leader hands over first.
+//! Tests replica comparison: a replica that differs or cannot be read is detected and taken out of service; a leader
+//! transfers leadership first.
 
 use std::fs;
 use std::io::{Read as _, Seek as _, SeekFrom, Write as _};
@@ -33,9 +34,9 @@ fn alter(member: &Member, id: u64, by: u8) {
     db.put_cf(&state, &key, &value).unwrap();
 }
 
-/// Overwrites a block in the middle of a stopped member's state. First all of the state is compacted into one file at
-/// the bottom level: RocksDB would compact any other file soon after the start, meet the damage, and so end the node
-/// before the replicas are compared.
+/// Overwrites a block in the middle of a stopped member's state. The state is first compacted into one file at the
+/// bottom level: RocksDB would compact any other file soon after startup, hit the corruption, and stop the node before
+/// the replicas are compared.
 fn damage(member: &Member) {
     let folder = member.options.data_dir.join("db");
     let file = {
@@ -61,7 +62,7 @@ fn damage(member: &Member) {
     opened.sync_all().unwrap();
 }
 
-/// Waits until every replica itself has a thing, because Raft's metrics may be behind what was written.
+/// Waits until every replica has the item locally, because Raft's metrics may lag behind the writes.
 async fn all_have(members: &[Member], id: u64) {
     for member in members {
         while get(&member.store(), Freshness::Local, id).await.unwrap().is_none() {

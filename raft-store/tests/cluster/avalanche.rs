@@ -1,4 +1,4 @@
-//! Many records that expire at the same moment.
+//! Tests the sweep when many records expire at the same time.
 
 use std::time::{Duration, Instant};
 
@@ -7,10 +7,10 @@ use raft_store_core::{Freshness, Read as _, Request, Table, TxDecision};
 
 use crate::world::{Things, first, insert, thing};
 
-/// Records that one transaction writes while the test is prepared.
+/// Number of records that one transaction writes during the test's setup.
 const BATCH: u64 = 100;
 
-/// How many records expire; more with `WOAD_AVALANCHE=100000`, to measure the sweep.
+/// Returns the number of records that expire. Set `WOAD_AVALANCHE=100000` for more, to measure the sweep.
 fn records() -> u64 {
     std::env::var("WOAD_AVALANCHE").ok().and_then(|text| text.parse().ok()).unwrap_or(10_000)
 }
@@ -20,7 +20,7 @@ async fn while_many_records_expire_at_once_others_write_between_the_steps() {
     let mut one = first(|_| {}).await;
     let store = one.store();
     let records = records();
-    // All records expire at the same moment, after the last of them was written.
+    // All records expire at the same time, after the last of them has been written.
     let life = 2_000 + records / 2;
     let done = store.transact(&Request::new("test"), |tx| Ok(TxDecision::Commit(tx.now().0 + life))).await;
     let expires_ms = done.unwrap().answer;

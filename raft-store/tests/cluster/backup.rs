@@ -1,4 +1,4 @@
-//! Copies of state and log, and clusters that are restored from them.
+//! Tests copies of the state and the log, and clusters restored from them.
 
 use raft_store::RecoveryBundle;
 use raft_store::backup::{BackupSource, KeepLog};
@@ -9,7 +9,7 @@ use raft_store_core::{Abort, Freshness, Request, View};
 
 use super::world::{Member, another, first_and_bundle, get, insert, options, thing, three_and_bundle, until};
 
-/// What lies at a backup's target, in the clear.
+/// The contents of a backup target, unencrypted.
 struct Copies {
     state: Vec<(&'static str, Vec<u8>)>,
     at: u64,
@@ -70,7 +70,7 @@ fn restore(to: &Member, copies: &Copies, until: Until, bundle: &RecoveryBundle) 
     restoring.finish(point, &last, bundle, &nothing)
 }
 
-/// What a node tells of itself may be a moment old, so what to wait for comes from a state that has the last write.
+/// A node's status may be slightly stale, so the index to wait for is taken from a state that contains the last write.
 async fn applied(members: &[Member]) {
     get(&members[0].store(), Freshness::Linearizable, 1).await.unwrap();
     let wait = members[0].node().state_digest().unwrap().0.0;
@@ -99,7 +99,7 @@ async fn a_cluster_is_restored_to_an_entry_of_the_log_and_others_join_it() {
     copies.ship(&source).await;
     assert!(copies.log.len() > 1 && copies.through >= point + 20 && copies.at < point);
 
-    // State and log together are what the replicas have, byte for byte.
+    // The state and the log together match the replicas byte for byte.
     let (index, digest) = members[2].node().state_digest().unwrap();
     copies.ship(&source).await;
     let scratch = tempfile::tempdir().unwrap();
@@ -110,7 +110,7 @@ async fn a_cluster_is_restored_to_an_entry_of_the_log_and_others_join_it() {
     drop((rebuilt, restoring));
     assert!(!scratch.path().join("restore").exists(), "a restore that is given up leaves nothing");
 
-    // Handles hold the store open.
+    // These handles keep the store open.
     drop((source, store));
     for member in &mut members {
         member.stop().await;
@@ -120,7 +120,7 @@ async fn a_cluster_is_restored_to_an_entry_of_the_log_and_others_join_it() {
     let aside = restored.aside.unwrap();
     assert!(aside.join("db").join("CURRENT").exists());
 
-    // The power fails while what is left of the restore is removed.
+    // Simulates a power failure while the remains of the restore are being removed.
     let rest = members[0].options.data_dir.join("restore");
     std::fs::create_dir_all(rest.join("last")).unwrap();
     std::fs::write(rest.join("placing"), aside.file_name().unwrap().as_encoded_bytes()).unwrap();
@@ -134,7 +134,7 @@ async fn a_cluster_is_restored_to_an_entry_of_the_log_and_others_join_it() {
         assert_eq!(found, (id < 40).then(|| thing(id)), "{id}");
     }
     assert!(insert(&store, 99, thing(99)).await.unwrap());
-    // A member of the old life is refused, and the new one knows where it calls from.
+    // A member of the old incarnation is rejected, and the new cluster records the address that it calls from.
     members[0].node().control().take_refused_peers();
     members[1].start().await;
     assert!(get(&members[1].store(), Freshness::Linearizable, 1).await.is_err());
@@ -170,7 +170,7 @@ async fn the_bundle_of_a_rotation_opens_what_was_written_before_it_and_the_old_o
     assert!(matches!(restore(&member, &after, Until::End, &old), Err(RestoreError::Key(_))));
     assert!(member.options.data_dir.join("member").exists(), "a refusal changes nothing");
     let restored = restore(&member, &before, Until::End, &new).unwrap();
-    // The new cluster's bundle opens the backups of the one before it, whichever key they are of.
+    // The new cluster's bundle opens the backups of the previous cluster, whichever key they were sealed with.
     let earlier: Vec<_> = restored.bundle.earlier.iter().map(raft_store::trust::ClusterKey::id).collect();
     assert!([&new, &old].iter().all(|bundle| earlier.contains(&bundle.cluster_key.id())));
     member.start().await;

@@ -1,4 +1,4 @@
-//! Peer certificates that have expired, are another's, or come back.
+//! Tests peer certificates that have expired, belong to another node, or are renewed.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use raft_store_core::{Freshness, Timestamp};
 use crate::world::{Member, get, insert, leader_of, thing, three, three_and_bundle, until};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// Long enough for three nodes to come together, short enough to wait for its end.
+/// Long enough for three nodes to form a cluster, and short enough to wait for the expiry.
 const SHORT: Duration = Duration::from_secs(4);
 
 fn now() -> Timestamp {
@@ -27,7 +27,7 @@ fn identity(member: &Member) -> NodeIdentity {
     NodeIdentity::load(&peer(member)).unwrap().unwrap()
 }
 
-/// Puts a certificate into a stopped member's folder that ended yesterday.
+/// Stores a certificate that expired yesterday in a stopped member's data directory.
 fn expire(member: &Member, bundle: &RecoveryBundle) {
     let name = identity(member).name();
     let key = NodeKey::generate().unwrap();

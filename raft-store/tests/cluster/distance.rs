@@ -1,4 +1,4 @@
-//! Members far from each other, and members that are not reached.
+//! Tests members that are far apart, on slow links, or unreachable.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use crate::relay::{Relay, three_relayed};
 use crate::snapshots::write_until_purged;
 use crate::world::{Member, Thing, Things, another, first, get, insert, leader_of, thing, three, until};
 
-/// Of a byte from one site to the other.
+/// The one-way latency between two sites.
 const FAR: Duration = Duration::from_millis(50);
 
 async fn stop(mut members: Vec<Member>) {
@@ -20,7 +20,7 @@ async fn stop(mut members: Vec<Member>) {
     }
 }
 
-/// While nobody writes, reads and the leader's lease rest on heartbeats alone.
+/// While there are no writes, reads and the leader lease depend only on heartbeats.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_idle_cluster_of_distant_sites_keeps_its_leader_and_is_read() {
     let (members, relays) = three_relayed().await;
@@ -36,7 +36,7 @@ async fn an_idle_cluster_of_distant_sites_keeps_its_leader_and_is_read() {
     }
     assert_eq!(members[0].node().control().status().term, term, "another leader was elected");
 
-    // Connections that break are made again over the same distance.
+    // Broken connections are re-established with the same latency.
     for closed in [true, false] {
         for relay in &relays {
             relay.close(closed);
@@ -54,7 +54,7 @@ async fn an_idle_cluster_of_distant_sites_keeps_its_leader_and_is_read() {
     stop(members).await;
 }
 
-/// Bytes a second on the way to a member that joins.
+/// The bandwidth of the link to a joining member, in bytes per second.
 const NARROW: u32 = 1024 * 1024;
 
 fn keep_short_log(options: &mut Options) {
@@ -105,7 +105,7 @@ async fn a_slow_snapshot_arrives_while_the_leader_has_no_quorum() {
     leader.stop().await;
 }
 
-/// By the time it has the snapshot, the others have built the next one.
+/// By the time the member has received the snapshot, the others have built the next one.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() {
     let mut one = first(keep_short_log).await;
@@ -125,7 +125,8 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
     one.stop().await;
 }
 
-/// Bytes a second at which the entry of [`write_large_entry`] takes about three seconds. A ping has one second to be answered.
+/// The bandwidth, in bytes per second, at which the entry of [`write_large_entry`] takes about three seconds. A ping
+/// times out after one second.
 const SLOW: u32 = 100_000;
 
 /// Writes an entry of about 300 kB, and retries for a minute.
@@ -178,7 +179,7 @@ async fn a_leader_that_nobody_reaches_hands_over() {
         members.iter().all(|member| member.node().control().status().leader.is_some_and(|leads| leads != old))
     })
     .await;
-    // They hear its calls all the while, and say that it does not answer theirs.
+    // They keep receiving the leader's calls, and report that it does not respond to theirs.
     for member in &others {
         let status = || member.node().control().status();
         until("its silence is told", || status().members.iter().any(|it| it.id == old && it.missed_calls >= 3)).await;
@@ -207,7 +208,7 @@ async fn a_transfer_by_a_leader_that_nobody_reaches_is_a_success() {
     stop(members).await;
 }
 
-/// Calls of this kind to others that failed at a member.
+/// Returns the number of a member's RPCs of this kind that have failed.
 fn failed(member: &Member, kind: &str) -> f64 {
     let families = member.node().collectors().into_iter().flat_map(|part| part.collect());
     let failures = families.filter(|family| family.name() == "woad_rpc_failures_total");
@@ -216,14 +217,14 @@ fn failed(member: &Member, kind: &str) -> f64 {
     of_kind.map(|metric| metric.get_counter().get_value()).sum()
 }
 
-/// A peer that does not answer a pre-vote has not granted it. Were it counted so, a member that comes back after a cut would
-/// depose the leader by its higher term.
+/// A peer that does not respond to a pre-vote has not granted it. Otherwise a member that returns after a partition
+/// would depose the leader with its higher term.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_term_of_a_member_that_reaches_nobody_stays() {
     let mut members = three(|_| {}).await;
     let leader = leader_of(&members).await;
     let alone = (leader + 1) % members.len();
-    // The leader stops last: otherwise the two followers might elect the one that stays.
+    // The leader stops last, because otherwise the two followers might elect the one that keeps running.
     for at in [(leader + 2) % members.len(), leader] {
         members[at].stop().await;
     }

@@ -1,4 +1,4 @@
-//! Real members on loopback: RocksDB, TLS, Raft.
+//! Tests with real members on loopback, using RocksDB, TLS and Raft.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,4 +1,4 @@
-//! Reads and writes at three members, and how members come and go.
+//! Tests reads and writes on three members, and members that join and leave.
 
 use std::time::{Duration, Instant};
 
@@ -21,7 +21,7 @@ async fn a_write_at_any_member_is_read_at_every_other() {
     }
 }
 
-/// Its views show a write a moment before the member notes that it is applied.
+/// A member's views show a write shortly before the member publishes it as applied.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_alone_reads_again_what_it_has_read() {
     let mut member = first(|_| {}).await;
@@ -62,7 +62,7 @@ async fn concurrent_increments_at_three_members_are_all_counted() {
                     let result = store
                         .transact(&Request::new("test"), |tx| {
                             // The local view may not have the record yet. The store then runs this closure again before
-                            // it answers.
+                            // it responds.
                             let Some(mut row) = tx.get::<Things>(&1)?.map(|stored| stored.row) else {
                                 return Ok(TxDecision::NoWrite(false));
                             };
@@ -168,7 +168,7 @@ async fn a_leader_that_does_not_know_a_table_hands_over_to_a_member_that_does() 
     until("both vote", || new.node().control().status().members.iter().filter(|member| member.voter).count() == 2)
         .await;
     assert_eq!(old.node().control().status().state, "leader");
-    // Refused while the old one leads, it is sent again, to the new leader in the end.
+    // The write is rejected while the old version is the leader, and is retried until it reaches the new leader.
     while insert(&new.store(), 1, thing(1)).await.is_err() {}
     assert_eq!(new.node().control().status().state, "leader");
     assert_eq!(get(&new.store(), Freshness::Linearizable, 1).await.unwrap(), Some(thing(1)));
@@ -206,7 +206,7 @@ async fn a_learner_that_joins_after_the_log_was_compacted_reads_the_same() {
     let mut one = first(small).await;
     let purged = |member: &crate::world::Member| member.node.as_ref().unwrap().control().status().purged;
     let mut written = 0;
-    // The newest log entries are kept for followers, so it takes more writes until these are purged.
+    // The newest log entries are retained for followers, so it takes more writes until these are purged.
     while written < 400 || purged(&one) < 100 {
         assert!(insert(&one.store(), written, thing(written)).await.unwrap());
         written += 1;
@@ -250,7 +250,7 @@ async fn a_removed_member_is_refused_by_the_others() {
     let other = (leader + 2) % 3;
     assert!(insert(&members[other].store(), 6, thing(6)).await.unwrap());
     assert!(get(&members[other].store(), Freshness::Linearizable, 5).await.unwrap().is_none());
-    // The removed member is told, and no longer answers within its grace, however long that is.
+    // The removed member learns of its removal, and stops serving reads from its grace period, however long that is.
     let grace = Freshness::Issuing { grace: Duration::from_secs(600) };
     let mut serves = true;
     for _ in 0..200 {
@@ -309,7 +309,7 @@ async fn an_expired_record_is_absent_and_then_swept() {
     panic!("never swept");
 }
 
-/// Longer than a read may wait.
+/// Longer than the timeout of a read.
 const SLOW_FLUSH: Duration = Duration::from_secs(3);
 
 #[tokio::test(flavor = "multi_thread")]
@@ -328,7 +328,7 @@ async fn a_linearizable_read_does_not_wait_for_the_flush_of_a_write() {
 
     let store = members[leader].store();
     let write = tokio::spawn(async move {
-        // Flushes of earlier writes may come first.
+        // Syncs of earlier writes may come first.
         let request = Request { within: SLOW_FLUSH * 6, ..Request::new("test") };
         let done = store.transact(&request, |tx| {
             let _ = tx.put::<Things>(1, thing(1))?;

@@ -1,4 +1,4 @@
-//! Members that come back with other peer addresses.
+//! Tests members that restart with different peer addresses.
 
 use std::collections::BTreeMap;
 
@@ -53,7 +53,7 @@ async fn when_all_have_new_addresses_one_is_told_of_the_others() {
         member.start().await;
     }
     all_are_known_where_they_are(&members).await;
-    // From here on nobody needs to be told.
+    // From here on, no member needs configured addresses.
     members[0].options.peer_addresses.clear();
     members[0].stop().await;
     members[0].start().await;
@@ -73,7 +73,7 @@ async fn an_address_at_which_a_member_does_not_answer_is_not_taken() {
     members[2].stop().await;
     members[2].options.peer_advertise = nobody.local_addr().unwrap().to_string();
     members[2].start().await;
-    // Both others look there, and find no member.
+    // Both other members try that address, and find no member there.
     for _ in 0..2 {
         drop(nobody.accept().await.unwrap());
     }

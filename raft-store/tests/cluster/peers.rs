@@ -1,4 +1,4 @@
-//! The peer service as a member with a valid certificate, or a stranger, may misuse it.
+//! Tests misuse of the peer service by a member with a valid certificate, or by an anonymous caller.
 
 use std::time::{Duration, Instant};
 
@@ -22,7 +22,7 @@ use tonic::transport::{Channel, Endpoint, Uri};
 
 use crate::world::{Member, Things, get, insert, leader_of, thing, three, until};
 
-/// Speaks to `to` with the certificate in `from`'s folder.
+/// Connects to `to` with the certificate in the data directory of `from`.
 async fn speak(from: &Member, to: &Member) -> PeerClient<Channel> {
     let folder = &from.options.data_dir;
     let identity = NodeIdentity::load(&folder.join("peer")).unwrap().unwrap();
@@ -30,7 +30,7 @@ async fn speak(from: &Member, to: &Member) -> PeerClient<Channel> {
     speak_as(&identity, &ca, to).await.unwrap()
 }
 
-/// Speaks to `to` with any certificate, trusting any authority.
+/// Connects to `to` with the given identity, trusting the given CA.
 pub(crate) async fn speak_as(
     identity: &NodeIdentity,
     ca: &CertificateDer<'static>,
@@ -67,7 +67,7 @@ fn code<T: std::fmt::Debug>(answer: Result<T, tonic::Status>) -> Code {
     answer.unwrap_err().code()
 }
 
-/// Every member still takes writes.
+/// Asserts that every member still accepts writes.
 async fn all_well(members: &[Member], id: u64) {
     for (at, member) in members.iter().enumerate() {
         let id = id + at as u64;
@@ -75,7 +75,7 @@ async fn all_well(members: &[Member], id: u64) {
     }
 }
 
-/// A record's insertion as an entry on the wire, made without a store.
+/// Builds a wire entry that inserts a record, without using a store.
 fn entry(member: &Member, attempt: u8, id: u64) -> wire::Entry {
     let key = layout::row_key(Things::ID, &id.to_be_bytes());
     let fields = thing(id).encode_to_vec();
@@ -91,12 +91,13 @@ fn entry(member: &Member, attempt: u8, id: u64) -> wire::Entry {
     }
 }
 
-/// Proposes one after the other, and returns the refusals. Waits so long for the first, and a moment for each further one.
+/// Sends the proposals in order, and returns the rejections. Waits for the given time for the first rejection, and
+/// briefly for each further one.
 async fn refusals(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
     let batch = ProposeBatch { proposals };
     let stream = tokio_stream::iter([batch]).chain(tokio_stream::pending());
     let answers = client.propose(stream).await.unwrap().into_inner();
-    // A response without refusals is a keep-alive.
+    // A response without rejections is a keep-alive.
     let mut answers = answers.map(|answer| answer.unwrap().refusals).filter(|refusals| !refusals.is_empty());
     let mut refused = Vec::new();
     while let Ok(Some(refusals)) = tokio::time::timeout(wait, answers.next()).await {
@@ -106,24 +107,24 @@ async fn refusals(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mu
     refused
 }
 
-/// How long to listen for a refusal that is not expected.
+/// How long to wait for a rejection that is not expected.
 const MOMENT: Duration = Duration::from_millis(700);
 
-/// Sends proposals that are not expected to be refused.
+/// Sends proposals that are not expected to be rejected.
 async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RefusalKind> {
     refusals(client, proposals, MOMENT).await
 }
 
-/// Sends a proposal, and waits for its refusal.
+/// Sends a proposal, and waits for its rejection.
 async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -> Vec<RefusalKind> {
     refusals(client, vec![proposal], Duration::from_secs(30)).await
 }
 
-/// How long a follower refuses votes after it has heard from its leader.
+/// How long a follower rejects votes after it has heard from its leader.
 const LEASE: Duration = Duration::from_millis(800);
 
-/// Whether a follower with a valid lease votes for the other follower, which claims a leadership transfer. `transfer_from` is given
-/// the leader's vote.
+/// Returns whether a follower with a valid lease votes for the other follower, which claims a leadership transfer.
+/// `transfer_from` receives the leader's vote.
 async fn grants_transfer(transfer_from: impl Fn(Vote) -> Option<Vote>) -> bool {
     for _ in 0..5 {
         if let Some(granted) = request_transfer_vote(&transfer_from).await {
@@ -133,7 +134,7 @@ async fn grants_transfer(transfer_from: impl Fn(Vote) -> Option<Vote>) -> bool {
     panic!("no vote was answered within the lease");
 }
 
-/// `None`: the lease may have ended or the leader has changed, so the response proves nothing.
+/// Returns `None` if the lease may have expired or the leader has changed, because the response then proves nothing.
 async fn request_transfer_vote(transfer_from: impl Fn(Vote) -> Option<Vote>) -> Option<bool> {
     let mut members = three(|_| {}).await;
     all_well(&members, 1).await;
@@ -377,7 +378,7 @@ async fn a_removed_member_s_certificate_opens_nothing() {
 async fn strangers_may_only_join_and_do_not_keep_members_out() {
     let mut members = three(|_| {}).await;
     let address = members[0].options.peer_listen;
-    // Garbage and silence.
+    // Connections that send garbage or nothing at all.
     let mut idle = Vec::new();
     for noise in [&b"GET / HTTP/1.1\r\n\r\n"[..], &[0x16, 3, 1, 0xff, 0xff], &[]] {
         let mut stream = TcpStream::connect(address).await.unwrap();
@@ -416,7 +417,7 @@ async fn strangers_may_only_join_and_do_not_keep_members_out() {
     assert_eq!(code(client.snapshot(tokio_stream::iter([SnapshotChunk::default()])).await), Code::Unauthenticated);
     assert_eq!(code(client.join(JoinRequest::default()).await), Code::PermissionDenied);
 
-    // Those that came before go for those that come: eighty may connect, few are held.
+    // Older connections are evicted for newer ones: eighty can connect, but only a few stay open.
     let mut held = Vec::new();
     for _ in 0..80 {
         let stream = TcpStream::connect(address).await.unwrap();

@@ -1,4 +1,4 @@
-//! From a lost quorum into a new life.
+//! Tests recovery from a lost quorum into a new incarnation.
 
 use std::fs;
 use std::path::Path;
@@ -8,7 +8,7 @@ use raft_store_core::{Abort, Freshness, Request, View};
 
 use crate::world::{Member, Things, another, get, insert, leader_of, thing, three, until};
 
-/// Revisions of the second life begin here.
+/// The revisions of the second incarnation start here.
 const SECOND_LIFE: u64 = 1 << 44;
 
 #[expect(clippy::unnecessary_wraps, reason = "what a recovery is given may fail")]
@@ -71,7 +71,7 @@ async fn a_survivor_begins_a_new_life_and_the_old_members_stay_out() {
     let status = members[0].node().control().status();
     assert!(status.cluster_id != old && status.trust.incarnation == 1 && !status.custody_confirmed);
 
-    // An old member finds nobody, and disturbs nobody.
+    // An old member finds no peers, and does not disturb the new cluster.
     members[1].start().await;
     assert!(insert(&one, 20, thing(20)).await.unwrap());
     assert!(insert(&members[1].store(), 21, thing(21)).await.is_err());
@@ -123,7 +123,7 @@ async fn what_the_survivors_log_holds_is_kept_even_if_nobody_confirmed_it() {
     for at in (0..3).filter(|at| *at != leader) {
         members[at].stop().await;
     }
-    // Appended here, and nobody else is there to acknowledge it.
+    // The entry is appended here, but no other member is running to acknowledge it.
     assert!(insert(&members[leader].store(), 2, thing(2)).await.is_err());
     members[leader].stop().await;
     let found = survey(members[leader].options.clone()).await.unwrap();
@@ -141,7 +141,7 @@ async fn what_the_survivors_log_holds_is_kept_even_if_nobody_confirmed_it() {
     assert!(found.quorum, "a cluster of one has its quorum");
 }
 
-/// Moves what lies beside the database.
+/// Moves the files that are stored next to the database.
 fn carry(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
     for name in ["member", "ca.der", "peer"] {
@@ -156,7 +156,7 @@ async fn an_interrupted_recovery_is_finished_or_undone_by_the_next_start() {
     let folder = members[0].options.data_dir.clone();
     members[0].stop().await;
 
-    // Before the one write: what was laid aside is of no use.
+    // A crash before the atomic write: the staged files are discarded.
     fs::create_dir(folder.join("recovery")).unwrap();
     fs::write(folder.join("recovery/member"), "1 0123").unwrap();
     members[0].start().await;
@@ -164,7 +164,7 @@ async fn an_interrupted_recovery_is_finished_or_undone_by_the_next_start() {
     assert!(!folder.join("recovery").exists());
     stop_all(&mut members).await;
 
-    // After it: the files are still those of the old member.
+    // A crash after the atomic write: the files still belong to the old member.
     let old = tempfile::tempdir().unwrap();
     let found = survey(members[0].options.clone()).await.unwrap();
     for name in ["member", "ca.der"] {

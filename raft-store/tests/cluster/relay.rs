@@ -1,4 +1,4 @@
-//! A way to one member's peer listener that is long, narrow, or closed.
+//! A TCP relay in front of a member's peer listener, which adds latency, limits bandwidth, or blocks connections.
 
 use std::net::SocketAddr;
 use std::sync::Mutex;
@@ -12,11 +12,11 @@ use tokio::time::Instant;
 
 use crate::world::{Member, three};
 
-/// What the way is like.
+/// The current conditions of the link.
 #[derive(Clone, Copy, Debug, Default)]
 struct Way {
     delay: Duration,
-    /// How long a byte occupies a connection.
+    /// How long one byte occupies a connection.
     byte: Duration,
     closed: bool,
 }
@@ -27,7 +27,7 @@ pub(crate) struct Relay {
 }
 
 impl Relay {
-    /// Has the member that is opened with these options be called through it.
+    /// Starts a relay, and changes the options so that the member is called through it.
     pub(crate) fn before(options: &mut Options) -> Self {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
@@ -38,17 +38,17 @@ impl Relay {
         Self { address, way }
     }
 
-    /// From now on every byte takes so long, in each direction.
+    /// Delays every byte by this long from now on, in each direction.
     pub(crate) fn delay(&self, delay: Duration) {
         self.way.send_modify(|way| way.delay = delay);
     }
 
-    /// From now on each connection carries so many bytes a second.
+    /// Limits each connection to this many bytes per second from now on.
     pub(crate) fn narrow(&self, rate: u32) {
         self.way.send_modify(|way| way.byte = Duration::from_secs(1) / rate);
     }
 
-    /// Ends all connections and takes no new ones, until it is opened again.
+    /// Closes all connections and accepts no new ones, until the relay is opened again.
     pub(crate) fn close(&self, closed: bool) {
         self.way.send_modify(|way| way.closed = closed);
     }
@@ -100,12 +100,13 @@ async fn carry(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
     tokio::pin!(write);
     tokio::select! {
         () = &mut write => {}
-        // On a real slow link, the backlog would still be with the sender, and be lost when that closes the connection.
+        // On a real slow link, the backlog would still be at the sender, and would be lost when the sender closes the
+        // connection.
         () = read => if at_close.borrow().byte.is_zero() { write.await },
     }
 }
 
-/// Three voters, each called through a relay.
+/// Starts three voters, each of which is called through a relay.
 pub(crate) async fn three_relayed() -> (Vec<Member>, Vec<Relay>) {
     let relays = Mutex::new(Vec::new());
     let members = three(|options| relays.lock().unwrap().push(Relay::before(options))).await;

@@ -1,4 +1,4 @@
-//! Members that go, are gone, or never came.
+//! Tests the removal of members that are running, are down, or never started.
 
 use std::time::{Duration, Instant};
 
@@ -36,7 +36,7 @@ async fn a_member_that_is_gone_can_be_removed() {
     remove(&members[other], node).await.unwrap();
     until("two voters", || voters(&members[leader]) == 2 && voters(&members[other]) == 2).await;
     assert!(insert(&members[other].store(), 1, thing(1)).await.unwrap());
-    // It never learnt of it. Coming back, it is refused and disturbs nobody.
+    // The member never learnt of its removal. When it returns, it is rejected and does not disturb the cluster.
     let leads = members[leader].node().control().status();
     members[gone].start().await;
     assert!(insert(&members[gone].store(), 2, thing(2)).await.is_err());
@@ -111,7 +111,7 @@ async fn a_node_that_was_let_in_and_never_came_costs_nothing_and_can_be_removed(
     let control = one.node().control();
     let token =
         control.create_join_token(&Request::new("test"), Duration::from_secs(60), Newcomer::default()).await.unwrap();
-    // It cannot listen at its address: it is let in, and then does not start.
+    // The node cannot listen on its address, so it is admitted but then fails to start.
     let folder = tempfile::tempdir().unwrap();
     let busy_port = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let ghost = options(folder.path(), busy_port.local_addr().unwrap().port());
@@ -120,7 +120,7 @@ async fn a_node_that_was_let_in_and_never_came_costs_nothing_and_can_be_removed(
     assert!(insert(&one.store(), 1, thing(1)).await.unwrap());
     assert_eq!(voters(&one), 1);
 
-    // The token is spent, but its folder is a member's already: it needs only to be started.
+    // The token is used up, but the directory already belongs to a member, so the node only needs to be started.
     drop(busy_port);
     let node = raft_store::start(ghost.clone()).await.unwrap();
     until("it votes", || voters(&one) == 2).await;

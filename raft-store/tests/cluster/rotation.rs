@@ -1,4 +1,4 @@
-//! Rotation of cluster key and authority.
+//! Tests rotation of the cluster key and the CA.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -52,7 +52,7 @@ async fn rotate_authority(member: &Member) -> RecoveryBundle {
     RecoveryBundle::from_text(&text).unwrap()
 }
 
-/// Writes without a pause until told to stop; every write must succeed.
+/// Writes continuously until it is stopped. Every write must succeed.
 struct Load {
     stop: Arc<AtomicBool>,
     written: Arc<AtomicU64>,
@@ -103,7 +103,7 @@ async fn both_rotate_under_load_and_no_write_fails() {
     let second = rotate_key(&members[1]).await;
     assert_ne!(second.cluster_key.id(), first.cluster_key.id());
     assert_eq!(second.ca.pin(), first.ca.pin());
-    // Another node than the one that was asked learns of it a moment later.
+    // A node other than the one that received the request learns of it shortly afterwards.
     until("there is a new bundle to keep", || !control(&members[0]).status().custody_confirmed).await;
     ended(&members).await;
     for member in &members {
@@ -133,7 +133,7 @@ async fn both_rotate_under_load_and_no_write_fails() {
     .await;
     assert!(insert(&members[0].store(), 1, thing(1)).await.unwrap());
 
-    // One rotation takes the place of another, whose key is in use already, though not at the node that is asked.
+    // One rotation supersedes another whose key is already in use, although not on the node that receives the request.
     let given_up = rotate_key(&members[1]).await;
     let last = rotate_key(&members[2]).await;
     let earlier: Vec<_> = last.earlier.iter().map(ClusterKey::id).collect();
@@ -154,7 +154,7 @@ async fn a_node_that_was_down_during_both_rotations_comes_back() {
     until("both wait for the one that is down", || waiting(&members[leader]) == [vec![id], vec![id]]).await;
     assert!(insert(&members[leader].store(), 1, thing(1)).await.unwrap());
 
-    // Leaders and whole processes may change meanwhile.
+    // The leader may change, and processes may restart, in the meantime.
     members[up].stop().await;
     members[up].start().await;
     until("two are up", || control(&members[up]).status().leader.is_some()).await;
@@ -209,7 +209,7 @@ async fn what_a_removed_node_knows_opens_nothing() {
         .await
         .unwrap();
 
-    // A certificate in the name of the leader, by the authority that the removed node knows.
+    // A certificate in the leader's name, issued by the CA that the removed node knows.
     let key = NodeKey::generate().unwrap();
     let name: PeerIdentity = identity(&members[left]).name();
     let certificate = first
@@ -252,7 +252,7 @@ async fn what_a_removed_node_knows_opens_nothing() {
     })
     .await;
 
-    // Neither the connection that was open nor a new one is heard.
+    // Neither the existing connection nor a new one is served.
     let mut cut = false;
     for _ in 0..100 {
         cut = before.hello(hello.clone()).await.is_err();

@@ -1,5 +1,5 @@
-//! Whatever three members are asked to do at once, and whichever of them leads or stops meanwhile, the result must be
-//! that of some order of the acknowledged transactions, and in the end every replica must hold the same bytes.
+//! Tests serialisability. Whatever three members do concurrently, and whichever of them leads or stops, the result must
+//! match some order of the acknowledged transactions, and every replica must end with the same bytes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,14 +14,14 @@ use raft_store_core::{Chain, Event, Freshness, Read, Request, Store, StoreError,
 
 use crate::world::{Member, OfOwner, Thing, Things, get, insert, leader_of, thing, three, until};
 
-/// The two accounts between which money moves.
+/// The two accounts between which money is transferred.
 const ACCOUNTS: [u64; 2] = [1, 2];
 const MONEY: u64 = 1_000;
 const COUNTERS: [u64; 3] = [10, 11, 12];
-/// An owner may have at most this many things. A phantom read would break the limit.
+/// An owner may have at most this many items. A phantom read would break the limit.
 const QUOTA: usize = 3;
 
-/// What a client may ask for.
+/// An operation that a client may request.
 #[derive(Clone, Debug)]
 enum Op {
     Increment(u64),
@@ -43,7 +43,7 @@ fn op() -> impl Strategy<Value = Op> {
     ]
 }
 
-/// What was acknowledged, and what may have happened.
+/// The operations that were acknowledged, and those that may have taken effect.
 #[derive(Default)]
 struct Seen {
     increments: BTreeMap<u64, (u64, u64)>,
@@ -182,7 +182,7 @@ fn clients(
     (0..4).map(client).collect()
 }
 
-/// Waits until all replicas are at one index, and compares.
+/// Waits until all replicas are at the same index, and compares their digests.
 async fn all_equal(members: &[Member]) {
     for _ in 0..600 {
         let digests: Vec<_> = members.iter().map(|member| member.node().state_digest().unwrap()).collect();
@@ -220,14 +220,15 @@ async fn any_interleaving_at_three_members_is_some_order_of_what_was_acknowledge
         let leader = leader_of(&members).await;
         drop(members[leader].node().control().transfer(&Request::new("test"), None).await);
         progress(80).await;
-        // The first time stops the leader, the other times a follower.
+        // The first round stops the leader, and the others stop a follower.
         until("somebody leads", || members.iter().any(|member| member.node().control().status().state == "leader"))
             .await;
         let gone = (leader_of(&members).await + round) % 3;
         *stores[gone].lock() = None;
         members[gone].stop().await;
         progress(80).await;
-        // The folder is free only when the last requests of the member's clients have released their handles.
+        // The data directory is unlocked only when the last requests of the member's clients have released their
+        // handles.
         let mut node = Err(raft_store::StartError::NotMember);
         for _ in 0..400 {
             node = raft_store::start(members[gone].options.clone()).await;

@@ -1,4 +1,4 @@
-//! Snapshots after a crash.
+//! Tests snapshots after a crash.
 
 use std::path::Path;
 use std::process::Command;
@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use crate::world::{Member, another, first, get, insert, thing, until};
 
-/// Writes until the log is purged beyond everything that it held before.
+/// Writes until the log is purged beyond every entry that it held before.
 pub(crate) async fn write_until_purged(member: &Member, next_id: &mut u64) {
     let purged = || member.node().control().status().purged;
     let last = member.node().control().status().applied;

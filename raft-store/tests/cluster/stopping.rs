@@ -1,4 +1,4 @@
-//! Stopping, starting again, and folders that must not be opened.
+//! Tests shutdown, restart, and data directories that must not be opened.
 
 use std::fs;
 use std::io::Write as _;
@@ -36,7 +36,7 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
             assert_eq!(get(&one.store(), Freshness::Linearizable, id).await.unwrap(), Some(thing(id)));
         }
     }
-    // Stopping twice is stopping once, and what is asked afterwards is answered.
+    // A second shutdown has no effect, and later requests still get a response.
     let store = one.store();
     one.node().shutdown().await;
     one.node().shutdown().await;
@@ -44,7 +44,7 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
     assert!(insert(&store, 9, thing(9)).await.is_err());
 }
 
-/// Checks that the shutdown lasts until `unblock` is called, and that the member can then start at once.
+/// Asserts that the shutdown lasts until `unblock` is called, and that the member can then start immediately.
 async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
     {
         // Not `Member::stop`, which waits for the lock itself.
@@ -145,7 +145,7 @@ async fn folders_that_mix_nodes_or_clusters_are_refused() {
     }
     let folder = |member: &Member| member.options.data_dir.clone();
 
-    // The certificate of another node; of another cluster.
+    // The certificate of another node, then that of another cluster.
     for other in [&two, &foreign] {
         fs::rename(folder(&one).join("peer"), folder(&one).join("own")).unwrap();
         fs::rename(folder(other).join("peer"), folder(&one).join("peer")).unwrap();
@@ -154,7 +154,7 @@ async fn folders_that_mix_nodes_or_clusters_are_refused() {
         fs::rename(folder(&one).join("peer"), folder(other).join("peer")).unwrap();
         fs::rename(folder(&one).join("own"), folder(&one).join("peer")).unwrap();
     }
-    // The database of another node; of another cluster; none at all.
+    // The database of another node, then that of another cluster, then none at all.
     fs::rename(folder(&one).join("db"), folder(&one).join("own")).unwrap();
     for other in [&two, &foreign] {
         fs::rename(folder(other).join("db"), folder(&one).join("db")).unwrap();
@@ -166,7 +166,7 @@ async fn folders_that_mix_nodes_or_clusters_are_refused() {
     assert!(matches!(error, StartError::Damaged { .. }), "a voter without its votes: {error}");
     assert!(!folder(&one).join("db").exists(), "no empty one took its place");
     fs::rename(folder(&one).join("own"), folder(&one).join("db")).unwrap();
-    // Whose is it, anyway?
+    // The member file no longer identifies the directory's owner.
     let member = fs::read_to_string(folder(&one).join("member")).unwrap();
     for nonsense in ["", "1", "x y", "2 nobody"] {
         fs::write(folder(&one).join("member"), nonsense).unwrap();

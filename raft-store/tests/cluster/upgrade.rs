@@ -1,4 +1,4 @@
-//! A cluster that the first release has made, whose level rises.
+//! Tests raising the level of a cluster that the first release created.
 
 use std::path::Path;
 use std::process::Command;
@@ -8,7 +8,7 @@ use raft_store_core::cluster::ClusterError;
 
 use crate::world::{Member, another, free_port, options, until};
 
-/// What a node of the first release has stored, started by this version.
+/// Starts this version on the data that a node of the first release has stored.
 async fn released() -> Member {
     let folder = tempfile::tempdir().unwrap();
     let stored = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/released/bcc1b0a/data.tar.gz");
@@ -19,7 +19,7 @@ async fn released() -> Member {
     Member::of(folder, node, options)
 }
 
-/// It may be started again as an older version, which would be shut out.
+/// The member might be restarted with an older version, which would be locked out.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_level_does_not_rise_while_a_member_that_has_just_stopped_is_away() {
     let mut one = released().await;

@@ -1,4 +1,4 @@
-//! A table to write to, and clusters of real members on loopback.
+//! Fixtures: a test table, and clusters of real members on loopback.
 
 use std::fs::File;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ use raft_store_core::{
 };
 use tempfile::TempDir;
 
-/// Named things with an owner.
+/// The table of named items, each with an owner.
 pub(crate) struct Things;
 
 #[derive(Clone, PartialEq, Message)]
@@ -81,7 +81,7 @@ pub(crate) fn thing(id: u64) -> Thing {
     Thing { name: format!("thing-{id}"), owner: "nobody".to_owned(), count: 0, expires_ms: 0 }
 }
 
-/// A port that no other test gets, even while its member is stopped.
+/// Returns a port that no other test gets, even while its member is stopped.
 pub(crate) fn free_port() -> u16 {
     crate::ports::free().unwrap().port()
 }
@@ -105,7 +105,7 @@ pub(crate) fn options(folder: &Path, port: u16) -> Options {
     }
 }
 
-/// One member and its folder.
+/// One member and its data directory.
 pub(crate) struct Member {
     _folder: TempDir,
     pub options: Options,
@@ -113,7 +113,7 @@ pub(crate) struct Member {
 }
 
 impl Member {
-    /// A member that was opened elsewhere.
+    /// Wraps a node that was opened elsewhere.
     pub(crate) fn of(folder: TempDir, node: Node, options: Options) -> Self {
         Self { _folder: folder, options, node: Some(node) }
     }
@@ -122,7 +122,8 @@ impl Member {
         self.node.as_ref().unwrap().store()
     }
 
-    /// Also waits for disk work that outlasts the shutdown, such as a snapshot. In a real node it ends with the process.
+    /// Stops the member. Also waits for disk work that outlasts the shutdown, such as a snapshot; in a real node, that
+    /// work ends with the process.
     pub(crate) async fn stop(&mut self) {
         if let Some(node) = self.node.take() {
             let lock = File::open(self.options.data_dir.join("woad.lock")).unwrap();
@@ -169,12 +170,12 @@ pub(crate) async fn another_as(of: &Member, newcomer: Newcomer, change: impl Fn(
     Member { _folder: folder, options, node: Some(node) }
 }
 
-/// Three voters.
+/// Starts a cluster of three voters.
 pub(crate) async fn three(change: impl Fn(&mut Options)) -> Vec<Member> {
     three_and_bundle(change).await.0
 }
 
-/// Three voters and the recovery bundle.
+/// Starts a cluster of three voters, and also returns the recovery bundle.
 pub(crate) async fn three_and_bundle(change: impl Fn(&mut Options)) -> (Vec<Member>, RecoveryBundle) {
     let (one, bundle) = first_and_bundle(&change).await;
     let two = another(&one, &change).await;
@@ -190,7 +191,8 @@ pub(crate) async fn three_and_bundle(change: impl Fn(&mut Options)) -> (Vec<Memb
     (members, bundle)
 }
 
-/// Waits until a running member leads in the newest term that any of them knows, and returns its position.
+/// Waits until a running member is the leader of the newest term that any member knows, and returns its index in
+/// `members`.
 pub(crate) async fn leader_of(members: &[Member]) -> usize {
     let mut leader = None;
     until("a member leads", || {
@@ -205,7 +207,7 @@ pub(crate) async fn leader_of(members: &[Member]) -> usize {
     leader.unwrap()
 }
 
-/// Waits for a condition; it must come true within a minute.
+/// Waits for a condition, which must become true within a minute.
 pub(crate) async fn until(what: &str, mut condition: impl FnMut() -> bool) {
     for _ in 0..1200 {
         if condition() {

@@ -1,4 +1,4 @@
-//! The files beside the database.
+//! Tests damage to the files next to the database.
 
 use std::fs;
 

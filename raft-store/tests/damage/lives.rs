@@ -1,4 +1,4 @@
-//! The data folder of a member that has run for a while, and copies of it for tests to damage.
+//! The data directory of a member that has run for a while, and copies of it for tests to damage.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,9 +10,9 @@ use tempfile::TempDir;
 
 use crate::world::{Things, free_port, options, thing};
 
-/// Records in the folder, half of them in table files and half in the write-ahead log.
+/// Number of records in the directory: half of them in SST files, and half in the write-ahead log.
 pub(crate) const THINGS: u64 = 3_000;
-/// Records that one transaction writes.
+/// Number of records that one transaction writes.
 const AT_ONCE: u64 = 100;
 
 static LIFE: LazyLock<TempDir> = LazyLock::new(|| {
@@ -40,7 +40,7 @@ async fn fill(node: &Node, ids: std::ops::Range<u64>) {
     }
 }
 
-/// Runs the member twice. What the first run wrote is in table files, what the second one wrote is in the write-ahead
+/// Runs the member twice. The writes of the first run end up in SST files, and those of the second in the write-ahead
 /// log.
 async fn live(folder: &Path) {
     let (node, _) = raft_store::init(options(folder, free_port())).await.unwrap();
@@ -70,7 +70,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// A copy of the folder.
+/// A copy of the populated data directory.
 pub(crate) struct Copy(TempDir);
 
 impl Copy {
@@ -88,7 +88,7 @@ impl Copy {
         options(self.path(), free_port())
     }
 
-    /// Files of `db/` whose names match, the largest last.
+    /// Returns the files in `db/` whose names match, with the largest last.
     pub(crate) fn files(&self, matching: impl Fn(&str) -> bool) -> Vec<PathBuf> {
         let entries = fs::read_dir(self.path().join("db")).unwrap().map(|entry| entry.unwrap().path());
         let mut found: Vec<PathBuf> =
@@ -107,7 +107,7 @@ impl Copy {
         Ok(Life { runtime, node })
     }
 
-    /// The message with which a start is refused.
+    /// Expects the start to fail because of damage, and returns the error message.
     pub(crate) fn refused(&self) -> String {
         match self.start() {
             Ok(life) => panic!("it starts, with {} things", life.stop_counting()),
@@ -116,21 +116,21 @@ impl Copy {
         }
     }
 
-    /// Starts, and expects everything to be there.
+    /// Starts the node, and asserts that all records are present.
     pub(crate) fn is_whole(&self) {
         let life = self.start().unwrap();
         assert_eq!(life.stop_counting(), THINGS);
     }
 }
 
-/// A member that runs.
+/// A running member.
 pub(crate) struct Life {
     pub(crate) runtime: tokio::runtime::Runtime,
     pub(crate) node: Node,
 }
 
 impl Life {
-    /// How many things there are, each looked for by its key once the node leads; then the node is stopped.
+    /// Waits until the node is the leader, counts the items by looking up each key, and stops the node.
     pub(crate) fn stop_counting(self) -> u64 {
         self.runtime.block_on(async {
             leads(&self.node).await;
@@ -149,7 +149,7 @@ impl Life {
     }
 }
 
-/// Flips one bit of a file, at `at` / `of` of its length.
+/// Flips one bit of a file, at the fraction `at` / `of` of its length.
 pub(crate) fn flip(file: &Path, at: usize, of: usize) {
     let mut bytes = fs::read(file).unwrap();
     let place = bytes.len() * at / of;

@@ -1,5 +1,5 @@
-//! Damage to a member's folder: what RocksDB, its options, the sentinel and the checks of a start make of it. Nothing
-//! that was acknowledged is ever missing without a word (store.md 6, 15).
+//! Tests how RocksDB, its options, the sentinel and the startup checks handle a damaged data directory. Acknowledged
+//! data is never lost silently (store.md 6, 15).
 
 #![allow(
     clippy::unwrap_used,

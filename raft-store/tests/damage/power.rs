@@ -1,4 +1,4 @@
-//! What a power cut leaves of the write-ahead log: all that was synced, and any part of what was not.
+//! Tests the write-ahead log after a power failure, which leaves all synced data and any part of the unsynced data.
 
 use std::fs;
 use std::io::Write as _;
@@ -7,10 +7,10 @@ use raft_store::recovery::survey;
 
 use crate::lives::{Copy, flip};
 
-/// Bytes of a block of RocksDB's log, and of a record's head in it.
+/// Sizes of a block of RocksDB's write-ahead log and of a record header, in bytes.
 const BLOCK: usize = 32 * 1024;
 const HEAD: usize = 7;
-/// Bytes of a slot of the sentinel, and where its record begins.
+/// Size of a sentinel slot, and the offset of its record, in bytes.
 const SLOT: usize = 4096;
 const RECORD: usize = 16;
 
@@ -18,14 +18,15 @@ fn boot_id() -> String {
     fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap().trim().to_owned()
 }
 
-/// Has the folder be one that another run of the kernel wrote, or, with `None`, a version that did not note which.
+/// Rewrites the sentinel as if the directory had been written under another boot ID or, with `None`, by a version that
+/// did not record one.
 fn written_under(copy: &Copy, boot: Option<&str>) {
     let file = copy.path().join("sentinel");
     let mut slots = fs::read(&file).unwrap();
     for slot in slots.chunks_mut(SLOT) {
         let length = u32::from_be_bytes(slot[8..12].try_into().unwrap()) as usize;
         let mut body = slot[RECORD..RECORD + length].to_vec();
-        // Field 8, a text of 36 letters.
+        // Field 8, a string of 36 characters.
         let field = [&[0x42, 36][..], boot_id().as_bytes()].concat();
         let at = body.windows(field.len()).position(|bytes| bytes == field).expect("the kernel's run is noted");
         let other = boot.map_or_else(Vec::new, |boot| [&[0x42, 36][..], boot.as_bytes()].concat());
@@ -48,10 +49,10 @@ fn fragment(kind: u8, length: usize) -> Vec<u8> {
     [&masked[..], &u16::try_from(length).unwrap().to_le_bytes(), &[kind], &body].concat()
 }
 
-/// A record that was being written when the power went: nobody was told of it, and it spans three blocks.
+/// Builds a record that was being written when the power failed. It was never acknowledged, and spans three blocks.
 fn unsynced(written: usize) -> Vec<u8> {
     let rest = BLOCK - written % BLOCK;
-    // Too short for a beginning, it is filled up.
+    // If the rest of the block is too short for a header, it is padded.
     let first = if rest < HEAD { vec![0; rest] } else { Vec::new() };
     let room = if rest < HEAD { BLOCK } else { rest };
     [first, fragment(2, room - HEAD), fragment(3, BLOCK - HEAD), fragment(4, BLOCK / 2)].concat()
@@ -59,7 +60,7 @@ fn unsynced(written: usize) -> Vec<u8> {
 
 type Tear = fn(&mut Vec<u8>);
 
-/// What the disk may hold of it.
+/// The forms in which the unsynced record may be on disk.
 const TORN: [(&str, Tear); 4] = [
     ("it is cut", |tail| tail.truncate(tail.len() - 5_000)),
     ("its end is zeros", |tail| {
@@ -115,7 +116,7 @@ fn while_the_kernel_lives_on_an_end_that_is_no_short_record_is_damage() {
     }
 }
 
-/// RocksDB would drop everything behind the damage.
+/// RocksDB would drop everything after the corruption.
 #[test]
 fn damage_to_what_was_synced_is_refused_after_a_power_cut_too_and_the_log_left_as_it_is() {
     for tenth in [1, 5, 9] {

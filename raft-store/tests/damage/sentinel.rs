@@ -1,4 +1,4 @@
-//! The sentinel against a database that was put back.
+//! Tests the sentinel against a database that was rolled back to an older copy.
 
 use std::fs;
 
@@ -33,7 +33,7 @@ fn an_older_database_under_a_newer_sentinel_is_refused() {
 
 #[test]
 fn a_newer_database_over_an_older_sentinel_is_served_from() {
-    // As after a crash between the two writes.
+    // This is the state after a crash between the two writes.
     let (copy, newer) = (Copy::new(), Copy::new());
     live_on(&newer);
     put_back(&copy, &newer);
@@ -46,7 +46,7 @@ fn one_damaged_slot_costs_nothing_and_two_are_refused() {
     let file = copy.path().join("sentinel");
     flip(&file, 20, 8192);
     copy.is_whole();
-    // The start has written over the damaged one: it voted.
+    // The start has overwritten the corrupt slot, because the node voted.
     for slot in [0, 1] {
         flip(&file, slot * 4096 + 20, 8192);
     }

@@ -1,4 +1,4 @@
-//! The damage table: each kind of file of RocksDB, with our options.
+//! Tests damage to each kind of RocksDB file, with the store's options.
 
 use std::fs;
 use std::time::Duration;
@@ -14,7 +14,7 @@ fn what_was_not_damaged_is_whole() {
     Copy::new().is_whole();
 }
 
-/// Catches the mutant `default-wal-recovery`: RocksDB's default opens with what lies before.
+/// Catches the mutant `default-wal-recovery`: by default, RocksDB opens with only the records before the corruption.
 #[test]
 fn a_flipped_bit_inside_the_write_ahead_log_is_refused_and_the_file_named() {
     for tenth in [1, 3, 5, 7] {
@@ -31,7 +31,8 @@ fn a_flipped_bit_inside_the_write_ahead_log_is_refused_and_the_file_named() {
 fn a_torn_last_record_that_nobody_was_promised_costs_nothing() {
     let copy = Copy::new();
     let wal = copy.wal();
-    // The last record is what apply wrote after the entry was flushed: the log has it.
+    // The last record was written by the state machine after the entry was synced, so the Raft log still has that
+    // entry.
     let length = fs::metadata(&wal).unwrap().len();
     fs::OpenOptions::new().write(true).open(&wal).unwrap().set_len(length - 50).unwrap();
     copy.is_whole();
@@ -94,8 +95,8 @@ fn a_missing_table_is_refused_and_named() {
     assert!(said.contains(&*table.file_name().unwrap().to_string_lossy()), "{said}");
 }
 
-/// A read that meets damage is an error and ends the node's service, kept over a restart. It is never "absent", and no
-/// scan ends early without a word.
+/// A read that hits corruption fails and takes the node out of service, even after a restart. It never reports a record
+/// as absent, and no scan ends early without an error.
 #[test]
 fn a_flipped_bit_in_a_table_is_never_an_absent_record() {
     let mut faults = 0;
@@ -107,7 +108,7 @@ fn a_flipped_bit_in_a_table_is_never_an_absent_record() {
         let life = match copy.start() {
             Ok(life) => life,
             Err(StartError::Damaged { why }) => {
-                // RocksDB may blame the manifest for a table's properties.
+                // RocksDB may blame the manifest for an SST file's properties.
                 assert!(why.contains(".sst") || why.contains("MANIFEST"), "{why}");
                 continue;
             }
@@ -117,7 +118,7 @@ fn a_flipped_bit_in_a_table_is_never_an_absent_record() {
             let store = life.node.store();
             let mut absent = 0;
             for id in 0..THINGS {
-                // Local: whatever state it has come to, what it says must be so.
+                // A local read: whatever state the node has reached, its result must be correct.
                 if let Ok(None) = get(&store, Freshness::Local, id).await {
                     absent += 1;
                 }

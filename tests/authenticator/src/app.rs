@@ -1,29 +1,29 @@
-//! An authenticator app.
+//! A TOTP authenticator app.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use aws_lc_rs::hmac;
 use data_encoding::BASE32_NOPAD;
 
-/// An app with one entry.
+/// An authenticator app with one account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct App(Vec<u8>);
 
 impl App {
-    /// With this key, as people type it.
+    /// Creates an app from a base32 key, as a user would type it.
     #[must_use]
     pub fn new(key: &str) -> Self {
         Self(BASE32_NOPAD.decode(key.replace(' ', "").as_bytes()).unwrap())
     }
 
-    /// With the key that the page for a new factor shows; `None`: it is another page.
+    /// Creates an app from the key shown on the page for a new factor. Returns `None` for any other page.
     #[must_use]
     pub fn of_page(html: &str) -> Option<Self> {
         let (_, rest) = html.split_once("id=\"seed\"")?.1.split_once('>')?;
         Some(Self::new(rest.split_once('<')?.0))
     }
 
-    /// What it shows so many seconds after the epoch.
+    /// Returns the code at the given number of seconds after the Unix epoch.
     #[must_use]
     pub fn code_at(&self, seconds: u64) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &self.0);
@@ -33,13 +33,13 @@ impl App {
         format!("{:06}", number % (1 << 31) % 1_000_000)
     }
 
-    /// What it shows so many steps from now.
+    /// Returns the code for the given number of time steps from now.
     #[must_use]
     pub fn code_in(&self, steps: u64) -> String {
         self.code_at(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs() + 30 * steps)
     }
 
-    /// The recovery codes that a page shows.
+    /// Extracts the recovery codes from a page.
     #[must_use]
     pub fn recovery_codes(html: &str) -> Vec<String> {
         html.split("<li><code>").skip(1).filter_map(|rest| Some(rest.split_once('<')?.0.to_owned())).collect()

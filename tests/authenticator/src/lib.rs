@@ -1,5 +1,5 @@
-//! An authenticator app and passkeys in software, for tests. They share no code with what checks them, and can give the answers
-//! that no sound device gives. `tests/web/factors.mjs` has Chromium's own authenticator.
+//! A software authenticator app and software passkeys, for tests. They share no code with the verifiers, and can
+//! produce responses that no correct device would. `tests/web/factors.mjs` uses Chromium's own authenticator.
 
 #![expect(
     clippy::unwrap_used,

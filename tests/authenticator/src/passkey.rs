@@ -1,4 +1,4 @@
-//! A passkey, with the browser that speaks for it.
+//! A passkey, together with the browser's part of the WebAuthn ceremonies.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::rand::{SystemRandom, fill};
@@ -11,7 +11,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use coset::cbor::{Value, ser};
 use serde_json::json;
 
-/// What a passkey signs with.
+/// The signature algorithm of a passkey.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Algorithm {
     /// ES256.
@@ -29,20 +29,20 @@ enum Key {
     Rs256(RsaKeyPair),
 }
 
-/// A passkey. Tests change its fields to see what becomes of its next answer.
+/// A passkey. Tests change its fields to check how its next response is handled.
 #[derive(Debug)]
 pub struct Passkey {
-    /// The page that the browser says it is at.
+    /// The origin that the browser reports.
     pub origin: String,
-    /// Whom the authenticator says it signs for.
+    /// The relying party ID that the authenticator signs for.
     pub rp_id: String,
-    /// The flags of its authenticator data.
+    /// The flags in the authenticator data.
     pub flags: u8,
-    /// Its signature counter, which rises with each signature.
+    /// The signature counter, which increases with each signature.
     pub counter: u32,
-    /// Its credential id.
+    /// The credential ID.
     pub id: Vec<u8>,
-    /// Whose it is.
+    /// The user handle of the passkey's owner.
     pub user: Vec<u8>,
     key: Key,
 }
@@ -54,14 +54,14 @@ fn cbor(value: &Value) -> Vec<u8> {
 }
 
 impl Passkey {
-    /// Somebody touched it.
+    /// The flag for user presence: the user touched the authenticator.
     pub const PRESENT: u8 = 0x01;
-    /// It checked who that was.
+    /// The flag for user verification: the authenticator verified the user.
     pub const VERIFIED: u8 = 0x04;
-    /// It may be copied to other devices.
+    /// The flag for backup eligibility: the passkey may be copied to other devices.
     pub const BACKUP_ELIGIBLE: u8 = 0x08;
 
-    /// One that checks its person, in a browser at this origin.
+    /// Creates a passkey that performs user verification, in a browser at the given origin.
     #[must_use]
     pub fn new(origin: &str, algorithm: Algorithm) -> Self {
         let key = match algorithm {
@@ -84,7 +84,7 @@ impl Passkey {
         [digest(&SHA256, self.rp_id.as_bytes()).as_ref(), &[flags], &self.counter.to_be_bytes()].concat()
     }
 
-    /// Its public key, by the numbers of RFC 9053 and RFC 8230.
+    /// Returns the public key in COSE format, with the labels of RFC 9053 and RFC 8230.
     #[must_use]
     pub fn cose_key(&self) -> Vec<u8> {
         let bytes = |some: &[u8]| Value::Bytes(some.to_vec());
@@ -104,7 +104,7 @@ impl Passkey {
         cbor(&Value::Map(all.map(|(label, value)| (Value::from(label), value)).collect()))
     }
 
-    /// `clientDataJSON` and `attestationObject` of its making.
+    /// Registers the passkey, and returns `clientDataJSON` and `attestationObject`.
     #[must_use]
     pub fn create(&self, challenge: &str) -> [Vec<u8>; 2] {
         let length = u16::try_from(self.id.len()).unwrap().to_be_bytes();
@@ -114,7 +114,7 @@ impl Passkey {
         [self.client_data("webauthn.create", challenge), cbor(&object)]
     }
 
-    /// `clientDataJSON`, `authenticatorData` and the signature of its answer.
+    /// Signs a challenge, and returns `clientDataJSON`, `authenticatorData` and the signature.
     pub fn get(&mut self, challenge: &str) -> [Vec<u8>; 3] {
         self.counter += 1;
         let (client_data, data) = (self.client_data("webauthn.get", challenge), self.data(self.flags));
@@ -131,7 +131,7 @@ impl Passkey {
         [client_data, data, signature]
     }
 
-    /// The fields that the script of this page would add to its form.
+    /// Returns the fields that the page's script would add to its form.
     pub fn answer(&mut self, html: &str) -> Vec<(&'static str, String)> {
         let (_, rest) = html.split_once("data-passkey=\"").unwrap();
         let options = rest.split_once('"').unwrap().0.replace("&#34;", "\"");

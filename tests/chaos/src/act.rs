@@ -1,4 +1,5 @@
-//! One row of the matrix being played: the workload runs, a fault comes and goes, and everything is read back.
+//! One run of a scenario from the fault matrix: the workload runs, a fault is injected and removed, and all data is
+//! read back.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,16 +18,17 @@ use crate::traffic::{Book, Parties, Traffic};
 use crate::verdict::{Must as _, Violation};
 use crate::world::World;
 
-/// Writes that must have been acknowledged before a fault means anything.
+/// Number of writes that must be acknowledged before a fault is meaningful.
 const UNDER_WAY: usize = 25;
-/// A healthy cluster acknowledges that many far sooner.
+/// The timeout for those writes. A healthy cluster acknowledges them far sooner.
 const FLOWS: Duration = Duration::from_secs(20);
-/// I14: after the last fault the cluster is whole again within this, on a machine that is not overloaded.
+/// I14: the cluster recovers within this time after the last fault, on a machine that is not overloaded.
 const HEALS: Duration = Duration::from_secs(10);
-/// Runnable tasks for each core beyond which a machine is, by others' work: times then say little of Woad.
+/// Number of runnable tasks per core above which the machine counts as overloaded by other work. Timings then say
+/// little about Woad.
 const OVERLOADED: f64 = 2.5;
 
-/// How long a cluster may take to be whole again: 10 s, and twice that where the machine is overloaded.
+/// Returns how long a cluster may take to recover: 10 s, or twice that if the machine is overloaded.
 pub(crate) fn heals() -> Duration {
     let load = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
     let load = load.split(' ').next().and_then(|load| load.parse::<f64>().ok()).unwrap_or_default();
@@ -34,47 +36,47 @@ pub(crate) fn heals() -> Duration {
     if load > OVERLOADED * f64::from(u32::try_from(cores).unwrap_or(1)) { HEALS * 2 } else { HEALS }
 }
 
-/// What a row has shown.
+/// The measurements of one scenario.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Figures {
-    /// How often its fault was there.
+    /// How many times the fault was active.
     pub(crate) activated: usize,
-    /// Writes acknowledged.
+    /// The number of acknowledged writes.
     pub(crate) acknowledged: usize,
-    /// Of these, not found at some node in the end.
+    /// The number of acknowledged writes that were missing on some node at the end.
     pub(crate) lost: usize,
-    /// Operations of all kinds.
+    /// The number of operations of all kinds.
     pub(crate) operations: usize,
-    /// Of these, with an unknown outcome.
+    /// The number of operations with an unknown outcome.
     pub(crate) unknown: usize,
-    /// Histories of contended keys that were checked.
+    /// The number of histories of contended keys that were checked.
     pub(crate) histories: usize,
-    /// The kind of each thing for one use that was presented several times, and taken.
+    /// The kind of each single-use credential that was presented several times and accepted.
     pub(crate) taken: Vec<single_use::Kind>,
     /// The longest time without an acknowledged write.
     pub(crate) unavailable: Duration,
-    /// From the last fault's end to a whole cluster.
+    /// The time from the end of the last fault until the cluster had recovered.
     pub(crate) healed: Duration,
-    /// What else was measured.
+    /// Further measurements, as text.
     pub(crate) notes: Vec<String>,
 }
 
-/// The play: its cluster, its workload, what it has shown.
+/// A running scenario: its cluster, its workload and its results.
 pub(crate) struct Act {
     pub(crate) field: Arc<Field>,
     pub(crate) world: World,
     pub(crate) figures: Figures,
     pub(crate) found: Vec<Violation>,
-    /// Nodes that are meant to be out of the cluster at the end.
+    /// The nodes that are expected to be out of the cluster at the end.
     pub(crate) gone: BTreeSet<usize>,
-    /// When the fault ended, if the row goes on after that. The time to heal counts from here.
+    /// When the fault ended, if the scenario continues after that. The recovery time is measured from here.
     pub(crate) fault_ended: Option<Instant>,
     traffic: Traffic,
     began: Instant,
 }
 
 impl Act {
-    /// Starts the workload and waits until it flows.
+    /// Starts the workload, and waits until writes are being acknowledged.
     pub(crate) async fn begin(field: Arc<Field>, mut world: World) -> Result<Self> {
         let traffic = Traffic::start(world.parties()?);
         let (figures, found, gone) = (Figures::default(), Vec::new(), BTreeSet::new());
@@ -84,49 +86,49 @@ impl Act {
         Ok(act)
     }
 
-    /// The records so far.
+    /// Returns the operations recorded so far.
     pub(crate) fn book(&self) -> &Book {
         &self.traffic.book
     }
 
-    /// Those who take part.
+    /// Returns the participants of the workload.
     pub(crate) fn parties(&self) -> Arc<Parties> {
         Arc::clone(&self.traffic.parties)
     }
 
-    /// A node.
+    /// Returns a node.
     pub(crate) fn node(&self, place: usize) -> Result<&Node> {
         self.world.node(place)
     }
 
-    /// A node, to start or stop it.
+    /// Returns a node mutably, to start or stop it.
     pub(crate) fn node_mut(&mut self, place: usize) -> Result<&mut Node> {
         self.world.cluster.node_mut(place)
     }
 
-    /// The fault is there.
+    /// Records that the fault was active.
     pub(crate) fn activated(&mut self, times: usize) {
         self.figures.activated += times;
     }
 
-    /// Something to be printed with the row.
+    /// Adds a note that is printed with the scenario's result.
     pub(crate) fn note(&mut self, text: String) {
         self.figures.notes.push(text);
     }
 
-    /// Waits for some more acknowledged writes.
+    /// Waits until more writes have been acknowledged.
     pub(crate) async fn flows(&self) -> Result<Duration> {
         let goal = self.traffic.acknowledged() + UNDER_WAY;
         let look = async || (self.traffic.acknowledged() >= goal).then_some(());
         Ok(eventually("writes are acknowledged", FLOWS, look).await?.1)
     }
 
-    /// Lets the workload run on.
+    /// Lets the workload run for the given time.
     pub(crate) async fn hold(&self, long: Duration) {
         tokio::time::sleep(long).await;
     }
 
-    /// The longest time without an acknowledged write at these nodes since then.
+    /// Returns the longest time without an acknowledged write on these nodes since the given instant.
     pub(crate) fn gap(&self, places: &[usize], since: Instant) -> Duration {
         let book = self.traffic.book.open();
         let moments: Vec<Instant> =
@@ -134,7 +136,8 @@ impl Act {
         unavailable::longest(&moments, since, Instant::now())
     }
 
-    /// Token requests at these nodes that began since then: how many were answered, and the others' statuses.
+    /// Returns the results of the token requests on these nodes that started since the given instant: the number that
+    /// succeeded, and the statuses of the others.
     pub(crate) fn issues(&self, places: &[usize], since: Instant) -> (usize, Vec<u16>) {
         let book = self.traffic.book.open();
         let asked = book.issues.iter().filter(|asked| places.contains(&asked.node) && asked.span.start >= since);
@@ -142,7 +145,7 @@ impl Act {
         (given.len(), failed)
     }
 
-    /// Faults are over: everything must be whole again, and everything that was promised be there.
+    /// Ends all faults, and verifies that the cluster recovers and that all acknowledged data is present.
     pub(crate) async fn settle(&mut self) -> Result<()> {
         self.field.heal()?;
         let over = self.fault_ended.unwrap_or_else(Instant::now);
@@ -159,7 +162,7 @@ impl Act {
         Ok(())
     }
 
-    /// I14: every node is ready, takes a write and reads the others'.
+    /// I14: waits until every node is ready, accepts a write and reads the other nodes' writes.
     async fn whole(&mut self, until: Instant) -> Result<()> {
         let places: Vec<usize> = self.world.running().into_iter().filter(|place| !self.gone.contains(place)).collect();
         for place in &places {
@@ -173,18 +176,18 @@ impl Act {
         Ok(())
     }
 
-    /// Ends the workload; what it has seen is judged later.
+    /// Stops the workload. Its records are checked later.
     pub(crate) async fn pause_traffic(&mut self) {
         self.traffic.stop().await;
     }
 
-    /// The cluster, with the workload ended.
+    /// Stops the workload, and returns the cluster.
     pub(crate) async fn into_world(mut self) -> World {
         self.traffic.stop().await;
         self.world
     }
 
-    /// Lets the oracles judge what was seen.
+    /// Runs the oracles on the recorded operations.
     fn judge(&mut self) {
         self.found.extend(self.world.monitor.found());
         let book = Arc::clone(&self.traffic.book);
@@ -206,10 +209,10 @@ impl Act {
     }
 }
 
-/// A write at one node that is read at all.
+/// Writes on one node, and checks that every node reads the write.
 async fn fresh_at(traffic: &Traffic, place: usize, places: &[usize], until: Instant) -> Result<()> {
     let (parties, book) = (&traffic.parties, &traffic.book);
-    let here = parties.places.iter().find(|it| it.number == place).context("a place")?;
+    let here = parties.places.iter().find(|it| it.number == place).context("unknown node")?;
     let mut number = 0;
     let write = async || {
         number += 1;
@@ -220,7 +223,7 @@ async fn fresh_at(traffic: &Traffic, place: usize, places: &[usize], until: Inst
         answer.json().ok()?.get("id").and_then(Value::as_str).map(str::to_owned)
     };
     let limit = until.saturating_duration_since(Instant::now());
-    let (id, _) = eventually(&format!("node {} takes a write", place + 1), limit, write).await?;
+    let (id, _) = eventually(&format!("node {} accepts a write", place + 1), limit, write).await?;
     for there in parties.places.iter().filter(|it| places.contains(&it.number)) {
         let read = async || {
             let answer = there.scim.send(Method::GET, &format!("/Users/{id}"), None).await.ok()?;
@@ -228,7 +231,7 @@ async fn fresh_at(traffic: &Traffic, place: usize, places: &[usize], until: Inst
         };
         let limit = until.saturating_duration_since(Instant::now());
         let (status, _) = eventually(&format!("node {} reads", there.number + 1), limit, read).await?;
-        ensure!(status == 200, "node {} reads {status} for what was just written", there.number + 1);
+        ensure!(status == 200, "node {} responds with {status} for a user that was just created", there.number + 1);
     }
     Ok(())
 }

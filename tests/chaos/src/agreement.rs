@@ -1,4 +1,4 @@
-//! I12: the replicas' own comparison, asked for by an operator: digests of all state at one index.
+//! I12: the replicas' own comparison, requested as an operator would: digests of the whole state at one index.
 
 use std::time::Duration;
 
@@ -6,13 +6,13 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::{Node, eventually};
 
-/// A small state is read in no time.
+/// The timeout for a comparison. A small state is read very quickly.
 const READS: Duration = Duration::from_secs(20);
 
-/// Begins a comparison at a node, and waits until every member has answered or can't.
+/// Starts a comparison on a node, and waits until every member has responded or is unable to.
 pub(crate) async fn round(at: &Node) -> Result<Value> {
     let begun = at.admin.order("/v1/cluster/verify").await?.expect(200)?.json()?;
-    let index = begun.get("index").and_then(Value::as_u64).context("no index")?;
+    let index = begun.get("index").and_then(Value::as_u64).context("the response has no index")?;
     let look = async || {
         let seen = at.admin.show("/v1/cluster/agreement").await.ok()?;
         let round = seen.get("round")?.clone();
@@ -20,10 +20,10 @@ pub(crate) async fn round(at: &Node) -> Result<Value> {
         let silent = round.get("nodes")?.as_array()?.iter().any(|node| standing(node) == "silent");
         (ours && !silent).then_some(round)
     };
-    Ok(eventually("every replica has compared itself", READS, look).await?.0)
+    Ok(eventually("every replica has reported its digest", READS, look).await?.0)
 }
 
-/// What the comparison says of a node.
+/// Returns the comparison's verdict on a node.
 fn standing(node: &Value) -> &str {
     node.get("standing").and_then(Value::as_str).unwrap_or_default()
 }

@@ -1,49 +1,52 @@
-//! The command line.
+//! The command-line interface.
 
 use clap::{Parser, ValueEnum};
 
-/// Breaks clusters of real processes on purpose, and says what they kept of their promises.
+/// Inject faults into clusters of real processes, and report which guarantees held.
 ///
-/// Everything happens in network, mount and process namespaces that it makes and that end with it. Exit status: 0 when
-/// everything that must pass did, 1 when a promise was broken or a row not exercised, 2 when the lab itself failed.
+/// Everything runs in new network, mount and process namespaces, which end with this program. Exit status: 0 if
+/// everything that must pass did, 1 if a guarantee was violated or a scenario was not exercised, 2 if the lab itself
+/// failed.
 #[derive(Clone, Debug, Parser)]
 #[command(name = "woad-chaos")]
 pub(crate) struct Cli {
-    /// Which rows are played.
+    /// The set of scenarios to run.
     #[arg(long, value_enum, default_value = "quick")]
     pub(crate) profile: Profile,
-    /// Only these rows, by fault id, of any profile.
+    /// Run only these scenarios, by fault ID, from any profile.
     #[arg(long, value_delimiter = ',')]
     pub(crate) only: Vec<String>,
-    /// Only the first, second, … of so many equal parts of the rows, so that labs can share the work.
+    /// Split the scenarios into PARTS equal parts and run only part number PART, so that several labs can share the
+    /// work.
     #[arg(long, value_name = "PART/PARTS", value_parser = part)]
     pub(crate) part: Option<(usize, usize)>,
-    /// Lists the rows and plays none.
+    /// List the scenarios without running them.
     #[arg(long)]
     pub(crate) list: bool,
-    /// Keeps the nodes' folders with their logs.
+    /// Keep the nodes' directories and logs.
     #[arg(long)]
     pub(crate) keep: bool,
-    /// A variable for the node processes, `NAME=VALUE`.
+    /// Set an environment variable for the node processes, as `NAME=VALUE`.
     #[arg(long = "env", value_name = "NAME=VALUE")]
     pub(crate) environment: Vec<String>,
-    /// Plays the chosen rows that many times.
+    /// Run the selected scenarios this many times.
     #[arg(long, default_value_t = 1)]
     pub(crate) times: usize,
 }
 
 fn part(text: &str) -> Result<(usize, usize), String> {
     let parsed = text.split_once('/').and_then(|(part, parts)| Some((part.parse().ok()?, parts.parse().ok()?)));
-    parsed.filter(|(part, parts)| (1..=*parts).contains(part)).ok_or_else(|| "1/2 for example".to_owned())
+    parsed.filter(|(part, parts)| (1..=*parts).contains(part)).ok_or_else(|| "expected PART/PARTS, such as 1/2".to_owned())
 }
 
-/// A choice of rows. Each has those before it.
+/// A set of scenarios. Each profile includes the previous ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Profile {
-    /// Those that run with each change: deaths, restarts, power cuts, network faults and entries that are none.
+    /// The scenarios that run for every change: crashes, restarts, power failures, network faults and malformed log
+    /// entries.
     Gate,
-    /// Also damaged files, failing disks, a pause and a clock that jumps.
+    /// Also damaged files, failing disks, a paused process and a clock jump.
     Quick,
-    /// All.
+    /// All scenarios.
     Full,
 }

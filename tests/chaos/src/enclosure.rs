@@ -1,4 +1,4 @@
-//! Namespaces around everything: what the lab makes, breaks and forgets ends with them.
+//! Runs the lab in its own namespaces, so that everything that it creates, breaks or leaves behind ends with them.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -8,27 +8,27 @@ use anyhow::{Context as _, Result, ensure};
 use tempfile::TempDir;
 use woad_tests::tools::missing;
 
-/// The folder of a lab that runs inside.
+/// The environment variable that passes the lab's directory into the sandbox.
 const FOLDER: &str = "WOAD_CHAOS_FOLDER";
-/// The network namespace outside.
+/// The environment variable that identifies the network namespace outside the sandbox.
 const OUTSIDE: &str = "WOAD_CHAOS_OUTSIDE";
 const NET: &str = "/proc/self/ns/net";
-/// What the lab is made of.
+/// The programs that the lab requires.
 const TOOLS: [&str; 9] = ["setpriv", "unshare", "nsenter", "ip", "nft", "mount", "mkfs.ext4", "strace", "python3"];
 
-/// What is missing to make an enclosure here, if anything.
+/// Returns a description of whatever is missing to create the sandbox on this machine, if anything.
 pub(crate) fn lacking() -> Option<String> {
     if !rustix::process::geteuid().is_root() {
-        return Some("root is needed to make namespaces".to_owned());
+        return Some("root is required to create namespaces".to_owned());
     }
     let missing = missing(&TOOLS);
     (!missing.is_empty()).then(|| format!("missing: {}", missing.join(", ")))
 }
 
-/// Runs this program again, inside, with the same words.
+/// Runs this program again inside the sandbox, with the same arguments.
 pub(crate) fn enter(keep: bool) -> Result<ExitCode> {
     let folder = TempDir::with_prefix("woad-chaos-")?;
-    // Whoever kills this process kills everything inside.
+    // Killing this process also kills everything inside the sandbox.
     let status = Command::new("setpriv")
         .args(["--pdeathsig", "KILL", "unshare"])
         .args(["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"])
@@ -44,11 +44,11 @@ pub(crate) fn enter(keep: bool) -> Result<ExitCode> {
     Ok(status.code().and_then(|code| u8::try_from(code).ok()).map_or(ExitCode::from(2), ExitCode::from))
 }
 
-/// The lab's folder, when this process is inside.
+/// Returns the lab's directory, if this process is inside the sandbox.
 pub(crate) fn inside() -> Result<Option<PathBuf>> {
     let Some(folder) = std::env::var_os(FOLDER) else { return Ok(None) };
-    let outside = std::env::var_os(OUTSIDE).context("where was this started?")?;
-    ensure!(std::fs::read_link(NET)?.as_os_str() != outside, "this is the network outside: nothing is broken here");
-    ensure!(std::process::id() == 1, "not in a process namespace of its own");
+    let outside = std::env::var_os(OUTSIDE).context("the host's network namespace is unknown: WOAD_CHAOS_OUTSIDE is not set")?;
+    ensure!(std::fs::read_link(NET)?.as_os_str() != outside, "this is the host's network namespace, in which no faults are injected");
+    ensure!(std::process::id() == 1, "not running in a separate process namespace");
     Ok(Some(PathBuf::from(folder)))
 }

@@ -1,4 +1,5 @@
-//! The fault lab: real processes on a network and disks of their own, a workload, faults from the matrix, and oracles.
+//! The fault lab: real node processes with their own network and disks, a workload, faults from the fault matrix, and
+//! oracles that check the results.
 
 mod act;
 mod agreement;
@@ -55,7 +56,7 @@ fn run(cli: &Cli) -> Result<ExitCode> {
         return Ok(ExitCode::from(runtime.block_on(play(&folder, cli, &rows))?));
     }
     if let Some(lack) = enclosure::lacking() {
-        report::say(&format!("not exercised: {} rows: {lack}", rows.len()));
+        report::say(&format!("not exercised: {} scenarios: {lack}", rows.len()));
         let required = std::env::var_os("WOAD_REQUIRE_ALL").is_some_and(|value| value == "1");
         return Ok(ExitCode::from(u8::from(required)));
     }
@@ -65,7 +66,7 @@ fn run(cli: &Cli) -> Result<ExitCode> {
 fn chosen(cli: &Cli) -> Result<Vec<&'static Row>> {
     let all = scenarios::rows();
     for id in &cli.only {
-        ensure!(all.iter().any(|row| row.ids.contains(&id.as_str())), "no row {id}; see --list");
+        ensure!(all.iter().any(|row| row.ids.contains(&id.as_str())), "unknown scenario {id}; see --list");
     }
     let wanted = |row: &&Row| match cli.only.as_slice() {
         [] => row.profile <= cli.profile,
@@ -96,7 +97,7 @@ async fn play(folder: &Path, cli: &Cli, rows: &[&'static Row]) -> Result<u8> {
     }
     let status = report::finish(&played, start.elapsed(), cli.part)?;
     if let Err(error) = closed {
-        report::print_failure(&format!("at the end of a cluster: {error:#}"));
+        report::print_failure(&format!("while shutting down a cluster: {error:#}"));
         return Ok(status.max(1));
     }
     Ok(status)

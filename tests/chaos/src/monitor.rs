@@ -1,8 +1,9 @@
-//! I13, as far as it shows from outside: terms never run back, one leader of a term commits, and no log is purged beyond
-//! its snapshot. Looks at every node ten times a second, whatever happens to it.
+//! I13, as far as it is observable from outside: terms never decrease, only one leader per term commits, and no log is
+//! purged beyond its snapshot. Polls every node ten times a second, whatever faults it is subjected to.
 //!
-//! Two nodes may be elected in one term: openraft orders leaderships by term and node, and a voter may go over to the higher
-//! node as long as it has no entry of the lower one (`docs/adr/0017-simulation.md`). The lower one then never commits.
+//! Two nodes may be elected in one term: openraft orders leaders by term and node ID, and a voter may switch to the
+//! higher node as long as it has no entry from the lower one (`docs/adr/0017-simulation.md`). The lower one then never
+//! commits.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -18,11 +19,11 @@ const EVERY: Duration = Duration::from_millis(100);
 
 #[derive(Debug, Default)]
 struct Seen {
-    /// The highest term of each node, by its id.
+    /// The highest term of each node, by node ID.
     terms: BTreeMap<u64, u64>,
-    /// By term and node: where its log ended when it was first seen to lead. That entry is its own.
+    /// By term and node: the node's last log index when it was first seen as the leader. That entry is its own.
     elected: BTreeMap<(u64, u64), u64>,
-    /// Who committed an entry of their own in each term.
+    /// For each term, the leader that committed an entry of its own.
     leaders: BTreeMap<u64, u64>,
     found: Vec<Violation>,
 }
@@ -32,7 +33,7 @@ impl Seen {
         let figure = |name: &str| status.get(name).and_then(Value::as_u64);
         let (node, term) = (figure("node")?, figure("term")?);
         if term == 0 && figure("last_log")? == 0 {
-            // The node is starting, and Raft has not said yet what it found stored.
+            // The node is starting, and Raft has not reported its stored state yet.
             return None;
         }
         let state = status.get("state").and_then(Value::as_str).unwrap_or_default();
@@ -45,7 +46,7 @@ impl Seen {
         if state != "stopped" {
             *highest = term.max(*highest);
         }
-        // A node that leads names itself.
+        // A leader reports itself as the leader.
         if state == "leader" && figure("leader") == Some(node) {
             let own_entry = *self.elected.entry((term, node)).or_insert(figure("last_log")?);
             if figure("applied")? >= own_entry {
@@ -59,20 +60,20 @@ impl Seen {
         let (purged, snapshot) = (figure("purged")?, figure("snapshot")?);
         if purged > snapshot {
             self.found
-                .push(Violation::new("I13", format!("node {node} purged {purged}, its snapshot is at {snapshot}")));
+                .push(Violation::new("I13", format!("node {node} purged its log up to {purged}, but its snapshot is at {snapshot}")));
         }
         Some(())
     }
 }
 
-/// Watches nodes until dropped.
+/// Monitors the nodes' Raft state until it is dropped.
 pub(crate) struct Monitor {
     seen: Arc<Mutex<Seen>>,
     _tasks: JoinSet<()>,
 }
 
 impl Monitor {
-    /// Watches these.
+    /// Starts monitoring the given nodes.
     pub(crate) fn start(nodes: &[Node]) -> Self {
         let seen: Arc<Mutex<Seen>> = Arc::default();
         let mut tasks = JoinSet::new();
@@ -82,17 +83,17 @@ impl Monitor {
         Self { seen, _tasks: tasks }
     }
 
-    /// What was wrong since the last call.
+    /// Returns the violations found since the last call.
     pub(crate) fn found(&self) -> Vec<Violation> {
         std::mem::take(&mut self.seen.lock().unwrap_or_else(PoisonError::into_inner).found)
     }
 
-    /// A new life of the cluster begins: terms may begin anew, too.
+    /// Resets the monitor for a new incarnation of the cluster, whose terms may start again.
     pub(crate) fn forget(&self) {
         *self.seen.lock().unwrap_or_else(PoisonError::into_inner) = Seen::default();
     }
 
-    /// The highest term seen.
+    /// Returns the highest term observed.
     pub(crate) fn term(&self) -> u64 {
         self.seen.lock().unwrap_or_else(PoisonError::into_inner).terms.values().copied().max().unwrap_or_default()
     }
@@ -113,7 +114,8 @@ mod tests {
 
     use super::*;
 
-    /// Each status is of a node, with its term, its state and what it has applied of its ten entries.
+    /// Counts the violations in a series of statuses. Each gives a node, its term, its state, and how many of its ten
+    /// entries it has applied.
     fn found(statuses: &[(u64, u64, &str, u64)]) -> usize {
         let mut seen = Seen::default();
         for (node, term, state, applied) in statuses {

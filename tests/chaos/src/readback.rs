@@ -1,4 +1,4 @@
-//! I1: what was acknowledged is there, at every node, when all is over.
+//! I1: at the end of a scenario, every acknowledged write is visible at every node.
 
 use std::sync::Arc;
 
@@ -11,20 +11,19 @@ use crate::oracle::Known;
 use crate::traffic::{Parties, Place, Records};
 use crate::verdict::Violation;
 
-/// Requests at once.
 const AT_ONCE: usize = 24;
 
-/// What must be there.
+/// The writes that every node must show.
 #[derive(Debug, Default)]
 pub(crate) struct Owed {
-    /// Ids of people.
+    /// IDs of the users that were created.
     people: Vec<String>,
-    /// Tokens that are dead.
+    /// Tokens that must be inactive.
     revoked: Vec<String>,
 }
 
 impl Owed {
-    /// What the nodes have acknowledged.
+    /// Collects the user creations and revocations that the nodes acknowledged.
     pub(crate) fn of(records: &mut Records) -> Self {
         let creations = records.names.values().flatten().filter(|(_, known, _)| *known == Known::Done);
         let people = creations.filter_map(|(_, _, id)| id.clone()).collect();
@@ -34,7 +33,7 @@ impl Owed {
     }
 }
 
-/// Reads everything at every node; how many acknowledged writes are lost.
+/// Reads every acknowledged write back at every node. Returns the number of reads that found a write missing.
 pub(crate) async fn read(parties: &Arc<Parties>, owed: &Owed, found: &mut Vec<Violation>) -> Result<usize> {
     let turns = Arc::new(Semaphore::new(AT_ONCE));
     let mut reads: JoinSet<Result<Option<Violation>>> = JoinSet::new();
@@ -53,7 +52,7 @@ pub(crate) async fn read(parties: &Arc<Parties>, owed: &Owed, found: &mut Vec<Vi
                 let _turn = turns.acquire().await?;
                 let answer = place.https.introspect(&client, &token).await?.expect(200)?;
                 let alive = answer.active() == Some(true);
-                let seen = || format!("node {} calls a token active that was revoked", place.number + 1);
+                let seen = || format!("node {} reports a revoked token as active", place.number + 1);
                 Ok(alive.then(|| Violation::new("I1", seen())))
             });
         }
@@ -70,7 +69,7 @@ pub(crate) async fn read(parties: &Arc<Parties>, owed: &Owed, found: &mut Vec<Vi
 
 async fn person(place: &Place, id: &str) -> Result<Option<Violation>> {
     let status = place.scim.send(Method::GET, &format!("/Users/{id}"), None).await?.status;
-    ensure!(status == 200 || status == 404, "node {}: somebody reads {status}", place.number + 1);
-    let seen = || format!("node {} has lost somebody whose making was acknowledged", place.number + 1);
+    ensure!(status == 200 || status == 404, "node {}: reading a user returned status {status}", place.number + 1);
+    let seen = || format!("node {} has lost a user whose creation was acknowledged", place.number + 1);
     Ok((status == 404).then(|| Violation::new("I1", seen())))
 }

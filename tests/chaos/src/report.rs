@@ -1,4 +1,4 @@
-//! What the lab says: a line while it plays, a table at the end, the same as JSON beside it.
+//! The fault lab's output: a line per scenario as it finishes, a table at the end, and the same results as JSON.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
@@ -12,10 +12,10 @@ use crate::act::Figures;
 use crate::scenario::Row;
 use crate::verdict::Verdict;
 
-/// Violations of one row that are shown.
+/// The maximum number of violations printed for one scenario.
 const SHOWN: usize = 5;
 
-/// A line on standard output; who closed it does not read it.
+/// Prints a line on standard output. Write errors are ignored: a reader that closed the pipe does not need the line.
 pub(crate) fn say(text: &str) {
     let mut out = std::io::stdout().lock();
     let _ = writeln!(out, "{text}").and_then(|()| out.flush());
@@ -26,7 +26,7 @@ pub(crate) fn print_failure(text: &str) {
     say(&format!("failed: {text}"));
 }
 
-/// A row that was played.
+/// The result of running one scenario.
 pub(crate) struct Played {
     pub(crate) row: &'static Row,
     pub(crate) figures: Figures,
@@ -59,7 +59,7 @@ impl Played {
         [self.figures.notes.clone(), self.reasons()].concat()
     }
 
-    /// Why the row did not pass.
+    /// Returns the reasons why the scenario did not pass.
     fn reasons(&self) -> Vec<String> {
         let mut lines = Vec::new();
         match &self.verdict {
@@ -76,7 +76,7 @@ impl Played {
         lines
     }
 
-    /// Says how it ended.
+    /// Prints the scenario's verdict and details.
     pub(crate) fn say(&self) {
         let line =
             format!("{:<8} {:<60} {} in {}", self.row.ids.join(" "), self.row.name, self.verdict.word(), ms(self.took));
@@ -106,10 +106,10 @@ impl Played {
     }
 }
 
-/// Prints the table, and writes the JSON into the folder of artifacts; the exit status.
+/// Prints the table of results and writes the JSON report to the artifacts directory. Returns the exit status.
 pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usize)>) -> Result<u8> {
     let head =
-        ["fault", "what", "times", "acknowledged", "lost", "histories", "unavailable", "healed in", "took", "verdict"];
+        ["fault", "what", "times", "acknowledged", "lost", "histories", "unavailable", "recovered in", "took", "verdict"];
     let mut lines = vec![head.map(str::to_owned)];
     lines.extend(played.iter().map(Played::line));
     let mut widths = [0; 10];
@@ -131,8 +131,8 @@ pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usi
     let (operations, histories) = (sum(|figures| figures.operations), sum(|figures| figures.histories));
     say("");
     say(&format!(
-        "{} rows in {:.0} s: {passed} pass, {skipped} not possible here, {failed} fail or not exercised, \
-         {broken} broken; {operations} operations, {acknowledged} acknowledged writes, {lost} lost, \
+        "{} scenarios in {:.0} s: {passed} passed, {skipped} not possible here, {failed} failed or not \
+         exercised, {broken} broken; {operations} operations, {acknowledged} acknowledged writes, {lost} lost, \
          {histories} histories checked",
         played.len(),
         took.as_secs_f64(),
@@ -141,14 +141,14 @@ pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usi
     for kind in played.iter().flat_map(|played| &played.figures.taken) {
         *taken.entry(kind).or_insert(0_usize) += 1;
     }
-    say(&format!("good for one use, presented several times and taken: {taken:?}"));
+    say(&format!("single-use credentials presented several times and accepted: {taken:?}"));
     if let Some(folder) = std::env::var_os("WOAD_ARTIFACTS") {
         let name =
             part.map_or_else(|| "chaos.json".to_owned(), |(part, parts)| format!("chaos-{part}-of-{parts}.json"));
         let path = PathBuf::from(folder).join(name);
         let rows: Vec<Value> = played.iter().map(Played::json).collect();
         std::fs::write(&path, serde_json::to_vec_pretty(&json!({"rows": rows}))?)?;
-        say(&format!("written: {}", path.display()));
+        say(&format!("wrote {}", path.display()));
     }
     for failed in played.iter().filter(|played| played.verdict.status() != 0) {
         print_failure(&format!("{}: {}", failed.row.ids.join(" "), failed.reasons().join("; ")));

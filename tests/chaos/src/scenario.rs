@@ -1,4 +1,4 @@
-//! Rows of the fault matrix, and how one is played.
+//! The scenarios of the fault matrix, and the runner that executes them.
 
 use std::collections::BTreeMap;
 use std::pin::Pin;
@@ -15,30 +15,31 @@ use crate::retire;
 use crate::verdict::{Must as _, Verdict};
 use crate::world::{Stage, World, released_program};
 
-/// No scenario takes that long unless something hangs: the longest, ten deaths in a row, takes two minutes on a busy machine.
+/// No scenario takes this long unless something hangs: the longest, ten crashes in a row, takes two minutes on a busy
+/// machine.
 const LIMIT: Duration = Duration::from_secs(300);
 
 const NO_RELEASED_PROGRAM: &str =
-    "WOAD_RELEASED_PROGRAM names no program of the last release; make upgrade-check builds it";
+    "WOAD_RELEASED_PROGRAM is not the path of the last release's binary; make upgrade-check builds it";
 
-/// A scenario's own part: brings the fault about, sees that it is there, and takes it away.
+/// The body of a scenario: injects the fault, verifies that it took effect, and removes it.
 pub(crate) type Play = for<'a> fn(&'a mut Act) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
-/// A row of the matrix.
+/// One row of the fault matrix.
 pub(crate) struct Row {
-    /// Ids of its faults.
+    /// The IDs of the faults that the scenario injects.
     pub(crate) ids: &'static [&'static str],
-    /// What happens, in words.
+    /// A description of the fault, for reports.
     pub(crate) name: &'static str,
-    /// When it runs.
+    /// The smallest profile that includes the scenario.
     pub(crate) profile: Profile,
-    /// What it stands on.
+    /// The kind of cluster that the scenario needs.
     pub(crate) stage: Stage,
-    /// What it does; `Err`: it can't be tried here, and why.
+    /// The body of the scenario, or the reason why it cannot run in this environment.
     pub(crate) play: Result<Play, &'static str>,
 }
 
-/// Clusters that are in use, and what new ones are made of.
+/// Runs scenarios. Holds the clusters that scenarios share, and the resources from which new clusters are created.
 pub(crate) struct House {
     field: Arc<Field>,
     environment: Vec<(String, String)>,
@@ -57,7 +58,7 @@ impl House {
         }
     }
 
-    /// Plays a row.
+    /// Runs a scenario and returns its report.
     pub(crate) async fn play(&mut self, row: &'static Row) -> Played {
         let start = Instant::now();
         let (figures, verdict) = match &row.play {
@@ -83,10 +84,10 @@ impl House {
             play(&mut act).await?;
             act.settle().await
         });
-        let ended = played.await.unwrap_or_else(|_| Err(anyhow::anyhow!("not over after {LIMIT:?}")));
+        let ended = played.await.unwrap_or_else(|_| Err(anyhow::anyhow!("timed out after {LIMIT:?}")));
         let mut verdict = match ended {
             Err(error) => Verdict::of(&error),
-            Ok(()) if act.figures.activated == 0 => Verdict::NotExercised("the fault was never there".to_owned()),
+            Ok(()) if act.figures.activated == 0 => Verdict::NotExercised("the fault was never activated".to_owned()),
             Ok(()) => Verdict::Pass,
         };
         if !act.found.is_empty() {
@@ -97,12 +98,12 @@ impl House {
             verdict = Verdict::Fail(found);
         }
         if let Err(error) = self.field.heal() {
-            verdict = Verdict::Broken(format!("healing: {error:#}"));
+            verdict = Verdict::Broken(format!("cannot heal the network: {error:#}"));
         }
         let figures = act.figures.clone();
         let (world, whole) = (act.into_world().await, verdict == Verdict::Pass);
         if whole && row.stage.is_used_once() {
-            verdict = match retire::scan(world).await.must("I12", "at the end of the cluster") {
+            verdict = match retire::scan(world).await.must("I12", "at cluster teardown") {
                 Ok(()) => verdict,
                 Err(error) => Verdict::of(&error),
             };
@@ -112,7 +113,8 @@ impl House {
         (figures, verdict)
     }
 
-    /// Checks and stops the clusters that none of the `remaining` rows uses: idle nodes take processor time from later rows.
+    /// Checks and stops the clusters that none of the `remaining` scenarios uses: idle nodes take CPU time from later
+    /// scenarios.
     pub(crate) async fn retire_unused(&mut self, remaining: &[&Row]) -> Result<()> {
         let is_used = |(stage, _): &(Stage, World)| remaining.iter().any(|row| row.stage == *stage);
         let (used, unused) = std::mem::take(&mut self.worlds).into_iter().partition(is_used);

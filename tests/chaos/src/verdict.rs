@@ -1,13 +1,13 @@
-//! How a row ends.
+//! The verdict of a scenario, and violations of invariants.
 
 use std::fmt;
 
-/// A promise that was broken, with what was seen.
+/// A violated invariant, with the evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Violation {
-    /// Which invariant (`I4`).
+    /// The ID of the invariant, such as `I4`.
     pub(crate) invariant: &'static str,
-    /// What was seen.
+    /// A description of the observed behaviour.
     pub(crate) seen: String,
 }
 
@@ -25,23 +25,23 @@ impl fmt::Display for Violation {
 
 impl std::error::Error for Violation {}
 
-/// How a row ended.
+/// The outcome of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Verdict {
-    /// The fault was there, and every promise was kept.
+    /// The fault was activated, and all invariants held.
     Pass,
-    /// Promises were broken.
+    /// Invariants were violated.
     Fail(Vec<Violation>),
-    /// The fault was never there, so that nothing was shown.
+    /// The fault was never activated, so the run proves nothing.
     NotExercised(String),
-    /// It can't be tried in this environment; the list is in the repository.
+    /// The scenario cannot run in this environment. Such scenarios are listed in the repository.
     NotPossible(&'static str),
-    /// The lab failed; nothing was shown.
+    /// The fault lab itself failed, so the run proves nothing.
     Broken(String),
 }
 
 impl Verdict {
-    /// What the table says.
+    /// Returns the text shown in the table of results.
     pub(crate) const fn word(&self) -> &'static str {
         match self {
             Self::Pass => "pass",
@@ -52,7 +52,8 @@ impl Verdict {
         }
     }
 
-    /// What an error of a scenario means: a broken promise where it says so, else the lab failed.
+    /// Classifies a scenario's error: a [`Violation`] fails the scenario, and any other error means that the fault lab
+    /// failed.
     pub(crate) fn of(error: &anyhow::Error) -> Self {
         match error.downcast_ref::<Violation>() {
             Some(violation) => Self::Fail(vec![violation.clone()]),
@@ -60,7 +61,7 @@ impl Verdict {
         }
     }
 
-    /// The exit status that it asks for.
+    /// Returns the exit status that this verdict calls for.
     pub(crate) const fn status(&self) -> u8 {
         match self {
             Self::Pass | Self::NotPossible(_) => 0,
@@ -70,9 +71,9 @@ impl Verdict {
     }
 }
 
-/// What must succeed, or a promise is broken.
+/// An extension for results whose failure violates an invariant.
 pub(crate) trait Must<T> {
-    /// The value; an error becomes a violation of that invariant.
+    /// Converts an error into a violation of the given invariant.
     fn must(self, invariant: &'static str, what: &str) -> anyhow::Result<T>;
 }
 

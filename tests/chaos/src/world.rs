@@ -1,4 +1,4 @@
-//! A cluster on the field, with everybody who uses it.
+//! A cluster in the fault lab, with the clients and users of the workload.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -17,27 +17,26 @@ use crate::field::{Field, LAB};
 use crate::monitor::Monitor;
 use crate::traffic::{Parties, Place, SCOPE};
 
-/// After this a client gives a request up: its outcome is unknown.
+/// A client gives up on a request after this time, and its outcome is then unknown.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// People who are signed in: one for each part of the workload that needs one.
+/// The number of signed-in users: one for each part of the workload that needs one.
 const PEOPLE: usize = 4;
-/// A snapshot after this much log, so that snapshots, purges and installs happen all the time.
+/// A snapshot is built after this many bytes of log, so that snapshots, purges and installs happen all the time.
 const SNAPSHOT_BYTES: u64 = 128 * 1024;
 
-/// What a scenario needs to stand on.
+/// The kind of cluster that a scenario needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stage {
-    /// Three nodes that other scenarios use too.
+    /// Three nodes, shared with other scenarios.
     Three,
     /// Three nodes and a spare one.
     Spare,
-    /// Five nodes.
     Five,
-    /// Three nodes with somebody between them.
+    /// Three nodes whose peer traffic passes through proxies.
     Between,
-    /// Three nodes of its own: what it does to them is not undone.
+    /// Three nodes for one scenario only, whose changes to them are not undone.
     Alone,
-    /// The same, started with the last release's program.
+    /// Three nodes for one scenario only, started with the last release's binary.
     Released,
 }
 
@@ -50,18 +49,19 @@ impl Stage {
         }
     }
 
-    /// Whether no other scenario uses its cluster.
+    /// Returns whether the cluster serves only one scenario.
     pub(crate) const fn is_used_once(self) -> bool {
         matches!(self, Self::Alone | Self::Released)
     }
 }
 
-/// The program of the last release, where `scripts/released.sh` has built it and the environment names it.
+/// Returns the path of the last release's binary, if `scripts/released.sh` has built it and `WOAD_RELEASED_PROGRAM`
+/// points to it.
 pub(crate) fn released_program() -> Option<PathBuf> {
     std::env::var_os("WOAD_RELEASED_PROGRAM").map(PathBuf::from).filter(|program| program.is_file())
 }
 
-/// Puts somebody in front of each of these nodes' peer listeners.
+/// Starts a proxy in front of each node's peer listener.
 async fn between(sites: &mut [Site]) -> Result<Vec<Middle>> {
     let folders: Vec<PathBuf> = sites.iter().filter_map(|site| site.data.clone()).collect();
     let mut middles = Vec::new();
@@ -73,12 +73,12 @@ async fn between(sites: &mut [Site]) -> Result<Vec<Middle>> {
     Ok(middles)
 }
 
-/// A cluster and its users.
+/// A cluster with its realm, clients and users.
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
     pub(crate) disks: Vec<Disk>,
     pub(crate) monitor: Monitor,
-    /// Who is between the nodes, by the node they stand in front of.
+    /// The peer proxies, indexed by the node that they are in front of.
     pub(crate) middles: Vec<Middle>,
     pub(crate) realm: Realm,
     pub(crate) client: Client,
@@ -88,13 +88,13 @@ pub(crate) struct World {
     service: Service,
     people: Vec<(Person, Browser)>,
     with_app: Option<(Person, App)>,
-    /// Names that may have been given to people: I2.
+    /// The user names that may exist, for the check of I2.
     pub(crate) names: BTreeSet<String>,
     runs: usize,
 }
 
 impl World {
-    /// Starts the nodes and makes what the workload needs.
+    /// Starts the nodes, and creates the realm, clients and users that the workload needs.
     pub(crate) async fn make(field: &Field, stage: Stage, environment: &[(String, String)]) -> Result<Self> {
         let (running, all) = stage.nodes();
         let (mut sites, disks) = field.sites(all, environment)?;
@@ -106,7 +106,7 @@ impl World {
         let mut cluster = Cluster::at(sites, running, field.folder()).await?;
         cluster.show_complaints_only();
         let realm = cluster.realm(0, json!({})).await?;
-        // At the node that created the realm: a deliberate bug in reads must fail a row, not its set-up.
+        // Use the node that created the realm: a deliberate bug in reads must fail a scenario, not its set-up.
         let client = cluster.client(0, &realm, "program").await?;
         let admin = &cluster.node(0)?.admin;
         let provisioner = Scim::client(admin, &realm).await?;
@@ -150,7 +150,7 @@ impl World {
         })
     }
 
-    /// Everybody, for one run of the workload at the nodes that serve.
+    /// Returns the participants for a new run of the workload against the running nodes.
     pub(crate) fn parties(&mut self) -> Result<Parties> {
         self.runs += 1;
         let authority = self.cluster.authority.pem().to_owned();
@@ -177,29 +177,27 @@ impl World {
         })
     }
 
-    /// Places of the nodes that vote and run.
+    /// Returns the indices of the running nodes.
     pub(crate) fn running(&mut self) -> Vec<usize> {
         self.cluster.running()
     }
 
-    /// Where the leader is.
+    /// Returns the index of the leader.
     pub(crate) async fn leader(&mut self) -> Result<usize> {
         let running = self.running();
         self.cluster.leader(&running).await
     }
 
-    /// A node that does not lead.
+    /// Returns the index of a follower.
     pub(crate) async fn follower(&mut self) -> Result<usize> {
         let leader = self.leader().await?;
         self.running().into_iter().find(|place| *place != leader).context("no follower")
     }
 
-    /// A node.
     pub(crate) fn node(&self, place: usize) -> Result<&Node> {
         self.cluster.node(place)
     }
 
-    /// A node's disk.
     pub(crate) fn disk(&self, place: usize) -> Result<&Disk> {
         self.disks.get(place).context("no such disk")
     }

@@ -1,11 +1,13 @@
-//! The fault lab as two tests that can run at once: the rows of the gate, and in full all of the quick profile.
+//! Runs the fault lab as two tests that can run in parallel: the scenarios of the gate profile or, in a full test run,
+//! those of the quick profile.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, Result, ensure};
 
-/// Runs a part of the rows. The error names the failed rows, because CI may keep only the end of the output.
+/// Runs one part of the scenarios. The error names the failed scenarios, because CI may keep only the end of the
+/// output.
 fn run_part(part: &str) -> Result<()> {
     let mut lab = Command::new(env!("CARGO_BIN_EXE_woad-chaos"))
         .args(["--profile", woad_tests::sized("gate", "quick"), "--part", part])

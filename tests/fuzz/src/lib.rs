@@ -1,8 +1,8 @@
-//! Fuzz targets: for every parser of bytes from outside, what must hold of it whatever the bytes are.
+//! Fuzz targets: one for every parser of untrusted input, each checking an invariant that must hold for any input.
 //!
-//! A target is a function that panics when its invariant is broken. The same functions are called by `tests/replay.rs`
-//! on the stable toolchain, with the committed corpora, every input that ever broke one, and inputs that [`mutate`]
-//! makes of these; and by `libfuzzer/`, guided by coverage (`make fuzz`).
+//! A target is a function that panics when its invariant is violated. `tests/replay.rs` calls these functions on the
+//! stable toolchain with the committed corpora, every input that ever caused a failure, and the inputs that [`mutate`]
+//! derives from them. `libfuzzer/` calls the same functions with coverage guidance (`make fuzz`).
 
 #![expect(
     clippy::unwrap_used,
@@ -19,21 +19,21 @@ mod script;
 pub mod targets;
 mod world;
 
-/// A parser of bytes from outside, and what must hold of it.
+/// A fuzz target: a parser of untrusted input, and the invariant that it must keep.
 pub struct Target {
-    /// Its name: also that of its folder under `corpus` and `crashes`.
+    /// The name of the target, and of its directories under `corpus` and `crashes`.
     pub name: &'static str,
-    /// Feeds it; panics when the invariant is broken.
+    /// Feeds one input to the parser. Panics if the invariant is violated.
     pub run: fn(&[u8]),
-    /// Inputs to begin with, made by what writes the format where something does.
+    /// Returns the initial inputs. Where the format has an encoder, the encoder produces them.
     pub seeds: fn() -> Vec<Vec<u8>>,
-    /// Words of its language, for mutations.
+    /// The dictionary: tokens of the input format that mutations insert.
     pub words: &'static [&'static str],
-    /// Mutated inputs in a run of the tests: as many as take about a second there.
+    /// The number of mutated inputs in one test run, chosen to take about a second.
     pub rounds: u32,
 }
 
-/// Calls a macro with the modules of all targets.
+/// Invokes a macro with the module names of all targets.
 #[macro_export]
 macro_rules! for_each_target {
     ($then:ident) => {
@@ -53,7 +53,7 @@ fn texts(of: &[&str]) -> Vec<Vec<u8>> {
     of.iter().map(|text| text.as_bytes().to_vec()).collect()
 }
 
-/// The bytes as text, if they are any.
+/// Returns the input as text, or `None` if it is not valid UTF-8.
 fn text(data: &[u8]) -> Option<&str> {
     std::str::from_utf8(data).ok()
 }

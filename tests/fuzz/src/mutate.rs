@@ -1,16 +1,16 @@
-//! Inputs made of others: deterministic, without coverage.
+//! Deterministic mutation of inputs, without coverage guidance.
 
-/// A generator of numbers that begins at a seed (splitmix64).
+/// A seeded pseudo-random number generator (splitmix64).
 pub struct Rng(u64);
 
 impl Rng {
-    /// The sequence of `seed`.
+    /// Creates a generator from a seed.
     #[must_use]
     pub const fn new(seed: u64) -> Self {
         Self(seed)
     }
 
-    /// The next number.
+    /// Returns the next number.
     pub fn number(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
@@ -19,7 +19,7 @@ impl Rng {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `end`, zero when there is none.
+    /// Returns a number below `end`, or zero if `end` is zero.
     pub fn below(&mut self, end: usize) -> usize {
         usize::try_from(self.number() >> 1).unwrap_or_default() % end.max(1)
     }
@@ -31,9 +31,9 @@ impl Rng {
     }
 }
 
-/// Bytes of an input, mostly.
+/// The size limit for most inputs.
 const USUAL: usize = 4 * 1024;
-/// Bytes of an input at most.
+/// The size limit for all inputs, in bytes.
 pub const LONGEST: usize = 64 * 1024;
 const EDGES: [u64; 14] = [
     0,
@@ -52,7 +52,7 @@ const EDGES: [u64; 14] = [
     u64::MAX,
 ];
 
-/// Makes inputs of a pool.
+/// A generator of new inputs that mutates a pool of existing ones.
 pub struct Mutator<'a> {
     rng: Rng,
     pool: &'a [Vec<u8>],
@@ -60,13 +60,13 @@ pub struct Mutator<'a> {
 }
 
 impl<'a> Mutator<'a> {
-    /// Inputs made of `pool` with `words`, always the same.
+    /// Creates a mutator for a pool and a dictionary. The same arguments always produce the same inputs.
     #[must_use]
     pub fn new(seed: u64, pool: &'a [Vec<u8>], words: &'a [&'a str]) -> Self {
         Self { rng: Rng::new(seed), pool, words }
     }
 
-    /// The next input.
+    /// Returns the next mutated input.
     pub fn input(&mut self) -> Vec<u8> {
         let mut input = self.one_of_pool();
         if self.rng.below(500) == 0 {
@@ -84,7 +84,7 @@ impl<'a> Mutator<'a> {
         self.pool.get(place).cloned().unwrap_or_default()
     }
 
-    /// A part again and again: what grows faster than its input is seen at the largest.
+    /// Repeats one fragment up to the maximum input size, where costs that grow faster than the input become visible.
     fn grown(&mut self, input: &[u8]) -> Vec<u8> {
         let part = match self.rng.below(3) {
             0 => self.word(),

@@ -1,4 +1,4 @@
-//! A replica in memory.
+//! An in-memory replica.
 
 use raft_store_core::apply::{Applied, Fatal, Overlay, Position, apply};
 use raft_store_core::memory::MemoryKv;
@@ -16,7 +16,7 @@ impl Replica {
         Self::open(MemoryKv::default())
     }
 
-    /// Opens a replica as a node's start does: everything is read from the stored state.
+    /// Opens a replica as a starting node does, reading everything from the stored state.
     pub(crate) fn open(kv: MemoryKv) -> Self {
         let snapshot = kv.snapshot();
         let outcomes = Outcomes::load(&snapshot).expect("what was applied can be read");

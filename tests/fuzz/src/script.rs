@@ -1,6 +1,7 @@
-//! Bytes read as decisions, for targets whose inputs have a structure that random bytes never have.
+//! Reads the fuzz input as a sequence of choices, for targets whose inputs have a structure that random bytes would
+//! never have.
 
-/// Decisions; when the bytes are used up, all are zero.
+/// A sequence of choices read from the fuzz input. Once the input is exhausted, every choice is zero.
 pub(crate) struct Script<'a>(&'a [u8]);
 
 impl<'a> Script<'a> {
@@ -22,7 +23,7 @@ impl<'a> Script<'a> {
         self.byte() % end
     }
 
-    /// Up to `most` bytes, their number first.
+    /// Reads a length byte, and then up to `most` bytes.
     pub(crate) fn bytes(&mut self, most: u8) -> &'a [u8] {
         let length = usize::from(self.byte()) % (usize::from(most) + 1);
         let length = length.min(self.0.len());

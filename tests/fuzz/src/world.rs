@@ -1,4 +1,4 @@
-//! A realm in memory with keys that are always the same.
+//! An in-memory realm with fixed keys.
 
 use std::sync::{Arc, OnceLock};
 
@@ -10,12 +10,12 @@ use woad_identity::realm::{self, Realms, Registrants};
 use woad_identity::{Kid, fuzz};
 use woad_test_realm::new_realm;
 
-/// Signing keys that are used in this realm only.
+/// Signing keys that are used only in this realm.
 const ES256: (&[u8], &str) = (include_bytes!("../fixtures/es256.p8"), include_str!("../fixtures/es256.jwk"));
 const RS256: (&[u8], &str) = (include_bytes!("../fixtures/rs256.p8"), include_str!("../fixtures/rs256.jwk"));
 /// Valid tokens, signed with these keys.
 pub(crate) const TOKENS: &str = include_str!("../fixtures/tokens.txt");
-/// JWTs that are signed with these keys, but must be refused because of their claims.
+/// JWTs that are signed with these keys, but must be rejected because of their claims.
 pub(crate) const REFUSED: &str = include_str!("../fixtures/refused.txt");
 
 pub(crate) struct World {
@@ -33,7 +33,7 @@ pub(crate) fn signer() -> &'static Signer {
     SIGNER.get_or_init(|| Signer::parse(SigningAlg::Es256, Kid::parse("es1").unwrap(), ES256.0).unwrap())
 }
 
-/// All inputs share one world, because no target changes it.
+/// Returns the fixture. All inputs share it, because no target modifies it.
 pub(crate) fn world() -> &'static World {
     static WORLD: OnceLock<World> = OnceLock::new();
     WORLD.get_or_init(|| {

@@ -1,5 +1,5 @@
-//! Every target with its committed corpus, with each input that ever broke it, and with inputs made of these: the
-//! same ones in every run. On a small stack, within a bound of memory and of processor time for each input.
+//! Runs every target with its committed corpus, with every input that ever caused a failure, and with mutations of
+//! these that are the same in every run. Each input runs on a small stack, within limits on memory and CPU time.
 
 #![expect(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test")]
 
@@ -16,13 +16,15 @@ use woad_fuzz::mutate::Mutator;
 #[global_allocator]
 static MEMORY: PeakAlloc = PeakAlloc;
 
-/// Less than any thread of the programs has: what recurses with its input ends here.
+/// Smaller than the stack of any thread in Woad's binaries, so that recursion that grows with the input overflows here
+/// first.
 const STACK: usize = 256 * 1024;
-/// What nests no deeper than 128 levels, by `serde_json`'s own bound, and is read by a program of its own.
+/// The one target that gets a larger stack. Its input nests at most 128 levels deep (the limit of `serde_json`), and is
+/// parsed by a separate binary.
 const LARGER: (&str, usize) = ("import_lines", 1024 * 1024);
-/// Bytes that no input may make a parser hold.
+/// The most memory that an input may make a parser use.
 const MOST_MEMORY: usize = 64 * 1024 * 1024;
-/// Time of a processor that no input of 64 KiB may take, in a build without optimisation.
+/// The most CPU time that an input of 64 KiB may take, in an unoptimised build.
 const MOST_TIME: Duration = Duration::from_secs(2);
 
 fn folder(kind: &str, target: &Target) -> PathBuf {
@@ -86,8 +88,9 @@ fn replay(target: &'static Target) {
     });
 }
 
-/// `WOAD_FUZZ_ROUNDS` multiplies the rounds, `WOAD_FUZZ_SEED` begins elsewhere; `WOAD_FUZZ_TRACE` names a folder in
-/// which each input stands while it is fed: what overflows the stack ends the process.
+/// Runs a target with mutated inputs. `WOAD_FUZZ_ROUNDS` multiplies the number of rounds, and `WOAD_FUZZ_SEED` sets the
+/// random seed. `WOAD_FUZZ_TRACE` names a directory to which each input is written before it runs, because a stack
+/// overflow aborts the process.
 fn mutated(target: &'static Target) {
     let number = |name| std::env::var(name).ok().map(|text| text.parse::<u32>().expect("a number"));
     let rounds = target.rounds.saturating_mul(number("WOAD_FUZZ_ROUNDS").unwrap_or(1));

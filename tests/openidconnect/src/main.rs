@@ -1,5 +1,6 @@
-//! A web application on the crate `openidconnect`: discovery, code flow with PKCE, verified ID token, userinfo, refresh,
-//! logout. The test beside it says on one line of standard input whom to sign in where, and reads what was seen.
+//! A relying party built on the `openidconnect` crate: discovery, code flow with PKCE, ID token verification, userinfo,
+//! refresh and logout. The test that runs it passes the issuer and the credentials on one line of standard input, and
+//! reads the results from standard output.
 
 use std::net::SocketAddr;
 use std::{fs, io};
@@ -14,7 +15,7 @@ use openidconnect::{
 use serde_json::{Value, json};
 use woad_tests::{Browser, Endpoint, Page};
 
-/// The line before the result.
+/// The line printed before the result.
 const DONE: &str = "done";
 
 async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpResponse, reqwest::Error> {
@@ -26,7 +27,7 @@ async fn send(http: &reqwest::Client, request: HttpRequest) -> Result<HttpRespon
     Ok(response)
 }
 
-/// The person's browser goes there, and signs in if it is asked to.
+/// Opens the URL in the user's browser, signs in if prompted, and gives consent.
 async fn visit(browser: &mut Browser, url: &str, asked: &Asked) -> Result<Page> {
     let path = url.strip_prefix(asked.text("issuer")?).context("not the issuer's")?;
     let page = browser.open(path).await?;
@@ -55,7 +56,7 @@ async fn main() -> Result<()> {
     let http = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(authority.as_bytes())?])
         .no_proxy()
-        // Each request may meet another node.
+        // Each request may reach a different node.
         .pool_max_idle_per_host(0)
         .redirect(reqwest::redirect::Policy::none())
         .build()?;

@@ -1,4 +1,4 @@
-//! Requests to a router, without a network, and their answers.
+//! Sends requests to a router without a network, and collects the responses.
 
 use axum::Router;
 use axum::body::Body;
@@ -11,35 +11,36 @@ use url::Url;
 
 use crate::HOST_NAME;
 
-/// An HTTP answer, read whole.
+/// An HTTP response with its complete body.
 pub struct Answer {
     /// The status code.
     pub status: u16,
-    /// Its headers.
+    /// The response headers.
     pub headers: HeaderMap,
-    /// The body; empty for a PNG picture.
+    /// The body as text; empty for a PNG image.
     pub text: String,
 }
 
 impl Answer {
-    /// The body as JSON.
+    /// Parses the body as JSON.
     pub fn json(&self) -> Value {
         serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
     }
 
-    /// A header's value, empty where there is none.
+    /// Returns the value of a header, or an empty string if it is missing.
     pub fn header(&self, name: &str) -> &str {
         self.headers.get(name).map_or("", |value| value.to_str().unwrap())
     }
 
-    /// Where the browser is sent, empty if nowhere. Panics when that is not said by the status 303.
+    /// Returns the redirect target, or an empty string if there is none. Panics if a redirect does not have the status
+    /// 303.
     pub fn location(&self) -> &str {
         let location = self.header("location");
         assert!(location.is_empty() || self.status == 303, "{} with location {location}", self.status);
         location
     }
 
-    /// A parameter of the address that the browser is sent to.
+    /// Returns a query parameter of the redirect target.
     pub fn parameter(&self, name: &str) -> Option<String> {
         assert!(!self.location().is_empty(), "sent nowhere: {} {}", self.status, self.text);
         let here = Url::parse(&format!("https://{HOST_NAME}/")).unwrap();
@@ -48,7 +49,7 @@ impl Answer {
     }
 }
 
-/// Sends a request to [`HOST_NAME`], or to the `host` that the headers name.
+/// Sends a request to [`HOST_NAME`], or to the `host` given in the headers.
 pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
     let mut request = Request::builder().method(method).uri(path);
     if !headers.iter().any(|(name, _)| *name == "host") {
@@ -60,7 +61,7 @@ pub async fn call(router: &Router, method: &str, path: &str, headers: &[(&str, &
     send(router, request.body(Body::from(body.to_owned())).unwrap()).await
 }
 
-/// Sends this very request.
+/// Sends a request exactly as given.
 pub async fn send(router: &Router, request: Request<Body>) -> Answer {
     let response = router.clone().oneshot(request).await.unwrap();
     let (parts, body) = response.into_parts();

@@ -1,4 +1,4 @@
-//! A browser as plain as can be: it keeps cookies and follows forms, and checks the markup of every page.
+//! A minimal browser: it keeps cookies, submits forms, and checks the markup of every page.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -12,15 +12,15 @@ use crate::FORM;
 use crate::answer::{Answer, call};
 use crate::markup::{self, Element};
 
-/// Reads an answer as a browser does.
+/// Methods that read a response as a browser does.
 pub trait Page {
-    /// The page's elements, after its markup was checked.
+    /// Checks the page's markup and returns its elements.
     fn page(&self) -> Vec<Element>;
-    /// The value of a field of the page.
+    /// Returns the value of an input field of the page.
     fn field(&self, name: &str) -> String;
-    /// Whether the page shows these words.
+    /// Returns whether the page contains this text.
     fn says(&self, words: &str) -> bool;
-    /// What a cookie is set to.
+    /// Returns the value and attributes with which the response sets a cookie.
     fn cookie(&self, name: &str) -> Option<String>;
 }
 
@@ -45,32 +45,32 @@ impl Page for Answer {
     }
 }
 
-/// The fields of a form as they are sent.
+/// Encodes form fields as a request body.
 pub fn encoded(fields: &[(&str, &str)]) -> String {
     Serializer::new(String::new()).extend_pairs(fields).finish()
 }
 
-/// See the module's documentation.
+/// A minimal browser that sends requests to a router, keeps cookies and submits forms.
 pub struct Browser<'a> {
     router: &'a Router,
-    /// Its cookies.
+    /// The cookies, by name.
     pub jar: RefCell<BTreeMap<String, String>>,
 }
 
 impl<'a> Browser<'a> {
-    /// One without cookies.
+    /// Creates a browser without cookies.
     pub const fn new(router: &'a Router) -> Self {
         Self { router, jar: RefCell::new(BTreeMap::new()) }
     }
 
-    /// One that has a session.
+    /// Creates a browser that has a session cookie.
     pub fn signed_in(router: &'a Router, session: &OpaqueToken) -> Self {
         let browser = Self::new(router);
         browser.jar.borrow_mut().insert("__Host-woad".to_owned(), session.reveal().to_owned());
         browser
     }
 
-    /// Sends a request, with the cookies.
+    /// Sends a request with the browser's cookies, and stores the cookies of the response.
     pub async fn send(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
         let jar: Vec<String> = self.jar.borrow().iter().map(|(name, value)| format!("{name}={value}")).collect();
         let cookies = jar.join("; ");
@@ -94,30 +94,31 @@ impl<'a> Browser<'a> {
         self.send("GET", path, &[], "").await
     }
 
-    /// Sends a form, as one of our pages does.
+    /// Posts a form as one of Woad's own pages would.
     pub async fn post(&self, path: &str, fields: &[(&str, &str)]) -> Answer {
         let headers = [("content-type", FORM), ("sec-fetch-site", "same-origin")];
         self.send("POST", path, &headers, &encoded(fields)).await
     }
 
-    /// Opens a page and sends its first form that leads somewhere else than out, with all its hidden fields and these.
+    /// Opens a page and submits its first form other than the sign-out form, with all its hidden fields and the given
+    /// ones.
     pub async fn fill(&self, path: &str, fields: &[(&str, &str)]) -> Answer {
         let page = self.get(path).await;
         assert_eq!(page.status, 200, "{path}: {}", page.text);
         self.answer(path, &page, fields).await
     }
 
-    /// Signs somebody in at a page with a login form.
+    /// Signs a user in on a page with a login form.
     pub async fn sign_in(&self, path: &str, name: &str, password: &str) -> Answer {
         self.fill(path, &[("username", name), ("password", password)]).await
     }
 
-    /// Sends the first form of a page that is open.
+    /// Submits the first form of an open page.
     pub async fn answer(&self, path: &str, page: &Answer, fields: &[(&str, &str)]) -> Answer {
         self.answer_to(path, page, "", fields).await
     }
 
-    /// Sends the first form of a page whose address begins so.
+    /// Submits the first form of an open page whose action starts with `action`.
     pub async fn answer_to(&self, path: &str, page: &Answer, action: &str, fields: &[(&str, &str)]) -> Answer {
         let elements = page.page();
         let is_asked = |element: &Element| {

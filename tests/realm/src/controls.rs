@@ -1,20 +1,21 @@
-//! What people hear of the controls of a page: each name says what it does, and no two that do different things have the same.
+//! Checks the accessible names of a page's controls: each name must say what its control does, and controls that do
+//! different things must have different names.
 
 use std::collections::BTreeMap;
 
-/// A text without its markup.
+/// Returns the text of an HTML fragment without its tags.
 fn plain(html: &str) -> String {
     let mut parts = html.split('<');
     let first = parts.next().unwrap_or_default().to_owned();
     parts.fold(first, |text, part| text + part.split_once('>').map_or("", |(_, after)| after))
 }
 
-/// The value of an attribute in the start of an element.
+/// Returns the value of an attribute in a start tag.
 fn attribute<'a>(start: &'a str, name: &str) -> Option<&'a str> {
     start.split_once(&format!(" {name}=\"")).and_then(|(_, rest)| rest.split('"').next())
 }
 
-/// Each element of this name: its start, and what is in it. None of them holds another one.
+/// Returns the start tag and the content of each element with this name. Such elements must not be nested.
 fn elements<'a>(html: &'a str, name: &str) -> Vec<(&'a str, &'a str)> {
     let (begin, end) = (format!("<{name}"), format!("</{name}>"));
     let parts = html.split(begin.as_str()).skip(1).filter(|part| part.starts_with([' ', '>']));
@@ -23,7 +24,7 @@ fn elements<'a>(html: &'a str, name: &str) -> Vec<(&'a str, &'a str)> {
         .collect()
 }
 
-/// What an element is called.
+/// Returns the accessible name of an element.
 fn name(html: &str, start: &str, content: &str) -> String {
     let by_id = |id: &str| {
         let rest = html.split_once(&format!("id=\"{id}\"")).map_or("", |(_, rest)| rest);
@@ -35,7 +36,8 @@ fn name(html: &str, start: &str, content: &str) -> String {
     name.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Names of links, buttons and fields that are empty, or that stand for different things.
+/// Returns the accessible names of links, buttons and fields that are empty, or shared by controls that do different
+/// things.
 pub fn unclear(html: &str) -> Vec<String> {
     let mut all: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut add = |name: String, does: String| {

@@ -11,8 +11,9 @@ use raft_store_core::{Done, Freshness, Request, Store, StoreError};
 use crate::TestRealm;
 
 impl TestRealm {
-    /// The same state at a replica that is cut off from the others: local reads go on, and as long as `grace` holds those
-    /// that tokens are issued by, as of one second ago; everything else ends in this error.
+    /// Returns the same state as seen by a replica that is cut off from the others. Local reads still succeed. If
+    /// `grace` is true, so do the reads for issuing tokens, with an age of one second. Everything else fails with
+    /// `error`.
     pub fn cut_off(&self, grace: bool, error: StoreError) -> Store {
         Store::new(Arc::new(CutOff { memory: self.memory.clone(), grace, error }))
     }

@@ -1,8 +1,8 @@
-//! A realm in memory for the unit tests of the protocol crates, and requests to their routers.
+//! An in-memory realm for the unit tests of the protocol crates, and helpers that send requests to their routers.
 //!
-//! A [`TestRealm`] is realm `vo` at [`HOST_NAME`], on a store of its own. Tests make clients and people in it, let time
-//! pass, and send requests by [`call`]. The unit tests of `woad-identity` have their own realm: this crate would bring
-//! them a second copy of the crate they test.
+//! A [`TestRealm`] is the realm `vo` at [`HOST_NAME`], on its own store. Tests create clients and users in it, advance
+//! its time, and send requests with [`call`]. The unit tests of `woad-identity` have their own realm, because this
+//! crate would link a second copy of the crate under test.
 
 #![expect(
     clippy::unwrap_used,
@@ -33,21 +33,21 @@ pub use answer::{Answer, call, send};
 pub use browser::{Browser, Page, encoded};
 pub use realm::{TestRealm, cheap_password};
 
-/// Where realm `vo` is served.
+/// The host name at which the realm `vo` is served.
 pub const HOST_NAME: &str = "iam.example.org";
-/// Cluster time at which every [`TestRealm`] begins, in ms: 2027-01-15 08:00:00.
+/// The cluster time at which every [`TestRealm`] starts, in milliseconds: 2027-01-15 08:00:00.
 pub const NOW_MS: u64 = 1_800_000_000_000;
-/// The media type of a form.
+/// The media type of a URL-encoded form.
 pub const FORM: &str = "application/x-www-form-urlencoded";
-/// The person that [`TestRealm::anna`] makes.
+/// The ID of the user that [`TestRealm::anna`] creates.
 pub const ANNA: UserId = UserId([1; 16]);
 
-/// The realm that every [`TestRealm`] has.
+/// Returns the ID of the realm that every [`TestRealm`] has.
 pub fn vo() -> RealmId {
     RealmId::parse("vo").unwrap()
 }
 
-/// A realm to be, with default settings, whose issuer is `https://{host}/`.
+/// Returns the definition of a new realm with default settings and the issuer `https://{host}/`.
 pub fn new_realm(id: &str, host: &str) -> NewRealm {
     NewRealm {
         id: RealmId::parse(id).unwrap(),
@@ -58,13 +58,14 @@ pub fn new_realm(id: &str, host: &str) -> NewRealm {
     }
 }
 
-/// The secret of a client that [`TestRealm::client`] made. Two ids with one first letter have the same.
+/// Returns the secret of a client created by [`TestRealm::client`]. Clients whose IDs start with the same character
+/// share a secret.
 pub fn secret(client: &str) -> ClientSecret {
     ClientSecret::from_random(&[client.bytes().next().unwrap(); 64])
 }
 
-/// A signing key of each algorithm, with its name. They are read from a file: making an RSA key takes longer than most tests, and
-/// each test is a process.
+/// Returns one signing key per algorithm, named after the algorithm. The keys are read from a file, because generating
+/// an RSA key takes longer than most tests, and each test is a separate process.
 fn keys() -> &'static [GeneratedKey] {
     const KEYSTORE: &str = include_str!("../../../api/domain/identity/testdata/signing.jwks");
     static KEYS: OnceLock<Vec<GeneratedKey>> = OnceLock::new();

@@ -1,25 +1,25 @@
-//! A strict look at our own HTML: well-formed, labelled, and nothing in it that acts.
+//! A strict checker for Woad's own HTML, which must be well-formed, labelled, and free of inline scripts and styles.
 
 use std::collections::BTreeSet;
 
-/// An element's start, as a test asks about it.
+/// The start tag of an element, for tests to inspect.
 #[derive(Clone, Debug)]
 pub struct Element {
-    /// Its name.
+    /// The tag name.
     pub name: String,
-    /// Its attributes, in their order.
+    /// The attributes, in document order.
     pub attributes: Vec<(String, String)>,
 }
 
 impl Element {
-    /// The value of an attribute.
+    /// Returns the value of an attribute.
     pub fn get(&self, name: &str) -> Option<&str> {
         self.attributes.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 }
 
 const VOID: [&str; 6] = ["meta", "link", "img", "input", "br", "polyline"];
-/// All that our templates use.
+/// All elements that the templates use.
 const KNOWN: [&str; 49] = [
     "html", "head", "meta", "title", "link", "body", "header", "img", "span", "main", "h1", "h2", "p", "a", "div",
     "ul", "li", "form", "input", "label", "button", "select", "option", "dl", "dt", "dd", "code", "strong", "bdi",
@@ -27,15 +27,15 @@ const KNOWN: [&str; 49] = [
     "details", "summary", "textarea", "fieldset", "legend", "path",
 ];
 
-/// Text with its references resolved.
+/// Resolves the character references in a text.
 pub fn unescape(text: &str) -> String {
     text.replace("&#60;", "<").replace("&#62;", ">").replace("&#34;", "\"").replace("&#39;", "'").replace("&#38;", "&")
 }
 
-/// Every element of a page.
+/// Parses a page into its elements.
 ///
 /// # Panics
-/// When it is not well-formed, or holds what our pages don't.
+/// If the page is not well-formed, or contains markup that Woad's pages do not use.
 pub fn parse(html: &str) -> Vec<Element> {
     let mut rest = html.strip_prefix("<!DOCTYPE html>").expect("a doctype");
     let (mut open, mut out) = (Vec::new(), Vec::new());
@@ -91,7 +91,7 @@ fn element(text: &str) -> (Element, &str) {
     }
 }
 
-/// Checks what every page must be, and gives its elements.
+/// Checks the rules that apply to every page, and returns its elements.
 pub fn check(html: &str) -> Vec<Element> {
     let elements = parse(html);
     let named = |name: &'static str| elements.iter().filter(move |element| element.name == name);
@@ -142,7 +142,7 @@ pub fn check(html: &str) -> Vec<Element> {
     elements
 }
 
-/// The value of the hidden (or any) input of this name.
+/// Returns the value of the input with this name, whether hidden or not.
 pub fn input(elements: &[Element], name: &str) -> Option<String> {
     let found = elements.iter().find(|element| element.name == "input" && element.get("name") == Some(name))?;
     Some(found.get("value").unwrap_or_default().to_owned())

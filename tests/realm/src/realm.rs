@@ -1,4 +1,4 @@
-//! The realm, and who is in it.
+//! The test realm, and helpers that fill it with clients, users and sessions.
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -20,31 +20,31 @@ use woad_identity::{Caller, ClientId, Decided, GroupId, RealmId, UserId, realm};
 
 use crate::{ANNA, HOST_NAME, NOW_MS, keys, new_realm, secret, vo};
 
-/// Realm `vo` at [`HOST_NAME`], without clients and people. Every function panics when it can't do what it says.
+/// The realm `vo` at [`HOST_NAME`], initially without clients or users. Every method panics on failure.
 pub struct TestRealm {
-    /// The store, in which [`TestRealm::realm`] makes other realms too.
+    /// The store, in which [`TestRealm::realm`] can create further realms.
     pub memory: Arc<MemoryStore>,
 }
 
-/// The hash of `correct horse` that is made fastest, for people who sign in by [`TestRealm::session_of`] alone.
+/// Returns the cheapest possible hash of `correct horse`, for users who only sign in through [`TestRealm::session_of`].
 pub fn cheap_password() -> PasswordHash {
     hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [7; 16], "correct horse").unwrap()
 }
 
 impl TestRealm {
-    /// Makes the realm on a new store with these tables.
+    /// Creates the realm on a new store with these tables.
     pub fn new(tables: Vec<Declared>) -> Self {
         let made = Self { memory: MemoryStore::new(Timestamp(NOW_MS), tables) };
         made.realm("vo", HOST_NAME);
         made
     }
 
-    /// The store as servers take it.
+    /// Returns the store in the form that servers take.
     pub fn store(&self) -> Store {
         Store::new(self.memory.clone())
     }
 
-    /// Runs a function of the domain as a transaction, and returns its result.
+    /// Runs a domain operation as a transaction, and returns its result.
     pub fn decided<T, E: Debug>(&self, f: impl FnMut(&mut Tx<'_>) -> Decided<T, E>) -> T {
         self.memory.run(f).unwrap().unwrap()
     }
@@ -58,12 +58,12 @@ impl TestRealm {
         done.unwrap();
     }
 
-    /// Reads from `vo` as a caller who may read all of it.
+    /// Reads from `vo` as a caller with permission to read all of it.
     pub fn seen<T>(&self, f: impl FnOnce(Seen<'_, View<'_>>) -> Result<T, Abort>) -> T {
         self.memory.look(|view| f(access::see(view, &vo(), &Caller::system(), Right::ReadRealm)?)).unwrap()
     }
 
-    /// The revision of the last transaction that wrote something.
+    /// Returns the revision of the last transaction that wrote something.
     pub fn revision(&self) -> Revision {
         self.memory.look(|view| Ok(view.revision())).unwrap()
     }
@@ -74,13 +74,13 @@ impl TestRealm {
         self.memory.set_now(now.plus_ms(u64::try_from(time.as_millis()).unwrap()));
     }
 
-    /// Makes a realm, which has the same signing keys as every other one.
+    /// Creates a realm. All realms have the same signing keys.
     pub fn realm(&self, id: &str, host: &str) {
         let new = new_realm(id, host);
         self.decided(|tx| realm::create(tx, &new, keys(), &[7; 32], &Caller::system()));
     }
 
-    /// Makes a client, whose secret is [`secret`] of its id.
+    /// Creates a client, whose secret [`secret`] derives from its ID.
     pub fn client(&self, realm: &str, new: &NewClient) {
         let (realm, secret) = (RealmId::parse(realm).unwrap(), secret(new.id.as_str()));
         self.decided(|tx| {
@@ -89,7 +89,7 @@ impl TestRealm {
         });
     }
 
-    /// Changes a client of `vo`.
+    /// Updates a client of `vo`.
     pub fn patch_client(&self, id: &str, fields: &ClientPatch) {
         let id = ClientId::parse(id).unwrap();
         self.decided(|tx| {
@@ -98,14 +98,14 @@ impl TestRealm {
         });
     }
 
-    /// Suspends a client of `vo`, or lets it work again.
+    /// Suspends or resumes a client of `vo`.
     pub fn set_client_active(&self, id: &str, active: bool) {
         let id = ClientId::parse(id).unwrap();
         self.decided(|tx| client::set_active(tx, &vo(), &id, active, &Caller::system()));
     }
 
-    /// Makes a person in `vo` whose e-mail address is `{name}@example.org`. Without a password, the person can't sign
-    /// in. An empty display name means that there is none.
+    /// Creates a user in `vo` with the email address `{name}@example.org`. A user without a password cannot sign in. An
+    /// empty display name means that there is none.
     pub fn person(&self, id: UserId, name: &str, display_name: &str, password: Option<&PasswordHash>) {
         let email = Email { value: format!("{name}@example.org"), primary: true, ..Email::default() };
         let fields = UserPatch {
@@ -139,17 +139,17 @@ impl TestRealm {
         });
     }
 
-    /// Suspends a person of `vo`, or lets them in again.
+    /// Suspends or resumes a user of `vo`.
     pub fn set_person_active(&self, id: UserId, active: bool) {
         self.decided(|tx| user::set_status(tx, &vo(), id, active, &Caller::system()));
     }
 
-    /// Makes [`ANNA`], whose user name is `anna`.
+    /// Creates the user [`ANNA`], whose user name is `anna`.
     pub fn anna(&self) {
         self.person(ANNA, "anna", "Anna Müller", Some(&cheap_password()));
     }
 
-    /// Somebody lets a client see their profile, until they take that back.
+    /// Records a user's consent for a client to read their profile, valid until it is revoked.
     pub fn allow_profile(&self, person: UserId, client: &ClientId) {
         self.commit(|tx| {
             let approval = Approval {
@@ -163,7 +163,7 @@ impl TestRealm {
         });
     }
 
-    /// Writes an event into the history of `vo`.
+    /// Writes an event to the audit log of `vo`.
     pub fn event(&self, what: &str, object: &str) {
         self.commit(|tx| {
             let (realm, caller) = (vo(), Caller::system());
@@ -172,12 +172,12 @@ impl TestRealm {
         });
     }
 
-    /// Signs Anna in as if by her password. Returns the token of the new session, which differs each time.
+    /// Signs Anna in as if with her password. Returns the token of the new session, which differs each time.
     pub fn session(&self) -> OpaqueToken {
         self.session_of("anna")
     }
 
-    /// The same for anybody who has a password.
+    /// Signs in any user who has a password, and returns the token of the new session.
     pub fn session_of(&self, user_name: &str) -> OpaqueToken {
         let nobody = Caller::anonymous(None, "r1");
         let attempt = self.decided(|tx| signin::begin(tx, &vo(), user_name, None, &nobody));

@@ -1,4 +1,4 @@
-//! The client `robot`, and its access tokens.
+//! The test client `robot` and its access tokens.
 
 use raft_store_core::Read;
 use woad_identity::audience::Audience;
@@ -12,7 +12,8 @@ use woad_identity::{ClientId, UserId, realm};
 use crate::{TestRealm, secret, vo};
 
 impl TestRealm {
-    /// Makes the client `robot`, which gets tokens about itself and about people, to read and to provision.
+    /// Creates the client `robot`, which gets tokens for itself and for users, with scopes for reading and
+    /// provisioning.
     pub fn robot(&self) {
         let fields = ClientPatch {
             client_name: Some("A robot".into()),
@@ -24,7 +25,7 @@ impl TestRealm {
         self.client("vo", &NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false });
     }
 
-    /// An access token of `robot`, about itself or about a person.
+    /// Issues an access token to `robot`, for itself or for a user.
     pub fn token(&self, about: Option<UserId>, scopes: &str, audience: &[&str]) -> String {
         let secret = secret("robot");
         let proof = Proof::Secret(secret.reveal(), AuthMethod::ClientSecretBasic);

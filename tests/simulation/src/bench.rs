@@ -1,4 +1,4 @@
-//! What hosts and simulator share: members, clients, oracle, trace.
+//! The state that the hosts and the simulator share: members, clients, the oracle and the trace.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -21,10 +21,10 @@ use crate::perform::{perform, receipts};
 use crate::report::{Coverage, Trace};
 use crate::sync::Cell;
 
-/// Everything shared. Never borrowed across an await.
+/// A handle to the shared state. It is never borrowed across an `await`.
 pub(crate) type Shared = Rc<RefCell<Bench>>;
 
-/// How a host's member starts the next time.
+/// How a host's member starts next time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Birth {
     Init,
@@ -32,32 +32,32 @@ pub(crate) enum Birth {
     Again,
 }
 
-/// One host, up or not.
-#[expect(clippy::struct_excessive_bools, reason = "each is asked for alone")]
+/// One simulated host, running or not.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Host {
     pub(crate) name: String,
-    /// The member's id, once it has one.
+    /// The member's ID, once it has one.
     pub(crate) id: u64,
     pub(crate) birth: Birth,
     pub(crate) disk: FakeDisk,
     pub(crate) machine: Arc<Machine>,
-    /// How long a flush takes, from and to, in µs.
+    /// The range of flush durations, in µs.
     pub(crate) flush_us: Arc<Cell<(u64, u64)>>,
     pub(crate) folder: TempDir,
-    /// Whether the host's software runs.
+    /// Whether the host's software is running.
     pub(crate) up: bool,
     /// Set while the member is open.
     pub(crate) node: Option<Arc<Node>>,
     pub(crate) jobs: Option<mpsc::UnboundedSender<Job>>,
-    /// Whether it has an id of this cluster.
+    /// Whether the host has been given a member ID in this cluster.
     pub(crate) known: bool,
-    /// Removed from the cluster.
+    /// Whether the host has been removed from the cluster.
     pub(crate) retired: bool,
-    /// Its removal was requested, and may have succeeded.
+    /// Whether the host's removal was requested, and may have succeeded.
     pub(crate) leaving: bool,
 }
 
-/// What a host is asked to do.
+/// A task that the simulator gives to a host.
 pub(crate) enum Job {
     Call(Ticket),
     Transfer,
@@ -69,9 +69,9 @@ pub(crate) enum Job {
     Remove {
         host: usize,
     },
-    /// Reads every receipt, at the end.
+    /// Reads every receipt, at the end of the run.
     Receipts,
-    /// One write and one read, at the end.
+    /// Performs one write and one read, at the end of the run.
     Prove,
 }
 
@@ -90,9 +90,9 @@ pub(crate) struct Bench {
     pub(crate) tick: u64,
     pub(crate) broken: Option<Broken>,
     pub(crate) proof: Proof,
-    /// Whether a change of membership is under way.
+    /// Whether a membership change is in progress.
     pub(crate) changing: bool,
-    /// Hosts that were admitted and have yet to be started, with their new ids.
+    /// Hosts that were admitted but not started yet, with their new member IDs.
     pub(crate) admitted: Vec<(usize, u64)>,
 }
 
@@ -107,7 +107,7 @@ impl Bench {
     }
 
     pub(crate) fn break_with(&mut self, broken: Broken) {
-        self.line(&format!("BROKEN {broken}"));
+        self.line(&format!("VIOLATION {broken}"));
         self.broken.get_or_insert(broken);
     }
 
@@ -142,7 +142,7 @@ impl Drop for Ticket {
     }
 }
 
-/// Does one job at a member.
+/// Runs one job at a member.
 pub(crate) async fn work(shared: Shared, node: Arc<Node>, at: usize, job: Job) {
     let cx = Request::new("");
     match job {
@@ -205,7 +205,7 @@ pub(crate) async fn work(shared: Shared, node: Arc<Node>, at: usize, job: Job) {
     }
 }
 
-/// Held during a change of membership. Until it is dropped, no other change begins.
+/// Held during a membership change. No other change begins until it is dropped.
 struct Changing(Shared);
 
 impl Drop for Changing {
@@ -214,7 +214,7 @@ impl Drop for Changing {
     }
 }
 
-/// A fresh write and a linearizable read that sees it.
+/// Performs a new write, and returns whether a linearizable read sees it.
 async fn prove(node: &Node, at: usize) -> bool {
     use crate::tables::{Registers, row};
     use raft_store_core::{Freshness, Read as _, TxDecision};

@@ -1,4 +1,4 @@
-//! The clients: what each asks next, where, and what it makes of the answer.
+//! The simulated clients: which operation each sends next, to which node, and how it handles the outcome.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,27 +15,27 @@ const FAMILIES: u64 = 4;
 #[derive(Clone, Default)]
 struct Client {
     busy: bool,
-    /// Not before this tick.
+    /// The earliest tick for the next call.
     next: u64,
-    /// Tried again elsewhere after a refusal.
+    /// An operation that was not done, to be retried at another node.
     again: Option<Op>,
-    /// The highest revision it was told.
+    /// The highest revision that the client has seen.
     seen: u64,
 }
 
-/// All clients and what they know together.
+/// All clients, and the knowledge that they share.
 pub(crate) struct Clients {
     all: Vec<Client>,
     calls: u64,
-    /// Codes minted and not known to be used.
+    /// Codes that were minted and are not known to be used.
     codes: Vec<u64>,
-    /// The last secret that was handed out, by family.
+    /// The latest secret of each family.
     secrets: [u64; FAMILIES as usize],
-    /// Tokens: client and the revision they were issued at.
+    /// Issued tokens: the client, and the revision at which the token was issued.
     tokens: Vec<(u64, u64)>,
-    /// Longest pause between two calls of a client, ticks.
+    /// The longest pause between two calls of a client, in ticks.
     pub(crate) think: u64,
-    /// Whether every call waits as long as any may.
+    /// Whether every call uses the longest timeout.
     pub(crate) patient: bool,
     /// Nodes that are sent no writes, as long as another is open.
     pub(crate) read_only: BTreeSet<u64>,
@@ -57,12 +57,12 @@ impl Clients {
         }
     }
 
-    /// Whether nobody waits for an answer.
+    /// Returns whether no client is waiting for a response.
     pub(crate) fn idle(&self) -> bool {
         self.all.iter().all(|client| !client.busy)
     }
 
-    /// The calls that begin now, at some of the members that are open.
+    /// Returns the calls that start in this tick, each at one of the open members.
     pub(crate) fn begin(&mut self, tick: u64, open: &[u64], rng: &mut SmallRng) -> Vec<Call> {
         let mut calls = Vec::new();
         for at in 0..self.all.len() {
@@ -83,11 +83,12 @@ impl Clients {
         calls
     }
 
-    /// A call has ended.
+    /// Updates the clients' state with the outcome of a call.
     pub(crate) fn ended(&mut self, call: Call, ended: Ended, tick: u64) {
         let client = &mut self.all[call.client];
         client.busy = false;
-        // Thinking is drawn from the call's number: hosts draw nothing from the simulator's randomness.
+        // The think time is derived from the call's ID, because hosts must not draw from the simulator's random number
+        // generator.
         client.next = tick + 1 + (call.id.wrapping_mul(0x9e37_79b9) >> 7) % self.think;
         match ended {
             Ended::Committed { revision, answer, .. } => {
@@ -120,7 +121,7 @@ impl Clients {
             0..8 => Write::Mint { code: id },
             8..18 => {
                 let Some(last) = self.codes.len().checked_sub(1) else { return Op::Write(Write::Mint { code: id }) };
-                // Two clients have the same code now and then; now and then it is used a second time.
+                // Sometimes two clients have the same code, and sometimes a code is used a second time.
                 let chosen = rng.random_range(last.saturating_sub(4)..=last);
                 let code = if rng.random_bool(0.3) { self.codes.remove(chosen) } else { self.codes[chosen] };
                 Write::Consume { code }
@@ -128,7 +129,7 @@ impl Clients {
             18..26 => {
                 let slot = of(rng, FAMILIES);
                 let good = self.secrets[usize::try_from(slot).unwrap()];
-                // A family that was ended is begun again under another key after a while.
+                // A revoked family is restarted under another key after a while.
                 let family = slot + FAMILIES * (id / 400);
                 let presented = if rng.random_bool(0.9) { good } else { good.saturating_sub(1) };
                 Write::Rotate { family, presented }

@@ -33,7 +33,7 @@ pub(crate) struct Shaping {
     pub(crate) gap: Duration,
 }
 
-/// Where one end of a connection is.
+/// The location of one end of a connection.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SocketEnds {
     /// The index of the host that owns the socket.
@@ -76,7 +76,7 @@ impl Connections {
         Ok(ShapedStream { stream, id, connections: self.clone(), last_delivery: Instant::now(), timer: None })
     }
 
-    /// The open sockets that match, oldest first.
+    /// Returns the open sockets that match, oldest first.
     pub(crate) fn find(&self, matches: impl Fn(SocketEnds) -> bool) -> Vec<SocketId> {
         self.0.with(|sockets| sockets.open.iter().filter(|(_, state)| matches(state.ends)).map(|(id, _)| *id).collect())
     }
@@ -91,7 +91,7 @@ impl Connections {
         self.update(ids, |state| state.is_reset = true);
     }
 
-    /// The most segments that one of these sockets holds back.
+    /// Returns the largest number of segments that any of these sockets holds back.
     pub(crate) fn longest_backlog(&self, ids: &[SocketId]) -> usize {
         self.0.with(|sockets| {
             ids.iter().filter_map(|id| sockets.open.get(id)).map(|state| state.backlog.len()).max().unwrap_or(0)

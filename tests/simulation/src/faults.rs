@@ -1,4 +1,4 @@
-//! What goes wrong, when, and when it ends.
+//! Fault injection: which faults occur, when they start, and when they end.
 
 mod connection;
 mod slow_drain;
@@ -16,7 +16,8 @@ use crate::connections::{Shaping, SocketId};
 use crate::focus::Focus;
 use crate::world::{FLUSH_US, HOSTS, World};
 
-/// Every kind of fault, as coverage names it. Over a whole run each must have been activated.
+/// Every kind of fault, by its name in the coverage counters. Each must be activated at least once over a batch of
+/// seeds.
 pub(crate) const KINDS: [&str; 26] = [
     "crash-short",
     "crash-long",
@@ -46,40 +47,40 @@ pub(crate) const KINDS: [&str; 26] = [
     "in-grace",
 ];
 
-/// The end of a fault.
+/// An action scheduled for a later tick, usually the end of a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Undo {
     Start(usize),
-    /// Links between all pairs.
+    /// Repairs the links between these pairs of hosts.
     Repair(Vec<(usize, usize)>),
     Release(usize, usize),
     Latency(usize, usize),
     Loss(usize, usize),
     Disk(usize),
     Clock(usize),
-    /// A crash that was due later.
+    /// Crashes a host.
     Kill(usize),
-    /// A removed host is switched off.
+    /// Switches off a removed host.
     Off(usize),
-    /// A leader that was heard and heard nothing is now cut off, with one follower.
+    /// Cuts off a leader that could send but not receive, together with one follower.
     Strand(Stranded),
-    /// Sockets receive without delay again.
+    /// Removes the delay from these sockets.
     Shaping(Vec<SocketId>),
-    /// A host is sent writes again.
+    /// Lets clients send writes to a host again.
     ReadOnly(usize),
 }
 
 #[derive(Default)]
 pub(crate) struct Faults {
     undo: Vec<(u64, Undo)>,
-    /// Links that something is wrong with.
+    /// Links that currently have a fault.
     links: BTreeSet<(usize, usize)>,
     next: u64,
     off: BTreeSet<usize>,
-    /// Elections seen.
+    /// The number of elections seen so far.
     elections: u64,
-    /// Whose clock jumps. No other's does: offsets are remembered for ten seconds, and the median stands one wrong
-    /// clock, not two.
+    /// The only host whose clock jumps. Offsets are remembered for ten seconds, and the median tolerates one wrong
+    /// clock, but not two.
     wrong: Option<usize>,
     slow_drain: Option<SlowDrain>,
 }
@@ -89,7 +90,7 @@ const fn pair(a: usize, b: usize) -> (usize, usize) {
 }
 
 impl Faults {
-    /// Undoes what is over and perhaps begins something.
+    /// Runs the scheduled actions that are due, and possibly starts a new fault.
     pub(crate) fn step(&mut self, world: &mut World) {
         let tick = world.shared.borrow().tick;
         self.reached(world, tick);
@@ -108,7 +109,7 @@ impl Faults {
         }
     }
 
-    /// Starts who was let in, switches off who was taken out.
+    /// Starts the hosts that were admitted, and schedules the shutdown of those that were removed.
     fn members(&mut self, world: &mut World, tick: u64) {
         let admitted = std::mem::take(&mut world.shared.borrow_mut().admitted);
         for (at, id) in admitted {
@@ -124,8 +125,8 @@ impl Faults {
         }
     }
 
-    /// A new leader is cut from some of the others at once now and then, and now and then it dies: what it has begun is
-    /// taken over by a third, or not.
+    /// Sometimes cuts a newly elected leader off from some of the other nodes, and sometimes also crashes it. A third
+    /// leader may or may not take over the entries that it appended.
     fn elected(&mut self, world: &mut World, tick: u64) {
         if world.rules.elections == std::mem::replace(&mut self.elections, world.rules.elections)
             || world.focus != Focus::Mixed
@@ -146,7 +147,7 @@ impl Faults {
         world
             .shared
             .borrow_mut()
-            .fault("leader-cut", &format!("n{} but for n{} until {until}", leader + 1, spared + 1));
+            .fault("leader-cut", &format!("n{} except from n{} until {until}", leader + 1, spared + 1));
         for (a, b) in &links {
             world.sim.partition(format!("n{}", a + 1).as_str(), format!("n{}", b + 1).as_str());
         }
@@ -157,7 +158,7 @@ impl Faults {
         }
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm a fault")]
+    #[expect(clippy::too_many_lines, reason = "one match arm per fault")]
     fn begin(&mut self, world: &mut World, tick: u64) {
         let up: Vec<usize> = (0..HOSTS).filter(|at| world.shared.borrow().hosts[*at].up).collect();
         let members: Vec<usize> = up.iter().copied().filter(|at| !self.off.contains(at)).collect();
@@ -190,7 +191,7 @@ impl Faults {
             16..21 => {
                 let most = world.rng.random_bool(0.5);
                 let leave = if most { members.len().div_ceil(2) - 1 } else { 0 };
-                world.shared.borrow_mut().fault("power-cut", &format!("of {} from {a} on", members.len() - leave));
+                world.shared.borrow_mut().fault("power-cut", &format!("of {} hosts starting at {a}", members.len() - leave));
                 let from = members.iter().position(|at| *at == one).unwrap_or_default();
                 for step in 0..members.len() - leave {
                     let until = lasts(world, 50, 1_200);
@@ -255,7 +256,7 @@ impl Faults {
                 self.undo.push((until, Undo::Clock(one)));
             }
             82..85 => {
-                world.shared.borrow_mut().line(&"fault damage to the next run of a snapshot");
+                world.shared.borrow_mut().line(&"fault: corrupt the next run of a snapshot");
                 raft_store::simulation::damage_next_run();
             }
             85..92 => drop(world.send(one, Job::Transfer)),
@@ -295,7 +296,7 @@ impl Faults {
         }
     }
 
-    /// Whether nothing is wrong with a link yet; from now on there is.
+    /// Marks a link as faulty. Returns `false` if it already has a fault.
     fn take(&mut self, a: usize, b: usize) -> bool {
         self.links.insert(pair(a, b))
     }
@@ -308,7 +309,7 @@ impl Faults {
     }
 
     fn end_one(&mut self, world: &mut World, undo: Undo) {
-        world.shared.borrow_mut().line(&format!("over {undo:?}"));
+        world.shared.borrow_mut().line(&format!("scheduled action {undo:?}"));
         let name = |at: usize| format!("n{}", at + 1);
         match undo {
             Undo::Start(at) => world.start(at),
@@ -354,7 +355,7 @@ impl Faults {
         }
     }
 
-    /// Undoes everything.
+    /// Ends all faults.
     pub(crate) fn end(&mut self, world: &mut World) {
         let tick = world.shared.borrow().tick;
         self.members(world, tick);
@@ -367,7 +368,7 @@ impl Faults {
                 *it = Undo::Repair(self.wrong_links(stranded.leader));
             }
         }
-        // Whoever is switched off stays off.
+        // Hosts that are switched off stay off.
         let off: Vec<usize> =
             undo.iter().filter_map(|(_, it)| if let Undo::Off(at) = it { Some(*at) } else { None }).collect();
         for (_, it) in undo {

@@ -1,4 +1,4 @@
-//! Many seeds, each in a process of its own.
+//! Runs many seeds, each in its own process.
 
 use std::collections::VecDeque;
 use std::process::{Command, ExitCode, Stdio};
@@ -10,28 +10,28 @@ use clap::Args;
 use crate::faults::KINDS;
 use crate::report::Coverage;
 
-/// Which seeds, and how many at once.
+/// The seeds to run, and how many to run in parallel.
 #[derive(Args, Debug)]
 pub(crate) struct Run {
-    /// `A..=B`, or seeds separated by commas.
+    /// The seeds to run: a range `A..=B`, or a comma-separated list.
     #[arg(long, default_value = "1..=100")]
     seeds: String,
-    /// Processes at once.
+    /// The number of processes to run in parallel.
     #[arg(long, default_value_t = 2)]
     jobs: usize,
-    /// How long things go wrong in each.
+    /// How long to inject faults in each run, in ticks.
     #[arg(long, default_value_t = 10_000)]
     ticks: u64,
-    /// Stops at the first failure.
+    /// Stop at the first failure.
     #[arg(long)]
     fail_fast: bool,
 }
 
 fn seeds(text: &str) -> VecDeque<u64> {
     if let Some((from, to)) = text.split_once("..=") {
-        return (from.parse().expect("a number")..=to.parse().expect("a number")).collect();
+        return (from.parse().expect("a seed must be a number")..=to.parse().expect("a seed must be a number")).collect();
     }
-    text.split(',').map(|seed| seed.trim().parse().expect("a number")).collect()
+    text.split(',').map(|seed| seed.trim().parse().expect("a seed must be a number")).collect()
 }
 
 #[derive(Default)]
@@ -41,12 +41,12 @@ struct Sum {
     coverage: Coverage,
 }
 
-/// Runs them; fails when a seed fails or a kind of fault was never activated.
+/// Runs the seeds. Fails if a seed fails, or if a kind of fault was never activated.
 pub(crate) fn run(run: &Run) -> ExitCode {
     let began = Instant::now();
     let queue = Arc::new(Mutex::new(seeds(&run.seeds)));
     let sum = Arc::new(Mutex::new(Sum::default()));
-    let program = std::env::current_exe().expect("this program's path");
+    let program = std::env::current_exe().expect("cannot find the path of this program");
     let workers: Vec<_> = (0..run.jobs)
         .map(|_| {
             let (queue, sum, program) = (Arc::clone(&queue), Arc::clone(&sum), program.clone());
@@ -59,7 +59,7 @@ pub(crate) fn run(run: &Run) -> ExitCode {
                         .args(["--seed", &seed.to_string(), "--ticks", &ticks.to_string()])
                         .stdin(Stdio::null())
                         .output()
-                        .expect("this program starts");
+                        .expect("cannot start the simulation process");
                     let out = String::from_utf8_lossy(&ended.stdout).into_owned();
                     let mut sum = sum.lock().unwrap();
                     for line in out.lines().filter_map(|line| line.strip_prefix("coverage ")) {
@@ -83,7 +83,7 @@ pub(crate) fn run(run: &Run) -> ExitCode {
         })
         .collect();
     for worker in workers {
-        worker.join().expect("a worker ends");
+        worker.join().expect("a worker thread panicked");
     }
     let sum = sum.lock().unwrap();
     let missing: Vec<&str> =

@@ -1,9 +1,10 @@
-//! Which faults a seed has. Some need conditions that seldom arise among the others, and get seeds of their own.
+//! Selects the faults of a seed. Some faults need conditions that rarely arise among the others, so they get seeds of
+//! their own.
 
-/// The faults of one run.
+/// The kinds of faults injected in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Focus {
-    /// All kinds.
+    /// All kinds of faults.
     Mixed,
     /// Only leaders that are stranded with one follower, in a cluster of five.
     Stranded,

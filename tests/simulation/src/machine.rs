@@ -1,4 +1,4 @@
-//! What a simulated member stands on: clocks, randomness and network of one host.
+//! The environment of a simulated member: the clocks, randomness and network of one host.
 
 use std::io;
 use std::sync::Arc;
@@ -17,17 +17,17 @@ use crate::sync::Cell;
 
 /// The port of every member.
 pub(crate) const PORT: u16 = 7000;
-/// True time at the simulation's beginning, ms since 1970.
+/// The true time at the start of the simulation, in milliseconds since 1970.
 pub(crate) const EPOCH_MS: i64 = 1_900_000_000_000;
-/// How long every machine is up when the simulation begins.
+/// The uptime of every host at the start of the simulation.
 const UPTIME: Duration = Duration::from_secs(1000);
 
-/// Clocks and randomness of one host.
+/// The clocks and the randomness of one host.
 pub(crate) struct Machine {
     rng: Cell<SmallRng>,
-    /// How far the wall clock is off, ms.
+    /// The offset of the wall clock from true time, in milliseconds.
     pub(crate) skew_ms: Cell<i64>,
-    /// The last reading: between two steps there is no host to ask.
+    /// The last clock reading, used between two steps, when there is no current host to query.
     last: Cell<Duration>,
 }
 
@@ -40,7 +40,7 @@ impl Machine {
         })
     }
 
-    /// Simulated time.
+    /// Returns the simulated time since the start.
     fn elapsed(&self) -> Duration {
         let now = turmoil::sim_elapsed().unwrap_or_default().max(self.last.get());
         self.last.set(now);
@@ -71,7 +71,7 @@ impl Env for Machine {
     }
 }
 
-/// turmoil's TCP, and a preamble instead of a certificate: the caller's id.
+/// Opens connections over turmoil's TCP. Instead of a certificate, the caller sends its node ID as a preamble.
 pub(crate) struct Wire {
     pub(crate) node: u64,
     /// The index of the host.
@@ -89,7 +89,7 @@ impl Net for Wire {
     }
 }
 
-/// The listening side.
+/// Accepts connections over turmoil's TCP.
 pub(crate) struct Door {
     pub(crate) listener: TcpListener,
     /// The index of the host.
@@ -103,7 +103,7 @@ impl Incoming for Door {
             loop {
                 let (mut stream, _) = self.listener.accept().await?;
                 let mut preamble = [0; 8];
-                // A caller that goes before it has said who it is.
+                // Skip a caller that disconnects before it has sent its node ID.
                 if let Ok(Ok(_)) =
                     tokio::time::timeout(Duration::from_millis(500), stream.read_exact(&mut preamble)).await
                 {

@@ -1,6 +1,8 @@
-//! The store's own logic under a simulator: one seed decides everything that happens, and the same seed does it again.
+//! Deterministic simulation of the store's own logic: one seed decides everything that happens, and the same seed
+//! reproduces it.
 //!
-//! `woad-simulation --seed 7` runs one; `woad-simulation run --seeds 1..=500` many, one a process. docs/adr/0017.
+//! `woad-simulation --seed 7` runs one seed. `woad-simulation run --seeds 1..=500` runs many, each in its own process.
+//! See docs/adr/0017.
 
 #![allow(
     clippy::unwrap_used,
@@ -10,7 +12,7 @@
     clippy::print_stdout,
     clippy::print_stderr,
     clippy::cast_possible_truncation,
-    reason = "a program of tests: it may stop at the first surprise"
+    reason = "a test program may panic on the first unexpected condition"
 )]
 
 mod bench;
@@ -35,7 +37,7 @@ use std::process::ExitCode;
 
 use clap::{Args, Parser, Subcommand};
 
-/// Runs Woad's store under a deterministic simulation.
+/// Run Woad's store under a deterministic simulation.
 #[derive(Parser)]
 struct Cli {
     #[command(subcommand)]
@@ -44,26 +46,26 @@ struct Cli {
     one: One,
 }
 
-/// One run, in this process.
+/// Options for a single run in this process.
 #[derive(Args, Clone, Debug)]
 pub(crate) struct One {
-    /// Decides everything.
+    /// The random seed, which determines the whole run.
     #[arg(long, default_value_t = 1)]
     pub(crate) seed: u64,
-    /// How long things go wrong; a tick is a simulated millisecond.
+    /// How long to inject faults, in ticks. A tick is one simulated millisecond.
     #[arg(long, default_value_t = 10_000)]
     pub(crate) ticks: u64,
-    /// Prints all that happens.
+    /// Print every event.
     #[arg(long)]
     pub(crate) trace: bool,
-    /// Prints what members log, too.
+    /// Also print the members' logs.
     #[arg(long)]
     pub(crate) log: bool,
 }
 
 #[derive(Subcommand)]
 enum Command {
-    /// Runs many seeds, each in a process of its own.
+    /// Run many seeds, each in its own process.
     Run(fleet::Run),
 }
 
@@ -84,7 +86,7 @@ fn one(options: &One) -> ExitCode {
         tracing_subscriber::fmt().with_env_filter(filter).without_time().init();
     }
     let (seed, ticks) = (options.seed, options.ticks);
-    // A panic is a finding. Unwinding would pass through the simulator, which is not made for it.
+    // A panic is a test failure. Exit instead of unwinding through the simulator, which is not designed for that.
     std::panic::set_hook(Box::new(move |panic| {
         println!("seed {seed} FAILED: {panic}");
         println!("replay: woad-simulation --seed {seed} --ticks {ticks} --trace");

@@ -1,20 +1,21 @@
-//! The workload's tables as a sequential program has them: what each transaction must answer at its revision.
+//! A sequential model of the workload's tables, which determines the result that each transaction must return at its
+//! revision.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::op::{ENDED, NONE, Read, Write};
 use crate::tables::QUOTA;
 
-/// State after some revision.
+/// The state of the tables after some revision.
 #[derive(Default)]
 pub(crate) struct Model {
     codes: BTreeMap<u64, u64>,
-    /// Good secret, and whether ended.
+    /// The valid secret of each family, and whether the family is revoked.
     families: BTreeMap<u64, (u64, bool)>,
     counters: BTreeMap<u64, u64>,
     slots: BTreeMap<u64, u64>,
     registers: BTreeMap<u64, u64>,
-    /// Holder and expiry.
+    /// The holder and the expiry of each lease.
     leases: BTreeMap<u64, (u64, u64)>,
     groups: BTreeMap<u64, BTreeSet<u64>>,
     names: BTreeMap<u64, u64>,
@@ -28,7 +29,7 @@ impl Model {
         self.leases.get(&lease).filter(|(_, expires)| now < *expires).map(|(holder, _)| *holder)
     }
 
-    /// What the transaction answers without a write; `None`: it commits.
+    /// Returns the transaction's result if it writes nothing, or `None` if it commits.
     pub(crate) fn answer(&self, write: Write, now: u64) -> Option<u64> {
         match write {
             Write::Mint { code } => self.codes.contains_key(&code).then_some(NONE),
@@ -48,8 +49,8 @@ impl Model {
         }
     }
 
-    /// Carries the transaction out and gives its answer; `Err`: it would not have committed, but answered this.
-    /// It was evaluated at the first time and applied at the second.
+    /// Applies the transaction and returns its result. `Err` holds the result that it should have returned without
+    /// committing. The transaction was evaluated at `now` and applied at `stamp`.
     pub(crate) fn commit(
         &mut self,
         id: u64,
@@ -120,7 +121,7 @@ impl Model {
         })
     }
 
-    /// The answer to a question at a time.
+    /// Returns the result of a read at the given time.
     pub(crate) fn question(&self, read: Read, now: u64) -> u64 {
         match read {
             Read::Code { code } => self.codes.get(&code).copied().unwrap_or(NONE),

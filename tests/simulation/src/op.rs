@@ -1,4 +1,4 @@
-//! What clients ask for, and what the store answers.
+//! The operations that clients request, and their outcomes.
 
 use std::time::Duration;
 
@@ -7,15 +7,15 @@ use raft_store_core::{Freshness, Revision};
 /// A transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Write {
-    /// Makes a single-use code.
+    /// Creates a single-use code.
     Mint {
         code: u64,
     },
-    /// Uses it.
+    /// Uses up a single-use code.
     Consume {
         code: u64,
     },
-    /// Rotates a family: `presented` must be the secret that is good now, or the family ends.
+    /// Rotates a family's secret. `presented` must be the currently valid secret, or the family is revoked.
     Rotate {
         family: u64,
         presented: u64,
@@ -29,11 +29,11 @@ pub(crate) enum Write {
     GiveBack {
         slot: u64,
     },
-    /// Written without a read.
+    /// Writes a register without reading it.
     Set {
         register: u64,
     },
-    /// Holds a lease for `ms` of cluster time, if nobody does.
+    /// Acquires a lease for `ms` of cluster time, if it is free.
     Acquire {
         lease: u64,
         ms: u64,
@@ -42,19 +42,19 @@ pub(crate) enum Write {
     Join {
         group: u64,
     },
-    /// Removes the member of the least number.
+    /// Removes the member with the lowest number.
     Leave {
         group: u64,
     },
-    /// Makes a user, if nobody has the name.
+    /// Creates a user, if the name is free.
     Create {
         name: u64,
     },
-    /// Removes whoever has the name.
+    /// Removes the user with this name.
     Remove {
         name: u64,
     },
-    /// Everything issued to the client until now is dead.
+    /// Revokes everything issued to the client so far.
     Revoke {
         client: u64,
     },
@@ -64,7 +64,7 @@ pub(crate) enum Write {
     },
 }
 
-/// A question.
+/// A read-only query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Read {
     Code {
@@ -82,11 +82,11 @@ pub(crate) enum Read {
     Lease {
         lease: u64,
     },
-    /// How many members.
+    /// The number of members of a group.
     Group {
         group: u64,
     },
-    /// Who has the name.
+    /// The user with this name.
     Name {
         name: u64,
     },
@@ -94,7 +94,7 @@ pub(crate) enum Read {
     Issue {
         client: u64,
     },
-    /// The client's marker: whether a token lives is decided by it.
+    /// The client's revocation marker, which decides whether a token is active.
     Introspect {
         client: u64,
         issued: u64,
@@ -105,17 +105,17 @@ pub(crate) enum Read {
     },
 }
 
-/// What a client does.
+/// An operation that a client performs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Op {
     Write(Write),
     Read(Read, Freshness),
 }
 
-/// An operation at a node.
+/// An operation sent to a node.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Call {
-    /// Counts up; a transaction's receipt stands under it.
+    /// A sequence number, which is also the key of a transaction's receipt.
     pub(crate) id: u64,
     pub(crate) client: usize,
     pub(crate) node: u64,
@@ -123,20 +123,20 @@ pub(crate) struct Call {
     pub(crate) within: Duration,
 }
 
-/// How it ended.
+/// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ended {
-    /// Committed at this revision; the answer; evaluated at this time.
+    /// Committed at `revision` with this result, after being evaluated at the time `now`.
     Committed { revision: Revision, answer: u64, now: u64 },
     /// Answered without a write from a view at this revision.
     Answered { revision: Revision, answer: u64, now: u64, age: Duration },
-    /// Certainly nothing happened.
+    /// The operation certainly had no effect.
     NotDone,
-    /// Nobody knows.
+    /// The operation may or may not have taken effect.
     Unknown,
 }
 
-/// Answers that stand for a refusal or an absence.
+/// The result that stands for a rejection or a missing record.
 pub(crate) const NONE: u64 = u64::MAX;
-/// A family that was ended by this very transaction.
+/// The result of the transaction that revoked a family.
 pub(crate) const ENDED: u64 = u64::MAX - 1;

@@ -1,7 +1,7 @@
-//! The clients' oracle. Every transaction has a revision, so their order is known: what was acknowledged must be there,
-//! at that revision, with the answer that a sequential program gives; every read must be what that program has at the
-//! revision it was made at, and at least as fresh as it was promised. What is unknown may be either, until somebody
-//! has seen it.
+//! The oracle for the clients' results. Every transaction has a revision, so their order is known. An acknowledged
+//! transaction must exist at its revision, with the result that the sequential model gives. Every read must match the
+//! model at the revision that it was served from, and be at least as fresh as promised. A transaction with an unknown
+//! outcome may have happened or not, until a client observes it.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,23 +11,24 @@ use raft_store_core::Freshness;
 use crate::model::Model;
 use crate::op::{Call, Ended, NONE, Op, Read, Write};
 
-/// How far the hosts' ideas of a step may differ: a tick.
+/// How far the hosts' clocks may differ within one step: a tick.
 const SKEW: Duration = Duration::from_millis(2);
-/// How far cluster time may run ahead of true time, ms: an offset is measured within half a round trip.
+/// How far cluster time may run ahead of true time, in milliseconds. A clock offset is measured to within half a round
+/// trip.
 const AHEAD_MS: u64 = 1_500;
 
-/// A rule that was broken, in words.
+/// The description of a violated invariant.
 pub(crate) type Broken = String;
 
-/// An operation that has begun.
+/// An operation that has started but not finished.
 #[derive(Clone, Copy, Debug)]
 struct Open {
     call: Call,
-    /// The highest revision that anybody had been told when it began.
+    /// The highest revision that any client had seen when the operation started.
     floor: u64,
 }
 
-/// A transaction, as far as it is known.
+/// The known status of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fate {
     Open,
@@ -37,7 +38,7 @@ enum Fate {
     Unknown,
 }
 
-/// An answer given from a state.
+/// A result that was returned from the state at some revision, without a write.
 struct Observed {
     revision: u64,
     op: Op,
@@ -46,20 +47,20 @@ struct Observed {
     id: u64,
 }
 
-/// Everything that clients were told.
+/// Records and checks all results that clients received.
 #[derive(Default)]
 pub(crate) struct Oracle {
     open: BTreeMap<u64, Open>,
     fates: BTreeMap<u64, (Write, Fate)>,
     observed: Vec<Observed>,
-    /// The highest revision anybody was told.
+    /// The highest revision that any client has seen.
     told: u64,
-    /// When which revision was the highest told.
+    /// The times at which the highest seen revision increased, with the new revision.
     history: Vec<(Duration, u64)>,
     pub(crate) counts: Counts,
 }
 
-/// What has come of the operations.
+/// The number of operations with each outcome.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Counts {
     pub(crate) committed: u64,
@@ -70,7 +71,7 @@ pub(crate) struct Counts {
 }
 
 impl Oracle {
-    /// An operation begins at its node.
+    /// Records that an operation has started at its node.
     pub(crate) fn begin(&mut self, call: Call) {
         self.open.insert(call.id, Open { call, floor: self.told });
         if let Op::Write(write) = call.op {
@@ -87,20 +88,20 @@ impl Oracle {
         }
     }
 
-    /// The highest revision that had been told by then.
+    /// Returns the highest revision that any client had seen by the given time.
     fn told_by(&self, at: Duration) -> u64 {
         let later = self.history.partition_point(|(when, _)| *when <= at);
         later.checked_sub(1).and_then(|last| self.history.get(last)).map_or(0, |(_, revision)| *revision)
     }
 
-    /// An operation has ended; `true_ms` is true time.
+    /// Records and checks the outcome of an operation. `true_ms` is the true time.
     pub(crate) fn end(&mut self, id: u64, ended: Ended, at: Duration, true_ms: u64) -> Result<(), Broken> {
         let Some(Open { call, floor }) = self.open.remove(&id) else { return Ok(()) };
         let fate = match ended {
             Ended::Committed { revision, answer, now } => {
                 self.counts.committed += 1;
                 if revision.0 <= floor {
-                    return Err(format!("{call:?} committed at {revision}, though {floor} was told before it began"));
+                    return Err(format!("{call:?} committed at {revision}, although a client had seen {floor} before it began"));
                 }
                 ahead(&call, now, true_ms)?;
                 self.tell(revision.0, at);
@@ -137,7 +138,7 @@ impl Oracle {
             Op::Read(_, Freshness::Local) => 0,
             Op::Read(_, Freshness::Issuing { grace }) => {
                 if age > grace {
-                    return Err(format!("{call:?} was answered at the age of {age:?}"));
+                    return Err(format!("{call:?} was answered from a view of age {age:?}"));
                 }
                 if age.is_zero() {
                     floor
@@ -147,31 +148,31 @@ impl Oracle {
                 }
             }
         };
-        // An age is a promise as well: what had been told so long ago shows.
+        // The reported age is also a promise: the result must include everything that clients had seen that long ago.
         let aged = now.checked_sub(age.saturating_add(SKEW)).filter(|_| !age.is_zero());
         let needed = needed.max(aged.map_or(0, |then| self.told_by(then)));
         if at < needed {
-            return Err(format!("stale: {call:?} was answered from {at}, age {age:?}; it must show {needed}"));
+            return Err(format!("stale: {call:?} was answered from revision {at} with age {age:?}, but must reflect revision {needed}"));
         }
         Ok(())
     }
 
-    /// What a receipt says of a transaction that is known already.
+    /// Checks a receipt that was read against the known status of its transaction.
     fn check_receipt(&self, call: &Call, at: u64, found: u64) -> Result<(), Broken> {
         let Op::Read(Read::Receipt { of }, _) = call.op else { return Ok(()) };
         match self.fates.get(&of).map(|(_, fate)| *fate) {
             Some(Fate::Committed { revision, .. }) if revision <= at && found != revision => {
-                Err(format!("lost: {of} was acknowledged at {revision}, at {at} there is {found}"))
+                Err(format!("lost: transaction {of} was acknowledged at {revision}, but its receipt at {at} is {found}"))
             }
             Some(Fate::NotDone | Fate::Answered) if found != NONE => {
-                Err(format!("phantom: {of} was told that nothing happened, and stands at {found}"))
+                Err(format!("phantom: transaction {of} was reported as not done, but is committed at {found}"))
             }
-            None if found != NONE => Err(format!("phantom: {of} was never asked for, and stands at {found}")),
+            None if found != NONE => Err(format!("phantom: transaction {of} was never requested, but is committed at {found}")),
             _ => Ok(()),
         }
     }
 
-    /// All is quiet: compares everything with the receipts that the cluster holds, in the order of their revisions.
+    /// Compares all results with the receipts in the cluster, in revision order. Called once the cluster is idle.
     pub(crate) fn close(
         &mut self,
         receipts: &[(u64, u64, u64, u64)],
@@ -184,7 +185,7 @@ impl Oracle {
             let Some((write, fate)) = self.fates.get(id) else { return Err(format!("phantom: {id}")) };
             match fate {
                 Fate::NotDone | Fate::Answered => {
-                    return Err(format!("phantom: {id} {write:?} ended as {fate:?}, and stands at {revision}"));
+                    return Err(format!("phantom: {id} {write:?} ended as {fate:?}, but is committed at {revision}"));
                 }
                 Fate::Committed { revision: told, answer: said, now: then } => {
                     if (told, said, then) != (revision, answer, now) {
@@ -230,7 +231,8 @@ impl Oracle {
         };
         for (revision, (id, write, answer, now)) in order {
             look(&model, *revision)?;
-            // Evaluated at one time, applied at a later: what had expired by then may have gone in between.
+            // A transaction is evaluated at one time and applied at a later one. Records that expired in between may be
+            // gone.
             let stamp = stamps.get(revision).copied().unwrap_or(u64::MAX);
             let wanted = model.commit(*id, *write, (*now, stamp), *revision);
             if wanted != Ok(*answer) {

@@ -1,4 +1,4 @@
-//! Operations against a store, as a protocol's handler would run them.
+//! Executes operations against a store, as a protocol handler would.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use crate::tables::{
     Slots, Users, row,
 };
 
-/// Runs one operation to its end.
+/// Executes one operation and returns its outcome.
 pub(crate) async fn perform(store: &Store, call: Call) -> Ended {
     let request = Request { id: String::new(), within: call.within };
     match call.op {
@@ -38,7 +38,7 @@ pub(crate) async fn perform(store: &Store, call: Call) -> Ended {
     }
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "the end of it")]
+#[expect(clippy::needless_pass_by_value, reason = "the result is not used afterwards")]
 fn ended(result: Result<(bool, u64, u64, Revision, Duration), StoreError>) -> Ended {
     match result {
         Ok((true, answer, now, revision, _)) => Ended::Committed { revision, answer, now },
@@ -154,7 +154,7 @@ pub(crate) fn question(view: &View<'_>, read: Read) -> Result<u64, Abort> {
     })
 }
 
-/// Reads every receipt: operation, revision, answer, time of evaluation.
+/// Reads every receipt: the operation's ID, revision, result and evaluation time.
 pub(crate) async fn receipts(store: &Store, within: Duration) -> Result<Vec<(u64, Revision, u64, u64)>, StoreError> {
     let request = Request { id: String::new(), within };
     let done = store.view(&request, Freshness::Linearizable, |view| {

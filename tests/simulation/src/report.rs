@@ -1,9 +1,10 @@
-//! The trace of a run, and what was activated in it.
+//! The trace of a run, and its coverage counters.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 
-/// FNV-1a over every line, so that two runs can be compared by a number; the lines themselves on demand.
+/// An FNV-1a hash over every trace line, so that two runs can be compared by one number. The lines themselves are
+/// printed on request.
 pub(crate) struct Trace {
     print: bool,
     hash: u64,
@@ -33,7 +34,7 @@ impl Display for Trace {
     }
 }
 
-/// How often each thing happened.
+/// Counters of how often each event occurred.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Coverage(pub(crate) BTreeMap<String, u64>);
 
@@ -46,7 +47,7 @@ impl Coverage {
         *self.0.entry(what.to_owned()).or_default() += times;
     }
 
-    /// As [`Display`] has written it.
+    /// Parses the format that [`Display`] writes.
     pub(crate) fn parse(text: &str) -> Self {
         let pairs = text.split_whitespace().filter_map(|pair| pair.split_once('='));
         Self(pairs.filter_map(|(what, times)| Some((what.to_owned(), times.parse().ok()?))).collect())

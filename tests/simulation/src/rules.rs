@@ -1,4 +1,4 @@
-//! Raft's safety rules (I13), over what all members show after every step.
+//! Checks Raft's safety properties (I13) against the state of all members after every step.
 
 use std::collections::BTreeMap;
 use std::task::{Context, Poll, Waker};
@@ -8,17 +8,17 @@ use raft_store::simulation::{Look, Position};
 
 use crate::oracle::Broken;
 
-/// An entry's place and checksum.
+/// An entry's position and checksum.
 type Entry = (Position, u32);
 
 #[derive(Default)]
 struct Member {
     look: Look,
-    /// Snapshots built and installed, conflicts and duplicates of its earlier lives.
+    /// Snapshots built and installed, conflicts and duplicates, counted before the member's last crash.
     earlier: (u64, u64, u64, u64),
-    /// Its log, as last read.
+    /// The member's log, as last read.
     log: BTreeMap<u64, Entry>,
-    /// Whether it has run since its last start.
+    /// Whether the member has crashed since it was last checked.
     fresh: bool,
 }
 
@@ -30,27 +30,27 @@ impl Member {
     }
 }
 
-/// What is known of the whole history.
+/// The checker, with everything that it has observed during the run.
 #[derive(Default)]
 pub(crate) struct Rules {
     members: BTreeMap<u64, Member>,
-    /// Leaderships and who had them: a term and the candidate's id, which order each other as terms do elsewhere. A
-    /// voter may go over to a higher id within a term.
+    /// The node that held each leadership. A leadership is a term and the candidate's ID; these pairs are ordered as
+    /// terms are in standard Raft. A voter may switch to a higher ID within a term.
     leaders: BTreeMap<(u64, u64), u64>,
-    /// Log matching: what stood where, and the entry before it.
+    /// For log matching: the checksum of the entry at each position, and the position of the entry before it.
     placed: BTreeMap<(u64, u64, u64), (u32, Option<Position>)>,
-    /// Committed once, committed for ever.
+    /// The committed entries, which must never change.
     committed: BTreeMap<u64, Entry>,
-    /// Applied index to digest, and who had it first.
+    /// The state digest at each applied index, and the first node that had it.
     digests: BTreeMap<u64, ([u8; 32], u64)>,
-    /// The highest vote that a node has answered.
+    /// The highest vote that each node has answered.
     answered: BTreeMap<u64, (u64, u64, bool)>,
     pub(crate) elections: u64,
     newest: Option<u64>,
     pub(crate) compared: u64,
 }
 
-/// Ends a future that waits for nothing.
+/// Returns the output of a future that never has to wait.
 fn now<T>(future: impl Future<Output = T>) -> T {
     match std::pin::pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,
@@ -59,12 +59,12 @@ fn now<T>(future: impl Future<Output = T>) -> T {
 }
 
 impl Rules {
-    /// Whoever was elected last.
+    /// Returns the most recently elected leader.
     pub(crate) const fn newest(&self) -> Option<u64> {
         self.newest
     }
 
-    /// A member has crashed: what it says next must agree with what it said.
+    /// Records that a member has crashed. Its state after the restart must be consistent with what it reported before.
     pub(crate) fn crashed(&mut self, id: u64) {
         if let Some(member) = self.members.get_mut(&id) {
             member.fresh = true;
@@ -74,12 +74,13 @@ impl Rules {
         }
     }
 
-    /// Of every member: snapshots built and installed, conflicts and duplicates applied.
+    /// Returns, for every member, the numbers of snapshots built and installed, and of conflicts and duplicates
+    /// applied.
     pub(crate) fn totals(&self) -> impl Iterator<Item = (u64, u64, u64, u64)> {
         self.members.values().map(Member::total)
     }
 
-    /// What a member shows now; says whether that is new.
+    /// Checks a member's current state, and returns it if it has changed.
     pub(crate) fn check(&mut self, id: u64, node: &Node) -> Result<Option<Look>, Broken> {
         // No simulated fault destroys flushed data, so no member has a reason to leave service.
         let fault = node.why_stopped();
@@ -87,7 +88,8 @@ impl Rules {
             return Err(format!("node {id} has left service: {fault}"));
         }
         let look = node.look();
-        // A leader refuses for good a member that announces too little, so this holds during an installation, too.
+        // A leader permanently rejects a member that announces too low a position, so this must also hold during a
+        // snapshot installation.
         let (announced, applied) = (node.announced_last(), look.applied);
         if announced < applied {
             return Err(format!("announcement: node {id} announces {announced:?} but has applied {applied:?}"));
@@ -110,7 +112,7 @@ impl Rules {
             let answered = self.answered.get(&id).copied().unwrap_or_default();
             let stored = now(node.stored_vote()).map_err(|error| format!("node {id}: vote: {error}"))?;
             if stored.unwrap_or_default() < answered {
-                return Err(format!("vote: node {id} had answered {answered:?}, its disk says {stored:?}"));
+                return Err(format!("vote: node {id} had answered {answered:?}, but its disk has {stored:?}"));
             }
         } else if look.vote < before.vote {
             return Err(format!("vote: node {id} went back from {:?} to {:?}", before.vote, look.vote));
@@ -136,7 +138,8 @@ impl Rules {
         Err(format!("order: node {id}: purged {purged}, snapshot {snapshot}, applied {applied}, last {last}"))
     }
 
-    /// Reads what may have changed of a log: all above what was committed.
+    /// Reads the part of a member's log that may have changed, which is everything above the committed index, and
+    /// checks log matching.
     fn read(&mut self, id: u64, node: &Node, look: &Look, settled: u64) -> Result<(), Broken> {
         let purged = look.purged.map_or(0, |at| at.index);
         let from = settled.max(purged);
@@ -193,7 +196,7 @@ impl Rules {
         }
         for at in [look.applied, look.committed].into_iter().flatten() {
             if self.committed.get(&at.index).is_some_and(|(known, _)| *known != at) {
-                return Err(format!("committed: node {id} is at {at:?}, not where all are"));
+                return Err(format!("committed: node {id} is at {at:?}, which differs from the committed entry at that index"));
             }
         }
         Ok(())

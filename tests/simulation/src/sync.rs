@@ -1,8 +1,8 @@
-//! A value that the one thread of a simulation shares, where the type system wants more.
+//! A shared mutable cell for the single-threaded simulation, for types that must be `Sync`.
 
 use std::sync::Mutex;
 
-/// Never contended.
+/// A value behind a mutex that is never contended.
 #[derive(Debug, Default)]
 pub(crate) struct Cell<T>(Mutex<T>);
 

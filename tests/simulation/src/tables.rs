@@ -1,11 +1,11 @@
-//! The tables of the workload. They have the same shapes as those of the identity domain.
+//! Tables of the simulated workload. They have the same shapes as those of the identity domain.
 
 use prost::Message;
 use raft_store_core::{
     Blind, Declared, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Timestamp, Unique,
 };
 
-/// A row of two numbers and an expiry.
+/// A row with two numbers, whose meaning depends on the table, and an expiry time.
 #[derive(Clone, PartialEq, Message)]
 pub(crate) struct Row {
     #[prost(uint64, tag = "1")]
@@ -38,18 +38,18 @@ macro_rules! plain {
 plain! {
     /// Single-use codes: each is read and deleted in one transaction.
     Codes = 201;
-    /// Families of secrets that are rotated like refresh tokens. `a`: the valid secret; `b`: 1 once the family has
-    /// ended.
+    /// Families of secrets that are rotated like refresh tokens. `a`: the valid secret; `b`: 1 once the family is
+    /// revoked.
     Families = 202;
     /// Counters. `a`: the count.
     Counters = 203;
-    /// Slots: a row is inserted to take one, and deleted to give it back. `a`: the operation that took it.
+    /// Slots: inserting a row acquires the slot and deleting it releases the slot. `a`: the operation that acquired it.
     Slots = 204;
     /// Registers, which are written without being read. `a`: the operation that wrote it.
     Registers = 205;
     /// OAuth clients. `a`: whether the client is active.
     Clients = 206;
-    /// Receipts, one for each committed transaction. `a`: its answer; `b`: the time at which it was evaluated.
+    /// Receipts, one for each committed transaction. `a`: its result; `b`: the time at which it was evaluated.
     Receipts = 207;
 }
 
@@ -70,9 +70,9 @@ impl Table for Leases {
     }
 }
 
-/// Members by group and number; a group holds [`QUOTA`] at most.
+/// Group members, keyed by group and member number. A group has at most [`QUOTA`] members.
 pub(crate) struct Members;
-/// How many members a group may have.
+/// The maximum number of members in a group.
 pub(crate) const QUOTA: usize = 3;
 impl Table for Members {
     type Key = (u64, u64);
@@ -83,7 +83,7 @@ impl Table for Members {
     const NAME: &'static str = "Members";
 }
 
-/// The members of a group.
+/// The set of a group's members.
 pub(crate) struct OfGroup;
 impl Set for OfGroup {
     type Of = Members;
@@ -106,7 +106,7 @@ impl Table for Users {
     const NAME: &'static str = "Users";
 }
 
-/// Finds a user by name.
+/// The unique index of users by name.
 pub(crate) struct ByName;
 impl Index for ByName {
     type Of = Users;
@@ -120,14 +120,14 @@ impl Index for ByName {
 }
 impl Unique for ByName {}
 
-/// Tokens that were issued to a client before this marker are revoked.
+/// A per-client revocation marker: tokens issued to the client before it are revoked.
 pub(crate) struct NotBefore;
 impl Marker for NotBefore {
     type Key = u64;
     const ID: MarkerId = MarkerId(201);
 }
 
-/// All tables of the workload.
+/// Returns the declarations of all workload tables.
 pub(crate) fn tables() -> Vec<Declared> {
     vec![
         Declared::of::<Codes>(),

@@ -1,4 +1,4 @@
-//! The simulated cluster: hosts, their lives, and the steps.
+//! The simulated cluster: starts and crashes its hosts, and advances the simulation tick by tick.
 
 use std::cell::RefCell;
 use std::net::Ipv4Addr;
@@ -30,24 +30,24 @@ use crate::sync::Cell;
 pub(crate) const HOSTS: usize = 7;
 /// If the cluster is not up after this many ticks, the run fails.
 const BOOT: u64 = 15_000;
-/// If the cluster has not healed after this many ticks, the run fails.
+/// If the cluster has not healed this many ticks after the last fault, the run fails.
 const HEAL: u64 = 40_000;
-/// Ticks between two comparisons of digests.
+/// The number of ticks between two digest comparisons.
 const DIGEST: u64 = 50;
-/// How long a flush takes when nothing is wrong, µs.
+/// The range of flush durations on a healthy disk, in µs.
 pub(crate) const FLUSH_US: (u64, u64) = (100, 3_000);
 
-/// One run of the simulation.
+/// The cluster of one simulation run.
 pub(crate) struct World {
     pub(crate) sim: Sim<'static>,
     pub(crate) shared: Shared,
     pub(crate) rng: SmallRng,
     pub(crate) rules: Rules,
-    /// How many members the cluster begins with.
+    /// The number of members that the cluster starts with.
     pub(crate) first: usize,
     pub(crate) focus: Focus,
     pub(crate) connections: Connections,
-    /// Which hosts are registered with turmoil.
+    /// Whether each host is registered with turmoil.
     registered: [bool; HOSTS],
 }
 
@@ -69,7 +69,7 @@ fn host(index: usize, seed: u64) -> Host {
     }
 }
 
-/// Runs a host's software from a start to the next crash.
+/// Runs a host's node from startup until the next crash.
 async fn live(shared: Shared, connections: Connections, at: usize, first: usize) -> turmoil::Result {
     let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?;
     let (parts, birth) = {
@@ -170,7 +170,7 @@ impl World {
         world
     }
 
-    /// Starts a host, for the first time or again.
+    /// Starts or restarts a host.
     pub(crate) fn start(&mut self, at: usize) {
         let name = self.shared.borrow().hosts[at].name.clone();
         let known = std::mem::replace(&mut self.registered[at], true);
@@ -199,10 +199,10 @@ impl World {
         self.shared.borrow_mut().coverage.add("batches-lost", lost as u64);
     }
 
-    /// Simulates one tick, then checks Raft's safety rules and, now and then, the replicas' digests.
+    /// Simulates one tick, then checks Raft's safety properties and, periodically, the replicas' digests.
     pub(crate) fn step(&mut self) -> Result<(), Broken> {
         self.shared.borrow_mut().tick += 1;
-        self.sim.step().map_err(|error| format!("a host ended: {error}"))?;
+        self.sim.step().map_err(|error| format!("a host exited: {error}"))?;
         let tick = self.shared.borrow().tick;
         for at in 0..HOSTS {
             let node = self.shared.borrow().hosts[at].node.clone();
@@ -218,7 +218,7 @@ impl World {
         broken.map_or(Ok(()), Err)
     }
 
-    /// The hosts whose members are open and belong to the cluster.
+    /// Returns the indices of the hosts whose node is open and has not been removed from the cluster.
     pub(crate) fn open(&self) -> Vec<usize> {
         let bench = self.shared.borrow();
         (0..HOSTS).filter(|at| bench.hosts[*at].jobs.is_some() && !bench.hosts[*at].retired).collect()
@@ -243,7 +243,7 @@ impl World {
         }
     }
 
-    /// Runs until every initial member is open and one of them leads.
+    /// Runs until every initial member is open and one of them is the leader.
     fn boot(&mut self) -> Result<(), Broken> {
         for _ in 0..BOOT {
             self.step()?;
@@ -259,7 +259,8 @@ impl World {
         self.shared.borrow().hosts[at].node.as_ref().is_some_and(|node| node.look().leads)
     }
 
-    /// A whole run.
+    /// Runs the whole simulation: boots the cluster, runs clients and injects faults for `ticks` ticks, then waits for
+    /// the cluster to heal.
     pub(crate) fn run(&mut self, ticks: u64) -> Result<(), Broken> {
         self.boot()?;
         let mut faults = Faults::default();
@@ -272,8 +273,8 @@ impl World {
         self.heal()
     }
 
-    /// Runs without faults until the cluster has healed: there is a leader, every member has done a fresh write and
-    /// read, and all states are equal.
+    /// Runs without faults until the cluster has healed: there is a leader, every member has completed a new write and
+    /// a new read, and all replicas have the same state.
     fn heal(&mut self) -> Result<(), Broken> {
         let began = self.shared.borrow().tick;
         self.shared.borrow_mut().line(&"healing");
@@ -304,7 +305,7 @@ impl World {
                     self.shared.borrow_mut().coverage.add("ticks-to-heal", tick - began);
                     let node = self.open().first().and_then(|at| self.shared.borrow().hosts[*at].node.clone());
                     let stamps =
-                        node.map(|node| node.stamps()).transpose().map_err(|error| format!("outcomes: {error}"))?;
+                        node.map(|node| node.stamps()).transpose().map_err(|error| format!("cannot read the transaction outcomes: {error}"))?;
                     return self.shared.borrow_mut().oracle.close(&found, &stamps.unwrap_or_default());
                 }
                 None if tick.is_multiple_of(500) => {
@@ -317,8 +318,9 @@ impl World {
         }
     }
 
-    /// Marks hosts as retired that were removed although the requester never got the answer. The newest leader's
-    /// membership decides, because a leader that was removed while it was cut off may believe for ever that it leads.
+    /// Marks hosts as retired that were removed although the requester never received the response. The newest leader's
+    /// membership decides, because a leader that was removed while it was partitioned may believe forever that it is
+    /// still the leader.
     fn retire(&self) {
         let leading = self.open().into_iter().filter(|at| self.leads(*at));
         let looks = leading.filter_map(|at| self.shared.borrow().hosts[at].node.clone()).map(|node| node.look());
@@ -353,7 +355,7 @@ impl World {
         Ok(digests.windows(2).all(|pair| pair[0] == pair[1]))
     }
 
-    /// Why the cluster has not healed: the state of every host that is up.
+    /// Describes the state of every running host, to explain why the cluster has not healed.
     fn stuck(&self) -> String {
         let bench = self.shared.borrow();
         let hosts = bench.hosts.iter().enumerate().filter(|(_, host)| host.up).map(|(at, host)| {
@@ -367,7 +369,7 @@ impl World {
         )
     }
 
-    /// Adds the counts of this run to the coverage.
+    /// Adds this run's counters to the coverage report.
     pub(crate) fn count(&self) {
         let mut bench = self.shared.borrow_mut();
         let counts = bench.oracle.counts;

@@ -1,10 +1,10 @@
-//! Seeds of the simulation, each in a process of its own.
+//! Runs the simulation with fixed seeds, each in its own process.
 
 #![allow(clippy::unwrap_used, missing_docs, reason = "tests")]
 
 use std::process::{Command, Output};
 
-/// Seeds that once found a bug, one a line: `seed ticks why`.
+/// Seeds that found a bug in the past, one per line: `seed ticks reason`.
 const FOUND: &str = include_str!("../seeds.txt");
 
 fn simulate(arguments: &[&str]) -> Output {
@@ -32,7 +32,7 @@ fn the_same_seed_gives_the_same_trace_byte_for_byte() {
     }
 }
 
-/// Together they have every kind of fault. `make chaos` runs five hundred.
+/// Together, these seeds cover every kind of fault. `make chaos` runs 500 seeds.
 #[test]
 fn fourteen_seeds_pass_and_activate_every_kind_of_fault() {
     let run = simulate(&["run", "--seeds", "1..=14", "--jobs", "2", "--ticks", "10000"]);

@@ -1,19 +1,19 @@
-//! Command blocks in a page: fences that begin with `sh test`, and comments that run a named one again.
+//! Command blocks in a page: code fences that start with `sh test`, and comments that rerun a named block.
 
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, ensure};
 
-/// A block to be run.
+/// A block of shell commands to run.
 #[derive(Clone, Debug, Default)]
 pub struct Block {
-    /// Its first line in the page.
+    /// The number of the block's first line in the page.
     pub line: usize,
-    /// Where: names of hosts, in turn.
+    /// The names of the hosts to run it on, in order.
     pub on: Vec<String>,
-    /// Keep what it prints under this name.
+    /// The name under which its output is saved.
     pub save: Option<String>,
-    /// What to type: something kept before.
+    /// The name of a saved output to use as standard input.
     pub stdin: Option<String>,
     /// The commands.
     pub text: String,
@@ -30,7 +30,8 @@ fn block(line: usize, words: &str) -> Block {
     Block { line, on: on.unwrap_or_default(), save: text("save"), stdin: text("stdin"), text: String::new() }
 }
 
-/// A part of a page, from a heading to the next one of its level; the lines around it are empty, so that numbers hold.
+/// Extracts a section, from its heading to the next heading of the same or a higher level. All other lines are left
+/// empty, so that line numbers are preserved.
 ///
 /// # Errors
 /// When the page has no such heading.
@@ -52,11 +53,11 @@ pub fn section(page: &str, heading: &str) -> Result<String> {
     Ok(out)
 }
 
-/// The blocks of a page, in order. A comment `<!-- test on=HOST`, closed by a line `-->`, is a block that readers don't
-/// see: it does what the page says has happened.
+/// Parses the command blocks of a page, in order. A comment that starts with `<!-- test on=HOST` and is closed by a
+/// line `-->` is a block that is hidden from readers: it brings about the situation that the page describes.
 ///
 /// # Errors
-/// When a comment names a block that there is not.
+/// When a comment refers to a block that does not exist.
 pub fn parse(page: &str) -> Result<Vec<Block>> {
     let mut named: BTreeMap<String, Block> = BTreeMap::new();
     let mut blocks = Vec::new();
@@ -86,10 +87,10 @@ pub fn parse(page: &str) -> Result<Vec<Block>> {
     Ok(blocks)
 }
 
-/// The first example in a language: what stands between its fences.
+/// Returns the contents of the first code block in the given language.
 ///
 /// # Errors
-/// When there is none.
+/// When there is no such block.
 pub fn example(page: &str, language: &str) -> Result<String> {
     let fence = format!("```{language}");
     let mut lines = page.lines().skip_while(|line| *line != fence);
@@ -97,7 +98,7 @@ pub fn example(page: &str, language: &str) -> Result<String> {
     Ok(lines.take_while(|line| *line != "```").flat_map(|line| [line, "\n"]).collect())
 }
 
-/// Targets of links to files of this repository, without their fragments.
+/// Returns the targets of links to files in this repository, without their fragments.
 #[must_use]
 pub fn links(page: &str) -> Vec<String> {
     page.split("](")

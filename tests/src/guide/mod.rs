@@ -1,4 +1,5 @@
-//! Pages whose command blocks are executed: found in the page, written as one script, run on a stage of hosts.
+//! Executable documentation: extracts the command blocks of a page, combines them into one script, and runs it on a
+//! sandbox of simulated hosts.
 
 pub mod block;
 pub mod script;
@@ -12,22 +13,22 @@ use anyhow::{Context as _, Result};
 pub use block::Block;
 pub use stage::Stage;
 
-/// The repository's folder.
+/// Returns the root directory of the repository.
 #[must_use]
 pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// A page of the repository.
+/// Reads a page, given its path in the repository.
 ///
 /// # Errors
-/// When it can't be read.
+/// When the page can't be read.
 pub fn page(path: &str) -> Result<String> {
     let path = repository().join(path);
     fs::read_to_string(&path).with_context(|| path.display().to_string())
 }
 
-/// The blocks that make a cluster of three voters, out of `docs/by-hand.md`.
+/// Returns the blocks of `docs/by-hand.md`, which set up a cluster of three voters.
 ///
 /// # Errors
 /// When the page can't be read.

@@ -1,4 +1,4 @@
-//! One bash script of a page's blocks.
+//! Renders the command blocks of a page as one bash script.
 
 use std::fmt::Write as _;
 use std::process::{Command, Stdio};
@@ -9,15 +9,15 @@ use super::block::Block;
 use super::stage::{Host, Stage};
 use crate::not_exercised;
 
-/// What stands for the programs of a host that a test can't use, and for its names.
+/// Shell code that stands in for host names and for the programs of a real host that a test can't use.
 const PRELUDE: &str = include_str!("prelude.sh");
-/// Programs are found only by what the demo's file sets.
+/// Removes the programs under test from `PATH`, so that they are found only through the demo's environment file.
 const DEMO: &str = "set -euo pipefail\nPATH=${PATH#*:}";
 
-/// Whether the tools that readers of the guides use are on this machine, and these.
+/// Returns whether the tools that the guides rely on, and those in `more`, are installed.
 ///
 /// # Errors
-/// When they are not and every test must be exercised.
+/// When a tool is missing and skipping tests is not allowed.
 pub fn tools_present(more: &[&str]) -> Result<bool> {
     for tool in ["bash", "curl", "jq"].iter().chain(more) {
         let found = Command::new(tool).arg("--version").stdout(Stdio::null()).stderr(Stdio::null()).status();
@@ -46,10 +46,10 @@ fn commands(block: &Block, text: &str) -> String {
     out
 }
 
-/// The blocks, each on its hosts.
+/// Renders a script that runs each block on its hosts.
 ///
 /// # Errors
-/// When a block names no host of the stage.
+/// When a block names no host, or a host that is not in the sandbox.
 pub fn on_hosts(stage: &Stage, blocks: &[Block]) -> Result<String> {
     let mut out = prelude(stage);
     for block in blocks {
@@ -65,7 +65,7 @@ pub fn on_hosts(stage: &Stage, blocks: &[Block]) -> Result<String> {
     Ok(out)
 }
 
-/// The blocks, in a shell that has read what the demo wrote for it.
+/// Renders a script that runs the blocks in a shell that uses the demo's environment file.
 ///
 /// # Errors
 /// When a block names a host.
@@ -80,7 +80,7 @@ pub fn against_demo(stage: &Stage, blocks: &[Block]) -> Result<String> {
     Ok(out)
 }
 
-/// `woad check-config` on a host's file.
+/// Renders a script that runs `woad check-config` on a host's configuration file.
 #[must_use]
 pub fn check_config(stage: &Stage, host: &Host) -> String {
     let file = host.folder.join("etc/woad/woad.toml");

@@ -1,4 +1,4 @@
-//! A folder that stands for the hosts of a guide.
+//! A directory that simulates the hosts of a guide.
 
 use std::fs::{self, File};
 use std::io::Write as _;
@@ -10,31 +10,31 @@ use tempfile::TempDir;
 
 use crate::{Authority, ports, program};
 
-/// The hosts of the guide.
+/// The names of the hosts in the guides.
 pub const HOSTS: [&str; 3] = ["iam1", "iam2", "iam3"];
-/// The year in which the certificates in `/root/expired` have ended.
+/// The year in which the certificates in `/root/expired` expired.
 const ENDED: i32 = 2020;
-/// Lines that a failed run shows of each file.
+/// The number of lines of each log file that a failed run prints.
 const TAIL: usize = 40;
 
-/// Three hosts in a folder.
+/// Three simulated hosts in a temporary directory.
 pub struct Stage {
     folder: TempDir,
-    /// The https port of every host.
+    /// The HTTPS port of every host.
     pub https: u16,
     /// The peer port of every host.
     pub peer: u16,
-    /// The port of a VO at every host.
+    /// The VOMS port of every host.
     voms: u16,
 }
 
-/// One of them.
+/// A simulated host.
 pub struct Host {
-    /// Its name.
+    /// The host name.
     pub name: String,
-    /// Its address.
+    /// The host's IP address.
     pub address: String,
-    /// What stands for `/` there.
+    /// The directory that stands in for the host's `/`.
     pub folder: PathBuf,
     share: PathBuf,
     https: u16,
@@ -43,10 +43,10 @@ pub struct Host {
 }
 
 impl Stage {
-    /// Hosts with a server certificate each, and in `/root` one that has ended and one to renew it with.
+    /// Creates the hosts. Each has a server certificate and, in `/root`, an expired certificate and a renewed one.
     ///
     /// # Errors
-    /// When they can't be made.
+    /// When the files can't be created.
     pub fn new() -> Result<Self> {
         let folder = TempDir::with_prefix("woad-guide-")?;
         let authority = Authority::new()?;
@@ -67,21 +67,21 @@ impl Stage {
         Ok(stage)
     }
 
-    /// The folder itself.
+    /// Returns the sandbox directory.
     #[must_use]
     pub fn path(&self) -> &Path {
         self.folder.path()
     }
 
-    /// What stands for `/srv`, a share that every host has mounted.
+    /// Returns the directory that stands in for `/srv`, a share that every host has mounted.
     fn share(&self) -> PathBuf {
         self.path().join("srv")
     }
 
-    /// A host by its name.
+    /// Returns the host with the given name.
     ///
     /// # Errors
-    /// When there is none.
+    /// When there is no such host.
     pub fn host(&self, name: &str) -> Result<Host> {
         let number =
             HOSTS.iter().position(|host| *host == name).with_context(|| format!("no host is called {name}"))?;
@@ -96,10 +96,10 @@ impl Stage {
         })
     }
 
-    /// Runs a script with the programs under test on its path; shows what it and the nodes said when it fails.
+    /// Runs a script with the programs under test on its `PATH`. If it fails, prints its output and the nodes' logs.
     ///
     /// # Errors
-    /// When it fails.
+    /// When the script fails.
     #[expect(clippy::print_stderr, reason = "a failed test shows what happened")]
     pub fn run(&self, script: &str) -> Result<()> {
         let (path, log) = (self.path().join("script"), self.path().join("script.log"));
@@ -130,7 +130,7 @@ impl Stage {
 }
 
 impl Host {
-    /// A guide's text with this host's places in it.
+    /// Replaces the paths, addresses and ports in a guide's text with those of this host.
     #[must_use]
     pub fn place(&self, text: &str) -> String {
         let folder = self.folder.display();

@@ -1,6 +1,7 @@
-//! Hosts with a disk, a name, an address and a running systemd each, on which packages are installed as on any machine.
+//! Simulated hosts, each with its own disk, host name, IP address and running systemd, on which packages are installed
+//! as on a real machine.
 //!
-//! The test runs itself again in namespaces of its own, so that all of it ends with the test.
+//! The test re-executes itself in new namespaces, so that everything is cleaned up when it exits.
 
 use std::ffi::OsString;
 use std::fs;
@@ -16,27 +17,27 @@ use crate::tools::{line, missing};
 use crate::{Admin, Authority, Endpoint, eventually, not_exercised};
 
 const BOOT: &str = include_str!("boot.sh");
-/// The folder of a test that runs inside.
+/// The environment variable that passes the working directory to the re-executed test.
 const FOLDER: &str = "WOAD_HOSTS_FOLDER";
-/// What hosts are made of.
+/// The programs needed to create hosts.
 const TOOLS: [&str; 8] = ["setpriv", "unshare", "nsenter", "ip", "mount", "chroot", "systemctl", "apt-get"];
-/// The name of the service.
+/// The public host name of the service.
 pub const SERVICE: &str = "iam.example.org";
 
-/// The network of the hosts, in which the test runs, too.
+/// The network of hosts. The test runs in it too.
 pub struct Hosts {
     folder: PathBuf,
     authority: Authority,
     running: Vec<Host>,
 }
 
-/// A host.
+/// A simulated host that runs systemd.
 pub struct Host {
-    /// Its name without the domain.
+    /// The host name without the domain.
     pub name: String,
-    /// Its address.
+    /// The host's IP address.
     pub address: Ipv4Addr,
-    /// The process that the kernel outside sees as its init.
+    /// The process ID of the host's init, as seen from outside the host.
     init: u32,
     child: Child,
 }
@@ -50,10 +51,11 @@ fn lacking() -> Option<String> {
 }
 
 impl Hosts {
-    /// Inside, the network. Outside, `None`, once the test of that name has run inside.
+    /// Returns the network when called inside the namespaces. Otherwise, re-executes the named test inside new
+    /// namespaces and returns `None` once it has finished.
     ///
     /// # Errors
-    /// When it failed there.
+    /// When the re-executed test fails.
     pub fn enter(test: &str) -> Result<Option<Self>> {
         if let Some(folder) = std::env::var_os(FOLDER) {
             return Self::inside(PathBuf::from(folder)).map(Some);
@@ -95,35 +97,35 @@ impl Hosts {
         Ok(Self { folder, authority: Authority::new()?, running: Vec::new() })
     }
 
-    /// The folder that every host has at `/srv`.
+    /// Returns the directory that every host mounts at `/srv`.
     #[must_use]
     pub fn share(&self) -> PathBuf {
         self.folder.join("share")
     }
 
-    /// The authority of all server certificates.
+    /// Returns the certificate (PEM) of the CA that issues all server certificates.
     #[must_use]
     pub fn authority(&self) -> &str {
         self.authority.pem()
     }
 
-    /// The control group of a host. Two systemds in one would end each other's services.
+    /// Returns the control group of a host. Two systemd instances in one group would stop each other's services.
     fn group(&self, name: &str) -> PathBuf {
         self.folder.join(format!("groups/woad-test-{}-{name}", self.folder.file_name().unwrap_or_default().display()))
     }
 
-    /// Starts the next host: iam1, iam2 and so on, with a certificate in `/root`.
+    /// Boots the next host (iam1, iam2 and so on), with a certificate in `/root`.
     ///
     /// # Errors
-    /// When it does not come up.
+    /// When the host does not come up.
     pub async fn boot(&mut self) -> Result<&Host> {
         let number = self.running.len() + 1;
         let (name, address) = (format!("iam{number}"), Ipv4Addr::new(10, 77, 1, u8::try_from(number)?));
         line(&format!("ip netns add {name}"))?;
         line(&format!("ip link add port{number} type veth peer name eth0 netns {name}"))?;
         line(&format!("ip link set port{number} master bridge up"))?;
-        // An address that somebody has chosen is kept by udev, where it is installed. Another one it replaces by one that it
-        // makes of the host's machine id.
+        // If udev is installed, it keeps an explicitly set MAC address, but replaces any other with one derived from
+        // the host's machine ID.
         line(&format!("ip -n {name} link set eth0 address 02:00:00:00:00:{number:02x}"))?;
         line(&format!("ip -n {name} addr add {address}/24 dev eth0"))?;
         line(&format!("ip -n {name} link set eth0 up"))?;
@@ -171,15 +173,15 @@ impl Hosts {
         fs::read_to_string(self.folder.join(format!("{name}.log"))).unwrap_or_default()
     }
 
-    /// A host by its number, from 1.
+    /// Returns a host by its number, starting at 1.
     ///
     /// # Errors
-    /// When it was not started.
+    /// When the host was not started.
     pub fn host(&self, number: usize) -> Result<&Host> {
         self.running.get(number - 1).context("no such host")
     }
 
-    /// What people and programs ask, at this host alone.
+    /// Returns a client for the public service that connects only to this host.
     ///
     /// # Errors
     /// When the certificate is unusable.
@@ -192,7 +194,7 @@ impl Hosts {
 impl Drop for Hosts {
     fn drop(&mut self) {
         for host in &mut self.running {
-            // The kernel ends all processes of the host with it.
+            // The kernel then kills all other processes of the host.
             let _ = host.child.kill();
             let _ = host.child.wait();
         }
@@ -200,7 +202,7 @@ impl Drop for Hosts {
 }
 
 impl Host {
-    /// A command within the host, by its shell.
+    /// Builds a command that runs a shell script inside the host.
     fn command(&self, script: &str) -> Command {
         let mut command = Command::new("nsenter");
         command.args(["--target", &self.init.to_string(), "--all", "--root", "--wd", "/usr/bin/env", "-i"]);
@@ -209,18 +211,18 @@ impl Host {
         command
     }
 
-    /// Runs a script as root there, whatever comes of it.
+    /// Runs a script as root on the host and returns its output, regardless of the exit status.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn output(&self, script: &str) -> Result<Output> {
         Ok(self.command(script).output()?)
     }
 
-    /// Runs a script as root there, and returns what it printed.
+    /// Runs a script as root on the host and returns its standard output.
     ///
     /// # Errors
-    /// When it fails.
+    /// When the script fails.
     pub fn run(&self, script: &str) -> Result<String> {
         let output = self.output(script)?;
         let [said, complained] =
@@ -229,27 +231,27 @@ impl Host {
         Ok(said)
     }
 
-    /// Starts a script there and does not wait for it.
+    /// Starts a script on the host without waiting for it.
     ///
     /// # Errors
-    /// When it can't be started.
+    /// When the process can't be started.
     pub fn start(&self, script: &str) -> Result<Child> {
         Ok(self.command(script).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?)
     }
 
-    /// The process id of its init, as the test sees it.
+    /// Returns the process ID of the host's init, as seen by the test.
     #[must_use]
     pub const fn init(&self) -> u32 {
         self.init
     }
 
-    /// A file of this host, as the test sees it.
+    /// Returns the path under which the test can access a file of this host.
     #[must_use]
     pub fn path(&self, path: &str) -> PathBuf {
         Path::new("/proc").join(self.init.to_string()).join("root").join(path.trim_start_matches('/'))
     }
 
-    /// The operations socket of its node.
+    /// Returns a client for the operations socket of the host's node.
     #[must_use]
     pub fn admin(&self) -> Admin {
         Admin::new(self.path("/var/lib/woad/woad.sock"))

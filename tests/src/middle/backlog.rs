@@ -1,4 +1,4 @@
-//! Responses on a connection that pile up, and drain when the test says so.
+//! Backlogs of responses, which build up on a connection until the test lets them drain.
 
 use std::time::Duration;
 
@@ -8,13 +8,13 @@ use tokio::time::{Instant, sleep};
 
 use super::Due;
 
-/// Time between two checks whether a backlog may drain.
+/// The interval between checks of whether a backlog may drain.
 const POLL: Duration = Duration::from_millis(10);
 
 /// The faults applied to the connections of one caller.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CallerFaults {
-    /// A connection gets a backlog from the first request that contains these bytes. Empty: none does.
+    /// A connection's backlog starts with the first request that contains these bytes. If empty, no backlog starts.
     pub(super) backlog_marker: Vec<u8>,
     /// The time between two frames of a backlog; `None` while it is held.
     pub(super) drain_gap: Option<Duration>,
@@ -28,7 +28,7 @@ impl CallerFaults {
     }
 }
 
-/// Forwards the frames of a backlog in their order, once `gap` returns the time between two of them.
+/// Forwards the frames of a backlog in order, as soon as `gap` returns the delay between two frames.
 pub(super) async fn drain(
     mut frames: mpsc::Receiver<Vec<u8>>,
     to: mpsc::Sender<Due>,

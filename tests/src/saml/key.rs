@@ -1,4 +1,4 @@
-//! Keys, and what `xmlsec1` does with them.
+//! SAML keys, and signing and encryption with `xmlsec1`.
 
 use std::fs;
 
@@ -8,16 +8,16 @@ use tempfile::TempDir;
 
 use crate::tools;
 
-/// The elements whose attribute `ID` a signature may refer to.
+/// The elements whose `ID` attribute a signature may refer to.
 const WITH_ID: [&str; 5] = ["Assertion", "Response", "LogoutRequest", "EntitiesDescriptor", "EntityDescriptor"];
 
-/// Whether `xmlsec1` is there.
+/// Returns whether `xmlsec1` is installed.
 #[must_use]
 pub fn is_installed() -> bool {
     tools::missing(&["xmlsec1"]).is_empty()
 }
 
-/// Runs it among these files; the document that it writes, without its declaration.
+/// Runs `xmlsec1` on these files, and returns the output document without its XML declaration.
 fn xmlsec1(files: &[(&str, &str)], words: &str) -> Result<String> {
     let folder = TempDir::with_prefix("woad-xmlsec-")?;
     files.iter().try_for_each(|(name, content)| fs::write(folder.path().join(name), content))?;
@@ -25,7 +25,7 @@ fn xmlsec1(files: &[(&str, &str)], words: &str) -> Result<String> {
     Ok(written.split_once("?>").map_or(written.as_str(), |(_, rest)| rest).trim().to_owned())
 }
 
-/// A signature of the element with this id, yet to be [made](SamlKey::sign), as Shibboleth writes them.
+/// Returns a Shibboleth-style signature template for the element with this ID, to be filled in by [`SamlKey::sign`].
 #[must_use]
 pub fn signature(id: &str) -> String {
     format!(
@@ -44,8 +44,8 @@ pub fn signature(id: &str) -> String {
     )
 }
 
-/// An element as `EncryptedData` for the key of a certificate in PEM. The cipher is named as in `aes128-gcm`, and the transport of
-/// its key as in `rsa-oaep-mgf1p`.
+/// Encrypts an element as `EncryptedData` for the key of a PEM certificate. The cipher has a name like `aes128-gcm`,
+/// and the key transport a name like `rsa-oaep-mgf1p`.
 ///
 /// # Errors
 /// When `xmlsec1` fails.
@@ -71,12 +71,12 @@ pub fn encrypted(element: &str, certificate: &str, (cipher, transport): (&str, &
 pub struct SamlKey {
     /// The private key.
     pub key: String,
-    /// Signed by that key.
+    /// The self-signed certificate.
     pub certificate: String,
 }
 
 impl SamlKey {
-    /// A new RSA key.
+    /// Generates an RSA key.
     ///
     /// # Errors
     /// When the crypto provider fails.
@@ -84,7 +84,7 @@ impl SamlKey {
         Self::of(&PKCS_RSA_SHA256, 2100)
     }
 
-    /// One of any kind, whose certificate ends when a year begins.
+    /// Generates a key for any algorithm, with a certificate that expires on 1 January of the given year.
     ///
     /// # Errors
     /// When the crypto provider fails.
@@ -94,13 +94,13 @@ impl SamlKey {
         Ok(Self { certificate: parameters.self_signed(&key)?.pem(), key: key.serialize_pem() })
     }
 
-    /// Both in one text.
+    /// Returns the key and the certificate as one PEM text.
     #[must_use]
     pub fn pair(&self) -> String {
         format!("{}{}", self.key, self.certificate)
     }
 
-    /// Makes the first [`signature`] in a document.
+    /// Signs a document by filling in its first [`signature`].
     ///
     /// # Errors
     /// When `xmlsec1` fails.

@@ -1,4 +1,4 @@
-//! Metadata of made-up institutes.
+//! Metadata of fictitious SAML identity providers.
 
 use anyhow::Result;
 
@@ -6,16 +6,17 @@ use super::{SamlKey, instant, signature};
 
 const TOWNS: [&str; 10] = ["Aal", "Bor", "Cas", "Dun", "Elm", "Fal", "Gro", "Hel", "Ist", "Jör"];
 const ENDINGS: [&str; 10] = ["berg", "by", "ford", "grad", "holm", "mont", "pol", "stad", "ton", "ville"];
-/// Bytes of a logo: with it an entity is as large as one of eduGAIN's on average.
+/// The logo size, chosen to make an entity as large as the average one in eduGAIN.
 const LOGO: usize = 6500;
 
-/// The entity id of the institute with this number. Its domain is `u` and the number, below `example`.
+/// Returns the entity ID of the identity provider with this number. Its domain is `u{number}.example`.
 #[must_use]
 pub fn entity_id(number: usize) -> String {
     format!("https://idp.u{number}.example/idp")
 }
 
-/// Its `EntityDescriptor`, with these keys and categories. Institute 0 is the University of Aalberg 0, and 9 that of Jörberg 0.
+/// Builds the `EntityDescriptor` of an identity provider with these keys and entity categories. Number 0 is the
+/// University of Aalberg 0, and number 9 is the University of Jörberg 0.
 #[must_use]
 pub fn entity(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
     let part = |parts: &[&'static str], place: usize| parts.get(place % 10).copied().unwrap_or_default();
@@ -50,7 +51,7 @@ pub fn entity(number: usize, keys: &[&SamlKey], categories: &[&str]) -> String {
     )
 }
 
-/// A federation's signed metadata, which end in so many seconds.
+/// Builds a federation's signed metadata, which expires in `ends_in` seconds.
 ///
 /// # Errors
 /// When `xmlsec1` fails.

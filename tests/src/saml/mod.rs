@@ -1,4 +1,5 @@
-//! SAML as others write it: made-up institutes and federations, signed and encrypted by `xmlsec1`.
+//! SAML documents as other software produces them: fictitious identity providers and federations, signed and encrypted
+//! by `xmlsec1`.
 
 mod key;
 mod metadata;
@@ -13,13 +14,13 @@ pub use key::{SamlKey, encrypted, is_installed, signature};
 pub use metadata::{entity, entity_id, federation};
 pub use response::Saying;
 
-/// Seconds since 1970.
+/// Returns the current Unix time in seconds.
 #[must_use]
 pub fn now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
 }
 
-/// The time so many seconds from now, as SAML writes it.
+/// Formats the time `from_now` seconds from now as a SAML timestamp.
 #[must_use]
 pub fn instant(from_now: i64) -> String {
     (OffsetDateTime::now_utc() + time::Duration::seconds(from_now)).format(&Rfc3339).unwrap_or_default()

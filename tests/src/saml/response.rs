@@ -1,4 +1,4 @@
-//! Responses and assertions, yet to be signed.
+//! Unsigned SAML responses and assertions.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -6,35 +6,35 @@ use super::{entity_id, instant, signature};
 
 static ASSERTIONS: AtomicUsize = AtomicUsize::new(0);
 
-/// What an institute says.
+/// A builder for the response and assertion of a SAML identity provider.
 #[derive(Clone, Debug)]
 pub struct Saying {
-    /// The assertion's id.
+    /// The assertion ID.
     pub id: String,
-    /// The institute's entity id.
+    /// The entity ID of the identity provider.
     pub issuer: String,
-    /// The service provider's.
+    /// The entity ID of the service provider.
     pub audience: String,
-    /// Where it is posted.
+    /// The URL that the response is posted to.
     pub recipient: String,
-    /// The id of the request.
+    /// The ID of the authentication request.
     pub request: String,
-    /// The last word of the name's format, and the name.
+    /// The last segment of the `NameID` format, and the `NameID` value.
     pub name: (&'static str, String),
-    /// The session at the institute.
+    /// The index of the session at the identity provider.
     pub session: &'static str,
-    /// How the person signed in.
+    /// The authentication context class, which says how the user signed in.
     pub context: &'static str,
-    /// Seconds by which the institute's clock is ahead.
+    /// The number of seconds by which the identity provider's clock is ahead.
     pub ahead: i64,
-    /// Seconds since the person signed in there.
+    /// The number of seconds since the user signed in at the identity provider.
     pub signed_in_since: i64,
-    /// Names and values; a value is XML.
+    /// Attribute names and values. The values are XML.
     pub attributes: Vec<(String, String)>,
 }
 
 impl Saying {
-    /// The institute with this number answers a request, without any attribute.
+    /// Creates a response without attributes from the identity provider with this number.
     #[must_use]
     pub fn new(institute: usize, audience: &str, recipient: &str, request: &str) -> Self {
         Self {
@@ -52,14 +52,14 @@ impl Saying {
         }
     }
 
-    /// The same with these attributes as well.
+    /// Adds attributes.
     #[must_use]
     pub fn with(mut self, attributes: &[(&str, &str)]) -> Self {
         self.attributes.extend(attributes.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
         self
     }
 
-    /// The assertion, with a place for its signature or without.
+    /// Renders the assertion, with a signature template if `is_signed` is set.
     #[must_use]
     pub fn assertion(&self, is_signed: bool) -> String {
         let Self { id, issuer, audience, recipient, request, name: (format, name), session, context, ahead, .. } = self;
@@ -84,7 +84,7 @@ impl Saying {
         )
     }
 
-    /// A response with this in it, and with a place for its signature or without.
+    /// Renders a response around `content`, with a signature template if `is_signed` is set.
     #[must_use]
     pub fn response(&self, content: &str, is_signed: bool) -> String {
         let Self { issuer, recipient, request, .. } = self;

@@ -1,4 +1,4 @@
-//! `woadctl config export`, `plan`, `apply` and `drift`.
+//! Tests of `woadctl config export`, `plan`, `apply` and `drift`.
 
 use std::fmt::Write as _;
 
@@ -12,7 +12,7 @@ const SECRET: &str = "a secret of the to-do list, long enough";
 const NOTHING: &str = "nothing to change\n";
 
 impl World {
-    /// Runs a command on a file with this text, beside the files that the example names.
+    /// Runs a `woadctl config` command on a file with this text, written next to the files that the example refers to.
     fn config(&self, words: &str, text: &str) -> Result<String> {
         self.woadctl(&format!("config {words} --file {}", self.file("realm.yaml", text)?.display()))
     }
@@ -24,7 +24,7 @@ impl World {
         Ok(())
     }
 
-    /// The steps of `plan` or `drift`, whatever their exit code.
+    /// Returns the JSON output of `plan` or `drift`, regardless of the exit code.
     fn steps(&self, command: &str, text: &str) -> Result<Value> {
         let (socket, file) = (self.cluster.nodes[self.place].data().join("woad.sock"), self.file("realm.yaml", text)?);
         let mut woadctl = std::process::Command::new(program("woadctl")?);
@@ -43,7 +43,7 @@ impl World {
     }
 }
 
-/// A realm to which the example was applied, and the example.
+/// Creates a realm and applies the example configuration. Returns the fixture and the example's text.
 async fn applied() -> Result<(World, String)> {
     let world = World::new(1).await?;
     world.woadctl("client delete main todo --yes")?;
@@ -143,20 +143,20 @@ async fn a_change_by_hand_is_shown_with_its_author_and_not_overwritten() -> Resu
     world.refuses("drift main", &text, "1 to see to")?;
     world.refuses("apply main", &renamed, "--overwrite")?;
     world.refuses(&format!("apply main --overwrite --plan {id}"), &renamed, "since that plan was made")?;
-    // Once the files have the change, it stands in nobody's way.
+    // Once the files include the manual change, it no longer blocks an apply.
     let taken_over =
         renamed.replace("    allow_introspection", "    client_uri: https://todo.example/\n    allow_introspection");
     let id = world.steps("plan", &taken_over)?["id"].as_str().context("no id")?.to_owned();
     world.config(&format!("apply main --plan {id}"), &taken_over)?;
 
-    // A secret that was replaced by hand may have leaked.
+    // A secret that was rotated manually may have leaked, so an apply must not silently restore it.
     world.call("POST", "/clients/todo/rotate-secret", &Value::Null).await?.expect(200)?;
     world.refuses("apply main", &taken_over, "--overwrite")?;
     ensure!(!world.takes(SECRET).await?);
     world.config("apply main --overwrite", &taken_over)?;
     ensure!(world.takes(SECRET).await?);
 
-    // So it is between an export and the first apply.
+    // Manual changes between an export and the first apply are protected too.
     world.woadctl("group create main atlas")?;
     let exported = world.woadctl("config export main")?;
     world.call("PATCH", "/groups/name:atlas", &json!({ "description": "by hand" })).await?.expect(200)?;
@@ -239,7 +239,7 @@ scope_policies: [{rule: PERMIT}, {rule: DENY, group: cms, scopes: [email]}, {rul
 rules_of_use: {url: "https://example.org/aup"}
 "#;
 
-/// A realm in which `carl` is a member of `cms`.
+/// Creates a realm in which `carl` is a member of `cms`.
 async fn with_member() -> Result<World> {
     let world = World::new(1).await?;
     world.call("POST", "/users", &json!({ "user_name": "carl" })).await?.expect(201)?;
@@ -271,7 +271,7 @@ async fn a_change_that_cannot_finish_writes_nothing_and_a_file_can_rename_a_grou
     }
     ensure!(world.woadctl("config export main")? == before);
 
-    // The role changes in the same file as the name of its group.
+    // The same file changes the role and renames its group.
     let renamed = renamed.replace("{groups: [lhc/exp]", "{groups: [lhc/exp, lhc]");
     let done = world.config("apply main", &renamed)?;
     ensure!(
@@ -329,7 +329,7 @@ async fn a_file_that_renames_the_parent_group_of_a_source_must_say_so_there() ->
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_that_is_larger_than_other_requests_is_checked_as_a_whole() -> Result<()> {
     let world = World::new(1).await?;
-    // Each client has about 20 kB.
+    // Each client is about 20 kB.
     let uris = json!((0..20).map(|number| format!("https://a.example/{number:0>1000}")).collect::<Vec<_>>());
     let before = world.woadctl("config export main")?;
     for (clients, why) in [(60, "nobody"), (420, "more than 8 MiB")] {

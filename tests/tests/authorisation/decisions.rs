@@ -1,4 +1,4 @@
-//! Applications ask who may do what.
+//! Tests of the access decisions that applications request through AuthZEN.
 
 use anyhow::{Result, ensure};
 use http::Method;
@@ -9,7 +9,8 @@ use woad_tests::{
 
 use crate::world::{PATIENCE, World};
 
-/// With the roles and policies of the to-do list, and the application's token.
+/// Creates a realm with the roles and policies of the to-do list. Returns the fixture and the application's access
+/// token.
 async fn todo_list(nodes: usize) -> Result<(World, String)> {
     let world = World::new(nodes).await?;
     for role in ["editor", "admin --includes editor", "reviewer --includes editor"] {
@@ -37,13 +38,14 @@ fn question(person: &Person, action: &str, resource: &Value) -> Value {
     json!({ "subject": { "type": "user", "id": person.id }, "action": { "name": action }, "resource": resource })
 }
 
-/// The interoperability scenario of the AuthZEN working group (github.com/openid/authzen), with our own people.
+/// The interoperability scenario of the AuthZEN working group (github.com/openid/authzen), with our own users.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_to_do_scenario_gives_its_expected_answers() -> Result<()> {
     let (world, token) = todo_list(1).await?;
     let post = async |path: &str, body: &Value| ask(&world, 0, (&token, path), body).await?.expect(200)?.json();
     let mut people = Vec::new();
-    // Whether they create, update another's, update their own, delete another's and delete their own.
+    // The expected decisions are for: create, update another user's item, update their own, delete another user's item,
+    // delete their own.
     for (name, roles, expected) in [
         ("ada", &["admin", "reviewer"][..], [true; 5]),
         ("mira", &["editor"], [true, false, true, false, true]),
@@ -103,7 +105,7 @@ async fn the_to_do_scenario_gives_its_expected_answers() -> Result<()> {
     world.cluster.finish().await
 }
 
-/// The sample application asks the third node.
+/// Checks three routes of the sample application, which requests its decisions from the third node.
 async fn three_routes_are_protected(world: &World, mira: &Person) -> Result<()> {
     let Some(python) = python() else { return not_exercised("no Python") };
     let (address, third) = (free_address()?, &world.cluster.nodes[2]);

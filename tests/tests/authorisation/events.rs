@@ -1,4 +1,4 @@
-//! Other systems hear of changes, whoever leads.
+//! Tests that other systems are notified of changes, whichever node is the leader.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -13,7 +13,7 @@ use woad_tests::{Foreign, Hook, Node, Scim, eventually, free_address, not_exerci
 
 use crate::world::{PATIENCE, World};
 
-/// Sets up a webhook for the events about people; its key.
+/// Creates a webhook subscription for user events and returns its signing key.
 fn webhook(world: &World, at: SocketAddr) -> Result<String> {
     let told = world.woadctl(&format!("receiver set main crm --to https://{at}/hook --event user."))?;
     let key = told.lines().last().context("no key")?.to_owned();
@@ -34,7 +34,7 @@ async fn create(world: &World, place: usize, name: &str) -> Result<woad_tests::A
     world.cluster.nodes[place].admin.post("/v1/realms/main/users", &body).await
 }
 
-/// The events that the example receiver takes of these requests, each once.
+/// Returns the events that the example receiver accepts from the recorded requests, without duplicates.
 async fn verified(world: &World, hook: &Hook, key: &str) -> Result<Vec<Value>> {
     let (python, file) =
         (python().context("no Python")?, world.file("requests.json", &json!(hook.requests()).to_string())?);
@@ -43,7 +43,7 @@ async fn verified(world: &World, hook: &Hook, key: &str) -> Result<Vec<Value>> {
     )?)
 }
 
-/// User names, and whether they are active.
+/// Returns the name and the active flag of each user at the SCIM target.
 async fn people_of((client, at): &(reqwest::Client, SocketAddr)) -> Option<BTreeSet<String>> {
     let request = client.get(format!("https://{at}/v2/Users?count=1000")).bearer_auth("t0ken-of-the-service");
     let all: Value = serde_json::from_slice(&request.send().await.ok()?.bytes().await.ok()?).ok()?;
@@ -114,7 +114,7 @@ async fn receivers_that_were_down_get_everything_in_order_though_the_leader_is_k
     );
     ensure!(events.is_sorted_by_key(|one| one["data"]["position"].as_u64()), "{events:?}");
 
-    // Whoever reads by position sees the same list at each node, without gaps.
+    // Reading by position returns the same list on every node, without gaps.
     world.cluster.nodes[leader].start(None)?;
     world.cluster.nodes[leader].ready().await?;
     let mut lists = BTreeSet::new();
@@ -143,7 +143,7 @@ async fn a_hundred_who_take_one_name_make_one_event_and_its_signature_fits_no_ot
     let answers = try_join_all((0..100).map(|_| scim.send(http::Method::POST, "/Users", Some(&zoe)))).await?;
     ensure!(answers.iter().filter(|answer| answer.status == 201).count() == 1);
     until(&world, "nothing waits", |receiver| receiver["behind"] == 0).await?;
-    // The former key signs as well for a day.
+    // The previous key also keeps signing for a day.
     world.woadctl(&format!("receiver set main crm --to https://{at}/hook --event user. --new-key"))?;
     world.woadctl("app-role set main todo/éditrice")?;
     world.woadctl("app-role grant main todo/éditrice --user zoe")?;
@@ -170,7 +170,7 @@ async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
     world.place = leader;
     create(&world, 0, "ann").await?.expect(201)?;
 
-    // The leader has connected while it had a quorum, and its TLS handshake completes only after it has lost it.
+    // The leader connects while it has a quorum, but its TLS handshake completes only after it has lost the quorum.
     let (first, _) = tokio::time::timeout(PATIENCE, proxy.accept()).await??;
     let followers = || world.cluster.nodes.iter().filter(|node| node.place != leader);
     followers().try_for_each(Node::pause)?;
@@ -183,7 +183,7 @@ async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
     let is_cut_off = async || (world.call("GET", "/receivers", &Value::Null).await.ok()?.status == 503).then_some(());
     eventually("the leader has no quorum", PATIENCE, is_cut_off).await?;
 
-    // Longer than the pause before the next attempt, and than a deposed leader keeps its jobs running.
+    // This is longer than the retry delay, and longer than a deposed leader keeps its jobs running.
     tokio::time::sleep(Duration::from_secs(4)).await;
     let sent = hook.requests();
     followers().try_for_each(Node::wake)?;

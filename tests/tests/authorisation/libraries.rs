@@ -1,4 +1,5 @@
-//! The Rust crate and the Python wheel get the same cases, and have to give the same answers. Both read at the last node.
+//! Runs the same cases against the Rust crate and the Python wheel, which must return the same results. Both read from
+//! the last node.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -22,7 +23,7 @@ fn checkout(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
 }
 
-/// A program that has the wheel, and trusts the nodes.
+/// Configures a program to use the Python wheel and to trust the nodes' CA.
 fn of_service(world: &World, program: Foreign) -> Result<Foreign> {
     let folder = world.folder.path().join("wheel");
     if !folder.exists() {
@@ -99,7 +100,8 @@ impl Both {
         self.agree(&case).await
     }
 
-    /// A token passes until the list is read again after something was done.
+    /// Checks that a token stays valid after `ending` until the revocation list is refreshed, and is rejected
+    /// afterwards.
     async fn see_end(&mut self, token: &str, what: &str, ending: impl Future<Output = Result<()>>) -> Result<()> {
         self.refresh(true).await?;
         ending.await.context(what.to_owned())?;
@@ -123,7 +125,7 @@ async fn signed_in(world: &World, portal: &Application, name: &str) -> Result<To
     Tokens::of(portal.redeem(&world.cluster.nodes[0].https, &portal.code_in(&browser.approve(page).await?)?).await?)
 }
 
-/// Each way in which a token ends, at the first node.
+/// Checks every way of revoking a token, each performed on the first node.
 async fn revocations_arrive(world: &World, both: &mut Both) -> Result<()> {
     let (first, done) = (&world.cluster.nodes[0], async |words: &str| world.woadctl(words).map(drop));
     let robot = world.cluster.client(0, &world.realm, "robot").await?;
@@ -147,7 +149,7 @@ async fn revocations_arrive(world: &World, both: &mut Both) -> Result<()> {
     let zoe = signed_in(world, &portal, "zoe").await?;
     both.see_end(&zoe.access, "its person is erased", done("user erase main zoe --yes")).await?;
 
-    // So many that the list has pages, for who reads it whole.
+    // Enough revocations that the list is paginated for a verifier that reads all of it.
     let mut more = Vec::new();
     for _ in 0..sized(1, 4100) {
         more.push(token_of(world, &world.todo).await?);
@@ -193,7 +195,7 @@ async fn both_libraries_refuse_what_is_forged_revoked_or_unproved_and_outlast_th
     }
     revocations_arrive(&world, &mut both).await?;
 
-    // They read once while the next key is only published, and never again.
+    // The verifiers refresh once while the next key is published but not yet in use, and never again.
     world.call("POST", "/keys", &json!({ "alg": "ES256" })).await?.expect(200)?;
     both.refresh(true).await?;
     world.call("POST", "/keys", &json!({ "alg": "ES256", "at_once": true })).await?.expect(200)?;

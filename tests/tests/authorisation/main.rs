@@ -1,4 +1,4 @@
-//! Roles, decisions, events, configuration as code, and the libraries that check tokens.
+//! System tests of roles, access decisions, events, configuration as code, and the token verification libraries.
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod as_code;

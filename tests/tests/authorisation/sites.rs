@@ -1,5 +1,5 @@
-//! Keystone and Rucio, as `docs/integrations.md` sets them up. They take 320 MB of packages, so the gate leaves them out:
-//! `make test-sites`.
+//! Tests with Keystone and Rucio, set up as in `docs/integrations.md`. They need 320 MB of packages, so regular test
+//! runs skip them: use `make test-sites`.
 
 use std::path::{Path, PathBuf};
 
@@ -9,7 +9,7 @@ use woad_tests::{Application, Browser, Foreign, Kind, PASSWORD, Tokens, free_add
 
 use crate::world::{PATIENCE, World};
 
-/// Runs a script, which trusts the nodes and the other servers. Answers with its last line.
+/// Runs a script that trusts the CAs of the nodes and of the other servers. Returns its last line of output as JSON.
 async fn run(world: &World, script: &str, mut asked: Value) -> Result<Value> {
     let install = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/python.sh");
     let python = PathBuf::from(tools::run(&install.to_string_lossy(), &["tests/sites-requirements.txt"])?.trim());

@@ -1,4 +1,4 @@
-//! Roles in tokens.
+//! Tests of roles in tokens.
 
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
@@ -8,7 +8,7 @@ use woad_tests::{Application, Browser, Kind, sized};
 
 use crate::world::World;
 
-/// The longest header line that nginx takes by default.
+/// The longest header line that nginx accepts by default.
 const NGINX_LINE: usize = 8192;
 
 fn claims(token: &str) -> Result<Value> {

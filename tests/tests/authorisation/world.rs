@@ -1,4 +1,4 @@
-//! A realm with the application `todo`, whose nodes may call servers on loopback.
+//! The test fixture: a realm with the client `todo`, on nodes that may call servers on loopback.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,14 +12,14 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(90);
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
-    /// The issuer's address, which leads to the last node.
+    /// The load balancer at the issuer's address, which forwards to the last node.
     pub(crate) gate: Gate,
     pub(crate) realm: Realm,
     pub(crate) todo: Client,
-    /// Of the servers that nodes call.
+    /// The CA of the servers that the nodes call.
     pub(crate) authority: Authority,
     pub(crate) folder: TempDir,
-    /// The node that operators ask.
+    /// The index of the node that receives admin requests.
     pub(crate) place: usize,
 }
 
@@ -36,7 +36,7 @@ impl World {
         Ok(Self { cluster, gate, realm, todo, authority, folder, place: 0 })
     }
 
-    /// Asks the operations socket; `path` is below the realm.
+    /// Sends a request to the operations socket. `path` is relative to the realm.
     pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Result<Answer> {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         let admin = &self.cluster.nodes[self.place].admin;

@@ -23,7 +23,7 @@ fn client(changes: &serde_json::Value) -> Vec<u8> {
 const REALMS: &str = "/v1/realms";
 const CLIENTS: &str = "/v1/realms/main/clients";
 
-/// Bodies that are no JSON, too much JSON, or JSON of another kind: 400 for each.
+/// Returns bodies that are not JSON, exceed the JSON limits, or have the wrong shape. Each must get status 400.
 fn no_documents() -> Vec<(&'static str, Vec<u8>)> {
     let (deep, deeper) = (format!("{}{}", "[".repeat(129), "]".repeat(129)), "[".repeat(100_000));
     vec![
@@ -161,7 +161,7 @@ pub(crate) async fn bad_paths_and_queries_of_the_administration_are_refused(worl
             &format!("{statuses:?} expected: {} {}", answer.status, answer.body),
         );
     }
-    // Administration is not on https.
+    // The admin API is not served on the HTTPS listener.
     let answer = world.target().https.get("/v1/realms").await?;
     world.answered("administration by https", &answer, 404, "");
     let answer = world.target().https.get("/metrics").await?;

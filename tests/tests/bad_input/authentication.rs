@@ -18,7 +18,7 @@ impl World {
     }
 }
 
-/// What it is, the `Authorization` header, more of the form, status, error.
+/// The case name, the `Authorization` header, additional form fields, the expected status and the expected error.
 type Row<'a> = (&'a str, Option<String>, &'a [(&'a str, &'a str)], u16, &'a str);
 
 fn basic(pair: &[u8]) -> String {

@@ -4,7 +4,7 @@ use woad_tests::{Application, Browser, Kind, Person};
 
 use crate::world::World;
 
-/// Registered is `https://rp.example/cb`; none of these is it (RFC 9700, section 2.1).
+/// URIs that must not match the registered `https://rp.example/cb` (RFC 9700, section 2.1).
 const TRICKS: [&str; 46] = [
     "https://rp.example/cb/",
     "https://rp.example/cb?x=1",
@@ -54,7 +54,7 @@ const TRICKS: [&str; 46] = [
     "https://rp.example/cb,https://evil.test/",
 ];
 
-/// Registered is `http://127.0.0.1/cb`.
+/// URIs, and whether each matches the registered `http://127.0.0.1/cb`.
 const LOOPBACK: [(&str, bool); 10] = [
     ("http://127.0.0.1/cb", true),
     ("http://127.0.0.1:49152/cb", true),
@@ -68,7 +68,7 @@ const LOOPBACK: [(&str, bool); 10] = [
     ("http://127.0.0.1:49152/other", false),
 ];
 
-/// What a request is called, its parameters that differ, and the error.
+/// The case name, the parameters that differ from a valid request, and the expected error.
 type Row<'a> = (&'a str, Vec<(&'a str, &'a str)>, &'a str);
 
 async fn registered(world: &World, id: &str, redirect_uris: &[&str]) -> Result<Application> {
@@ -169,7 +169,7 @@ pub(crate) async fn bad_requests_go_back_with_the_right_error_and_without_a_code
             && value("code").is_empty();
         world.row(name, right, &format!("{} {to} {}", answer.status, answer.body));
     }
-    // What a client may not ask for is said once somebody is there to be asked.
+    // A scope that the client may not request is reported only once a user is signed in.
     let person = world.person("arthur").await?;
     let page = browser_signed_in(world, &application, &person)
         .await?
@@ -182,6 +182,6 @@ pub(crate) async fn bad_requests_go_back_with_the_right_error_and_without_a_code
     Ok(())
 }
 
-/// More characters than a challenge may have.
+/// More characters than a code challenge may have.
 const CHARACTERS: &str = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\
                           aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";

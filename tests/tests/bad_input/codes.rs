@@ -15,7 +15,7 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
     let redirect = application.redirect_uri.clone();
     let long = "x".repeat(64);
 
-    // Each row gets a code of its own: a wrong proof may end it.
+    // Each row gets its own code, because a wrong proof may invalidate the code.
     let rows: [(&str, Vec<(&str, &str)>); 6] = [
         ("another redirect_uri", vec![("redirect_uri", "https://other.test/callback"), ("code_verifier", VERIFIER)]),
         ("no redirect_uri", vec![("code_verifier", VERIFIER)]),
@@ -31,7 +31,7 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
         world.answered(name, &answer, 400, "invalid_grant");
     }
 
-    // A verifier where the request had no challenge.
+    // A code verifier for an authorization request that had no challenge.
     let page =
         browser.open(&application.authorize(SCOPE, &[("code_challenge", ""), ("code_challenge_method", "")])).await?;
     let page = browser.approve(page).await?;
@@ -69,7 +69,7 @@ pub(crate) async fn a_code_or_refresh_token_that_is_not_exactly_right_is_an_inva
         let form = [("grant_type", "refresh_token"), ("refresh_token", refresh), ("scope", scope)];
         world.answered(scope, &application.token(&https, &form).await?, 400, error);
     }
-    // None of this has ended it.
+    // None of these attempts has invalidated the refresh token.
     let form = [("grant_type", "refresh_token"), ("refresh_token", refresh), ("scope", "openid")];
     let narrowed = application.token(&https, &form).await?.expect(200)?.json()?;
     world.row("narrowed", narrowed["scope"] == "openid", &narrowed.to_string());

@@ -4,7 +4,7 @@ use std::path::Path;
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::{Cluster, Node, Setup};
 
-/// Copies one file or folder over another.
+/// Replaces a file or directory with a copy of another.
 fn replace(from: &Path, to: &Path) -> Result<()> {
     if from.is_dir() {
         if to.exists() {
@@ -21,7 +21,7 @@ fn replace(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Starts a node that must refuse, and say why in these words.
+/// Starts a node and checks that it exits with an error and logs the expected message.
 async fn refuses(node: &mut Node, what: &str, words: &str) -> Result<()> {
     node.start(None)?;
     let status = node.exited().await.with_context(|| format!("it runs with {what}"))?;
@@ -36,14 +36,14 @@ async fn refuses(node: &mut Node, what: &str, words: &str) -> Result<()> {
 async fn a_second_process_on_a_data_folder_ends_and_says_why() -> Result<()> {
     let mut cluster = Cluster::start(Setup { nodes: 1, spare: 1, ..Setup::default() }).await?;
     let first = cluster.node(0)?.data();
-    // The spare node has ports and a socket of its own, and the first one's folder.
+    // The spare node has its own ports and socket, but the first node's data directory.
     let config = fs::read_to_string(cluster.node(1)?.config())?;
     let own = cluster.node(1)?.data();
     let shared = config.replace(&own.display().to_string(), &first.display().to_string());
     let shared = format!("{shared}[operations]\nsocket = '{}'\n", own.with_extension("sock").display());
     fs::write(cluster.node(1)?.config(), shared)?;
     refuses(cluster.node_mut(1)?, "a folder in use", "another process uses the data folder").await?;
-    // The very same configuration, too.
+    // An identical configuration must fail too.
     fs::copy(cluster.node(0)?.config(), cluster.node(1)?.config())?;
     cluster.node_mut(1)?.start(None)?;
     ensure!(!cluster.node_mut(1)?.exited().await?.success(), "two processes with one configuration");

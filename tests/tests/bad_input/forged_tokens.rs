@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::world::World;
 
-/// A token with its three parts decoded.
+/// A JWT split into its parts, with the header and claims decoded.
 struct Parts {
     header: Value,
     claims: Value,
@@ -49,7 +49,7 @@ fn hs256(signed: &str, key: &[u8]) -> String {
     format!("{signed}.{}", B64.encode(tag))
 }
 
-/// The public key in every form somebody could take for an HMAC secret.
+/// Returns the public key in every encoding that a verifier might mistake for an HMAC secret.
 fn public_key_bytes(jwk: &Value) -> Result<Vec<Vec<u8>>> {
     let part =
         |name: &str| -> Result<Vec<u8>> { Ok(B64.decode(jwk.get(name).and_then(Value::as_str).unwrap_or_default())?) };
@@ -58,7 +58,7 @@ fn public_key_bytes(jwk: &Value) -> Result<Vec<Vec<u8>>> {
     Ok(vec![x, point, jwk.to_string().into_bytes(), Vec::new()])
 }
 
-/// A header that brings its own key, signed with that key.
+/// Builds a token whose header embeds a new key, and signs it with that key.
 fn with_own_key(parts: &Parts) -> Result<String> {
     let random = SystemRandom::new();
     let document = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &random)?;

@@ -1,5 +1,5 @@
-//! Requests that two parsers could read in two ways, and requests that are too large (RFC 9112 §2.2, §5.2,
-//! §6.3, §11.2).
+//! Requests that two parsers could interpret differently, and requests that are too large (RFC 9112 §2.2, §5.2, §6.3,
+//! §11.2).
 
 use std::time::{Duration, Instant};
 
@@ -9,10 +9,10 @@ use tokio::net::TcpStream;
 
 use crate::world::World;
 
-/// How a row must be answered.
+/// A raw request and its expected outcome.
 struct Row {
     name: &'static str,
-    /// Any of these; 0: the connection ends without an answer.
+    /// The acceptable status codes. 0 means that the connection is closed without a response.
     status: &'static [u16],
     closes: bool,
     request: Vec<u8>,
@@ -24,10 +24,11 @@ fn row(name: &'static str, status: &'static [u16], closes: bool, request: impl I
 
 const FORM: &str = "content-type: application/x-www-form-urlencoded";
 const REFUSED: &[u16] = &[400];
-/// RFC 9112 §6.3 lets a server refuse these, or read them in one prescribed way, as hyper does: equal lengths as one;
-/// chunks before length, and then the connection must end. As they hold no credentials, reading them ends in 401.
+/// RFC 9112 §6.3 lets a server either reject these requests or interpret them in one prescribed way, as hyper does:
+/// equal lengths count as one, and chunked encoding overrides the length, after which the connection must be closed.
+/// They carry no credentials, so interpreting them results in 401.
 const ONE_READING: &[u16] = &[400, 401];
-/// RFC 9112 §2.2 lets a server take a bare LF for the end of a line, as hyper does.
+/// RFC 9112 §2.2 lets a server accept a bare LF as a line terminator, as hyper does.
 const BARE_LF: &[u16] = &[400, 200];
 
 fn ambiguous(host: &str) -> Vec<Row> {
@@ -157,7 +158,7 @@ async fn who_sends_no_http_or_never_ends_is_cut_off_and_holds_nobody_up() -> Res
     for _ in 0..20 {
         world.target().https.token(&world.client).await?;
     }
-    // Its body has 10 s to arrive.
+    // The server allows 10 s for the body to arrive.
     let answer = loop {
         match endless.answer().await {
             Ok(answer) => break answer,

@@ -1,4 +1,4 @@
-//! Floods of HTTP/2 frames (CVE-2023-44487, CVE-2024-27316 and their kin).
+//! HTTP/2 frame floods (CVE-2023-44487, CVE-2024-27316 and similar).
 
 use anyhow::Result;
 use woad_tests::raw::Raw;
@@ -22,7 +22,7 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// `GET https://<host>/jwk`, by HPACK's static table and literals.
+/// Encodes the headers of `GET https://<host>/jwk` with HPACK's static table and literals.
 fn get(host: &str) -> Vec<u8> {
     let mut block = vec![0x82, 0x87];
     for (index, value) in [(0x04, "/jwk"), (0x01, host)] {

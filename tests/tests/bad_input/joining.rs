@@ -4,10 +4,10 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Cluster, Setup, eventually};
 
-/// A token can't be made for less.
+/// The shortest lifetime that a join token can have.
 const SHORTEST_SECONDS: u64 = 10;
 
-/// A token whose secret is another one.
+/// Returns the join token with its secret altered.
 fn with_wrong_secret(token: &str) -> Result<String> {
     let mut parts: Vec<String> = token.split('.').map(str::to_owned).collect();
     let secret = parts.get_mut(2).context("no secret")?;
@@ -15,7 +15,7 @@ fn with_wrong_secret(token: &str) -> Result<String> {
     Ok(parts.join("."))
 }
 
-/// What a node wrote in its last life.
+/// Returns what a node has logged since its last start.
 fn last_words(cluster: &Cluster, place: usize) -> Result<String> {
     let log = cluster.node(place)?.log();
     Ok(log.rsplit("---- start").next().unwrap_or_default().to_owned())
@@ -55,7 +55,7 @@ async fn wrong_used_expired_and_foreign_join_tokens_let_nobody_in() -> Result<()
         ensure!(words.contains("token"), "{name}: it does not say why: {words}");
         ensure!(!cluster.node(2)?.data().join("member").exists(), "{name}: it believes to be a member");
     }
-    // A token that pins another cluster leads there, and nowhere else.
+    // A token that pins another cluster is valid only for that cluster.
     let pinned: Vec<&str> = good.split('.').collect();
     let mut crossed: Vec<&str> = foreign.split('.').collect();
     if let (Some(to), Some(from)) = (crossed.last_mut(), pinned.last()) {

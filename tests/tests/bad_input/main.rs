@@ -1,4 +1,5 @@
-//! Bad input over the wire: every row has its right answer, and after each table the cluster is as it was.
+//! Table-driven tests of bad input over the network: every row must get the expected response, and each table must
+//! leave the cluster as it was.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
@@ -26,7 +27,7 @@ use anyhow::{Context as _, Result};
 
 use crate::world::World;
 
-/// Runs these tables, one after another; with `WOAD_TABLE=forms` only those whose names have that in them.
+/// Runs these tables in sequence. With `WOAD_TABLE=forms`, runs only those whose names contain `forms`.
 macro_rules! tables {
     ($world:ident: $($module:ident::$table:ident,)+) => {
         $(
@@ -42,7 +43,7 @@ macro_rules! tables {
     };
 }
 
-/// One cluster for all of them: none may leave a trace that another one sees.
+/// All tables share one cluster, so no table may leave state behind that affects another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_table_has_its_right_answers_and_leaves_the_cluster_as_it_was() -> Result<()> {
     let mut world = World::new().await?;

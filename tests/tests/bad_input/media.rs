@@ -46,7 +46,7 @@ pub(crate) async fn who_still_sends_reads_why_it_is_refused(world: &mut World) -
     for (length, pieces) in [(64, 1), (20_000, 4), (1 << 20, 16)] {
         let mut raw = world.connect().await?;
         let name = format!("{length} bytes that nobody wants");
-        // Twice on one connection: it is none the worse for it.
+        // The request is sent twice on one connection, which must remain usable.
         for _ in 0..2 {
             let head = format!(
                 "POST /scim/v2/Users HTTP/1.1\r\nhost: {host}\r\ncontent-type: application/scim+json\r\ncontent-length: {length}\r\n\r\n"
@@ -63,8 +63,8 @@ pub(crate) async fn who_still_sends_reads_why_it_is_refused(world: &mut World) -
     Ok(())
 }
 
-/// What Apache `HttpClient` 4.5.14 sends by its defaults for `RequestBuilder.post(…).addParameter(…)`, but for host, client and
-/// length.
+/// Sends what Apache `HttpClient` 4.5.14 sends by default for `RequestBuilder.post(…).addParameter(…)`, apart from the
+/// host, client and length.
 pub(crate) async fn java_programs_get_a_token(world: &mut World) -> Result<()> {
     let (host, client) = (world.host(), world.client.clone());
     let form = format!("grant_type=client_credentials&client_id={}&client_secret={}", client.id, client.secret);

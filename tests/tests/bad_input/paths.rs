@@ -39,7 +39,7 @@ pub(crate) async fn other_spellings_of_a_path_or_host_lead_nowhere(world: &mut W
         let (answer, _) = world.raw(format!("GET /jwk HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).await?;
         world.row(name, [400, 421].contains(&answer.status), &format!("{} {}", answer.status, answer.body));
     }
-    // What only looks strange is served.
+    // Unusual but valid requests are served.
     let cookies = format!("cookie: {}", "c".repeat(8 * 1024));
     for headers in [cookies.as_str(), "accept: a/b;q=0.0000001", "range: bytes=0-1", "x-forwarded-proto: http"] {
         let (answer, _) =

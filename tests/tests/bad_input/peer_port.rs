@@ -9,7 +9,7 @@ use woad_tests::peer::{self, Called, Identity};
 
 use crate::world::World;
 
-/// Every call that is for members.
+/// All RPC methods that only members may call.
 const MEMBERS: [&str; 11] = [
     "Append",
     "Vote",

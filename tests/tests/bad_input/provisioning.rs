@@ -9,7 +9,7 @@ const SEARCH: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
 const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
 impl World {
-    /// Notes a row unless the answer is a SCIM error with that status and, where one is named, that type.
+    /// Records a failure unless the response is a SCIM error with this status and, if one is given, this `scimType`.
     fn refused(&mut self, name: &str, answer: &Answer, status: u16, kind: &str) {
         let body: Value = serde_json::from_str(&answer.body).unwrap_or_default();
         let right = answer.status == status

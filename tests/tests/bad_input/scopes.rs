@@ -4,7 +4,7 @@ use serde_json::Value;
 use crate::world::World;
 
 pub(crate) async fn no_spelling_of_a_scope_is_wider_than_what_the_client_has(world: &mut World) -> Result<()> {
-    // The client has storage.modify:/data, storage.read:/ and wlcg.
+    // The client may request `storage.modify:/data`, `storage.read:/` and `wlcg`.
     let many = vec!["storage.read:/a"; 10_000].join(" ");
     let (long, longest) = ("a".repeat(2_049), "a".repeat(60 * 1024));
     let distinct = (0..600).map(|number| format!("storage.read:/{number}")).collect::<Vec<_>>().join(" ");

@@ -8,7 +8,7 @@ const SCOPE: &str = "openid profile";
 const SESSION: &str = "__Host-woad";
 
 impl World {
-    /// Posts a form with further headers, and without following.
+    /// Posts a form with additional headers, without following redirects.
     async fn posted(&self, browser: &Browser, form: &Form, headers: &[(&str, &str)]) -> Result<woad_tests::Answer> {
         let https = &self.target().https;
         let mut request =
@@ -38,7 +38,7 @@ pub(crate) async fn a_session_that_somebody_planted_is_not_the_one_that_signs_in
         ensure!(page.parameter("error") == "login_required", "node {}: {page:?}", place + 1);
     }
 
-    // Signing in again gives another session, and the one before is over at every node.
+    // Signing in again creates a new session, and the previous one is invalid on every node.
     let page = browser.open(&application.authorize(SCOPE, &[("prompt", "login")])).await?;
     let page = browser.log_in(page, &person.user_name, &person.password).await?;
     let page = browser.approve(page).await?;
@@ -72,7 +72,7 @@ pub(crate) async fn forms_of_others_and_huge_forms_are_refused(world: &mut World
     let mixed = elsewhere.with("username", &person.user_name).with("password", &person.password);
     let answer = world.posted(&browser, &mixed, &[]).await?;
     world.row("the form of another browser", signed_nobody_in(&answer), &format!("{} {}", answer.status, answer.body));
-    // (`Origin: null` is what browsers send from pages that leave no referrer, as ours.)
+    // `Origin: null` is not in this list: browsers send it from pages that suppress the referrer, as ours do.
     for (name, value) in [("origin", "https://evil.test"), ("sec-fetch-site", "cross-site")] {
         let answer = world.posted(&browser, &form, &[(name, value)]).await?;
         world.row(
@@ -93,7 +93,7 @@ pub(crate) async fn forms_of_others_and_huge_forms_are_refused(world: &mut World
     let json = https.request(Method::POST, "/login").header("content-type", "application/json").body("{}");
     world.answered("JSON", &https.send(json).await?, 415, "");
 
-    // The form itself is good.
+    // The unmodified form is accepted.
     let page = browser.submit(&form).await?;
     let page = browser.approve(page).await?;
     ensure!(!page.parameter("code").is_empty(), "{page:?}");

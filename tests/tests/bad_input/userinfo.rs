@@ -35,7 +35,7 @@ pub(crate) async fn userinfo_takes_one_access_token_of_a_person_in_its_place(wor
             (401 | 403, error) => told.contains(error),
             _ => true,
         };
-        // A header of 16 KiB may be refused before anybody knows that it is a token.
+        // A 16 KiB header may be rejected before it is recognised as a token.
         let right = right && (answer.status == status || (status == 431 && matches!(answer.status, 400 | 401)));
         world.row(name, right, &format!("{status} expected: {} {told} {}", answer.status, answer.body));
     }

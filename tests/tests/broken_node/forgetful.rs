@@ -1,4 +1,4 @@
-//! A node that, once it has lost its leader, now and then acknowledges a write that it never made.
+//! A deliberately broken node: after a leader change, it occasionally acknowledges a write without performing it.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -13,7 +13,7 @@ use woad::config::{self, SecretText};
 use woad::runtime::{self, Controls};
 use woad::store::{Member, OpenError, Opener, Opening, Options, Presence};
 
-/// The node forgets one write in this many, but only after the first change of leader. Thus the demo gets as far as its
+/// The node drops one in this many writes, but only after the first leader change, so that the demo gets as far as its
 /// stream of writes.
 const ONE_OF: u64 = 10;
 

@@ -1,4 +1,4 @@
-//! `woadctl demo --check` is only worth something if it fails when a node is broken: here one is.
+//! Checks that `woadctl demo --check` fails when a node is broken. Otherwise that check would prove nothing.
 
 mod forgetful;
 
@@ -10,10 +10,10 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::program;
 
-/// Names the configuration file to the broken node.
+/// The environment variable that passes the configuration file to the broken node.
 const CONFIG: &str = "BROKEN_NODE_CONFIG";
 
-/// A program that takes a node's arguments and is this very test, as [`the_broken_node`].
+/// Writes a script that takes a node's arguments and runs [`the_broken_node`] from this test executable.
 fn broken_program(folder: &Path) -> Result<PathBuf> {
     let path = folder.join("woad");
     let test = std::env::current_exe()?;

@@ -1,4 +1,4 @@
-//! `woad restore --scrub`: a copy in which nobody can be recognised, and which works.
+//! Tests that `woad restore --scrub` creates a working copy in which no user can be identified.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -15,7 +15,7 @@ use crate::world::{World, files};
 
 const TEST_PASSWORD: &str = "only for tests 2026";
 
-/// `woad restore` of the backup into a new data folder with this name.
+/// Builds a `woad restore` command that restores the backup into a new data directory with this name.
 fn restore(world: &World, name: &str) -> Result<Command> {
     let (data, config) = (world.folder.path().join(name), world.folder.path().join(format!("{name}.toml")));
     let Site { https, peer, .. } = Site::loopback()?;
@@ -29,15 +29,15 @@ fn restore(world: &World, name: &str) -> Result<Command> {
     Ok(restore)
 }
 
-/// Whether it tells of somebody in the backup.
+/// Returns whether the content identifies a user of the backup.
 fn telling(content: &[u8]) -> bool {
     let holds = |word: &str| memchr::memmem::find(content, word.as_bytes()).is_some();
     ["anna", "carl", "example.org"].into_iter().any(holds)
 }
 
-/// Who gives up leaves nobody's data behind.
+/// Checks that an interrupted restore leaves no personal data behind.
 async fn give_up(world: &World) -> Result<()> {
-    // A small copy is now and then complete before the signal arrives.
+    // A small restore sometimes completes before the signal arrives.
     for attempt in 0..20 {
         let name = format!("given-up-{attempt}");
         let data = world.folder.path().join(&name);
@@ -98,7 +98,7 @@ async fn nobody_can_be_recognised_and_everybody_can_sign_in() -> Result<()> {
     let realm = woad_tests::Realm { id: "main".into(), issuer: world.realm.issuer.clone() };
     let application = Application::register(&node.admin, &realm, "application", Kind::Public).await?;
     let person = |password: &str| Person { id: String::new(), user_name: "person-1".into(), password: password.into() };
-    // It answers under the names of the cluster that it was copied from.
+    // The copy is served under the host names of the original cluster.
     let named = [Endpoint::behind_proxy(node.https_address, copy.authority.pem(), &realm.issuer)?];
     let mut browser = Browser::new(&named, &realm.issuer);
     ensure!(application.code(&mut browser, &person(PASSWORD), "openid").await.is_err(), "the old password works");

@@ -1,4 +1,4 @@
-//! `woadctl restore drill`.
+//! Tests of `woadctl restore drill`.
 
 use std::fs;
 use std::process::Stdio;
@@ -12,7 +12,7 @@ use woad_tests::eventually;
 
 use crate::world::{World, answer, files, woadctl};
 
-/// Two backups ten seconds apart, on a busy machine.
+/// Enough time for two backups ten seconds apart, on a busy machine.
 const TWO_BACKUPS: Duration = Duration::from_secs(60);
 const RESTORE: Duration = Duration::from_secs(60);
 
@@ -23,7 +23,7 @@ async fn two_backups_and_the_log_are_proven_and_nothing_is_left() -> Result<()> 
     let place = world.place.display().to_string();
     let to = format!("backup.to={place}");
     world.realm_call(&["settings", "set", &to, "backup.every=10s", "backup.ship_log=1s"]).await?;
-    // Something is written all the time, so that the log has to lead across a backup.
+    // Writes continue throughout, so that the log has to span a backup.
     let written = std::cell::Cell::new(0);
     let leads = async || {
         written.set(written.get() + 1);
@@ -43,7 +43,7 @@ async fn two_backups_and_the_log_are_proven_and_nothing_is_left() -> Result<()> 
         (reached >= number(newest, "index")?).then_some(())
     };
     eventually("the log leads from one backup to the next", TWO_BACKUPS, leads).await?;
-    // The schedule goes on in the old place.
+    // Scheduled backups continue in the original target, so the drill uses a copy.
     let still = world.folder.path().join("still");
     let copied = tokio::process::Command::new("cp").arg("-r").arg(&world.place).arg(&still).status().await?;
     ensure!(copied.success());
@@ -81,7 +81,7 @@ async fn a_kept_copy_has_no_schedule_and_an_interrupted_one_leaves_nothing() -> 
     let config = copy.join("woad.toml");
     let mut node = tokio::process::Command::new(woad_tests::program("woad")?);
     node.arg("--config").arg(&config).stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
-    // What tests say to each other is no configuration.
+    // The test harness's `WOAD_` variables must not be read as configuration.
     std::env::vars_os().map(|(name, _)| name).filter(|name| name.to_string_lossy().starts_with("WOAD_")).for_each(
         |name| {
             node.env_remove(name);
@@ -101,13 +101,13 @@ async fn a_kept_copy_has_no_schedule_and_an_interrupted_one_leaves_nothing() -> 
     let source = world.source();
     let words: Vec<&str> = ["restore", "drill"].into_iter().chain(source.iter().map(String::as_str)).collect();
     let left = || Some(fs::read_dir(&world.temporary).ok()?.next().is_some());
-    // Who is killed can't clean up: somebody else does.
+    // A killed process can't clean up, so another process does.
     for (signal, code) in [(Signal::INT, Some(1)), (Signal::KILL, None)] {
         let mut drill = woadctl(world.node()?, &words)?;
         let mut drill = drill.env("TMPDIR", &world.temporary).stderr(Stdio::piped()).spawn()?;
         let begun = async || {
             let scratch = fs::read_dir(&world.temporary).ok()?.next()?.ok()?.path();
-            // Killed while the database is written to, stopped as soon as there is anything.
+            // SIGKILL is sent while the database is being written, SIGINT as soon as the scratch directory exists.
             (code.is_some() || scratch.join("data/restore/point").exists()).then_some(())
         };
         eventually("a scratch folder is there", RESTORE, begun).await?;
@@ -137,7 +137,7 @@ async fn a_damaged_backup_fails_the_drill_by_name() -> Result<()> {
     ensure!(output.status.code() == Some(1) && told.contains(&*name), "{told}");
     ensure!(fs::read_dir(&world.temporary)?.next().is_none(), "a failed drill has left something");
 
-    // Time zones are asked for, and a place that is too small is named.
+    // A time without a time zone is rejected, and the error for a scratch directory that is too small names it.
     let output = world.on_backups(&["restore", "drill"], &["--until", "2026-12-18 10:00:04"]).await?;
     let told = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && told.contains("time zone"), "{told}");
@@ -147,7 +147,8 @@ async fn a_damaged_backup_fails_the_drill_by_name() -> Result<()> {
     world.cluster.finish().await
 }
 
-/// systemd tells a node and its drill to end at the same time. If the drill did, the node would note that it failed.
+/// systemd signals a node and its drill at the same time. If the drill exited on that signal, the node would record it
+/// as failed.
 #[tokio::test]
 async fn a_drill_that_the_cluster_makes_is_not_ended_by_a_signal() -> Result<()> {
     let folder = tempfile::tempdir()?;

@@ -1,4 +1,4 @@
-//! `woadctl backup extract`: a deleted group or person comes back by an import.
+//! Tests of `woadctl backup extract`: a deleted group or user is restored through an import.
 
 use std::fs;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use woad_tests::eventually;
 
 use crate::world::{World, answer};
 
-/// What was a deleted person's is removed every two seconds.
+/// The records of deleted users are removed every two seconds.
 const DELETION: Duration = Duration::from_secs(30);
 
 async fn members(world: &World, group: &str) -> Result<Vec<String>> {
@@ -37,7 +37,7 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     let file = world.folder.path().join("physics.jsonl");
     let path = file.display().to_string();
 
-    // Who names no moment is told when it was.
+    // Without `--until`, the error reports when the group was deleted.
     let output = world.on_backups(&["backup", "extract"], &["--group", "physics", "--to", &path]).await?;
     let told = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.code() == Some(1) && told.contains("is just before the deletion at"), "{told}");
@@ -55,17 +55,17 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     ensure!(made["group"]["created"] == json!(2) && made["user"]["existed"] == json!(1), "{made}");
     ensure!(members(&world, "physics/muons").await? == ["anna"] && members(&world, "physics").await? == ["anna"]);
 
-    // Ben himself, who was deleted, comes back when he is asked for, and may not act yet.
+    // Ben, who was deleted, is restored when requested explicitly, but is suspended.
     let path = world.folder.path().join("ben.jsonl").display().to_string();
     answer(&world.on_backups(&["backup", "extract", "--person", "ben", "--to", &path], &until).await?)?;
-    // His id is free once all that was his is gone.
+    // His ID becomes available once all his records have been removed.
     let imported = async || world.realm_call(&["import", "--realm", "main", "--file", &path]).await.ok();
     eventually("his deletion is through", DELETION, imported).await?;
     let ben = world.realm_call(&["user", "show", "main", "ben"]).await?;
     ensure!(ben["status"] == json!("suspended") && ben["emails"][0]["value"] == json!("ben@example.org"), "{ben}");
     ensure!(members(&world, "physics/muons").await?.len() == 2);
 
-    // Carl was erased: neither the backup nor an older export brings him back.
+    // Carl was erased, so neither the backup nor an older export restores him.
     let path = world.folder.path().join("carl.jsonl").display().to_string();
     let output = world.on_backups(&["backup", "extract", "--person", "carl", "--to", &path], &until).await?;
     let told = String::from_utf8_lossy(&output.stderr);
@@ -76,7 +76,7 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     let is_erased = |error: &Value| error["why"].as_str().is_some_and(|why| why.starts_with("erased, not created"));
     ensure!(errors.len() == 1 && errors.iter().all(is_erased) && !told.to_string().contains("carl"), "{told}");
 
-    // What is not there is said, and nothing is written.
+    // A missing group is reported, and no file is written.
     let path = world.folder.path().join("none.jsonl");
     let to = path.display().to_string();
     let output = world.on_backups(&["backup", "extract"], &["--group", "chemistry", "--to", &to]).await?;

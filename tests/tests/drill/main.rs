@@ -1,5 +1,5 @@
-//! What backups are good for on ordinary days: proving that they can be restored, getting a deleted group back, and copies
-//! for tests.
+//! System tests of the routine uses of backups: verifying that they can be restored, recovering a deleted group, and
+//! creating copies for testing.
 
 mod copy_for_tests;
 mod drill;

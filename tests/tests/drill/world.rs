@@ -1,4 +1,4 @@
-//! A cluster of one node with people, and a folder with its backups.
+//! The test fixture: a single-node cluster with users, and a directory for its backups.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,22 +12,22 @@ use tempfile::TempDir;
 use tokio::process::Command;
 use woad_tests::{Cluster, Node, Person, Realm, Setup, eventually, program};
 
-/// How long a rotation of the cluster key may take.
+/// The time limit for a rotation of the cluster key.
 const ROTATION: Duration = Duration::from_secs(20);
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
-    /// The recovery bundle.
+    /// The path of the recovery bundle.
     pub(crate) bundle: PathBuf,
-    /// Where the backups lie.
+    /// The backup target.
     pub(crate) place: PathBuf,
-    /// Where temporary files go.
+    /// The directory for temporary files.
     pub(crate) temporary: PathBuf,
     pub(crate) folder: TempDir,
 }
 
-/// A command of `woadctl` for the node, with answers in JSON.
+/// Builds a `woadctl` command for the node, with JSON output.
 pub(crate) fn woadctl(node: &Node, words: &[&str]) -> Result<Command> {
     let mut command = Command::new(program("woadctl")?);
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
@@ -37,14 +37,14 @@ pub(crate) fn woadctl(node: &Node, words: &[&str]) -> Result<Command> {
     Ok(command)
 }
 
-/// Expects success, and reads the answer.
+/// Checks that the command succeeded and parses its JSON output.
 pub(crate) fn answer(output: &Output) -> Result<Value> {
     let told = String::from_utf8_lossy(&output.stderr);
     ensure!(output.status.success(), "{}: {told}{}", output.status, String::from_utf8_lossy(&output.stdout));
     if output.stdout.is_empty() { Ok(Value::Null) } else { Ok(serde_json::from_slice(&output.stdout)?) }
 }
 
-/// Every file below a folder, with its content.
+/// Returns every file below a directory, with its contents.
 pub(crate) fn files(folder: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
     let mut all = BTreeMap::new();
     for entry in fs::read_dir(folder)? {
@@ -61,7 +61,7 @@ pub(crate) fn files(folder: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
 }
 
 impl World {
-    /// Anna and Ben are in `physics/muons`, Carl is in no group.
+    /// Starts the cluster with three users: Anna and Ben are in `physics/muons`, and Carl is in no group.
     pub(crate) async fn start() -> Result<Self> {
         let cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
         let realm = cluster.realm(0, json!({})).await?;
@@ -100,22 +100,21 @@ impl World {
         Ok(woadctl(self.node()?, words)?.env("TMPDIR", &self.temporary).output().await?)
     }
 
-    /// Runs a command that has to succeed.
+    /// Runs a `woadctl` command that must succeed, and returns its JSON output.
     pub(crate) async fn realm_call(&self, words: &[&str]) -> Result<Value> {
         answer(&self.woadctl(words).await?).with_context(|| words.join(" "))
     }
 
-    /// Makes a backup.
     pub(crate) async fn back_up(&self) -> Result<Value> {
         self.realm_call(&["backup", "create", "--to", &self.place.display().to_string()]).await
     }
 
-    /// The words that name place and bundle.
+    /// Returns the arguments that specify the backup target and the recovery bundle.
     pub(crate) fn source(&self) -> [String; 4] {
         ["--from".into(), self.place.display().to_string(), "--bundle".into(), self.bundle.display().to_string()]
     }
 
-    /// A command on the backups.
+    /// Runs a `woadctl` command that reads the backups.
     pub(crate) async fn on_backups(&self, words: &[&str], more: &[&str]) -> Result<Output> {
         let source = self.source();
         let source: Vec<&str> = source.iter().map(String::as_str).collect();

@@ -1,4 +1,4 @@
-//! What a cluster makes of wall clocks that are all wrong, or of having been down.
+//! Tests of cluster time when all wall clocks are wrong, or after the whole cluster has been down.
 
 use std::time::Duration;
 
@@ -8,14 +8,14 @@ use woad_tests::{Client, FalseClock, Realm, not_exercised};
 
 use crate::world::World;
 
-/// Longer than the token of such a client lives.
+/// Longer than the lifetime of the test client's tokens.
 const DOWN: i64 = 2 * 3600;
-/// Peer certificates are dated back further than that.
+/// Peer certificates are backdated by more than this.
 const BACK: i64 = -3000;
-/// How long the tokens of a client live that must not wait for them.
+/// A token lifetime that is short enough for the test to wait out.
 const SHORT: Duration = Duration::from_secs(4);
 
-/// All nodes stop, and start behind that clock; says no without libfaketime.
+/// Stops all nodes and restarts them with this clock. Returns `false` if libfaketime is not installed.
 async fn all_behind(world: &mut World, clock: &FalseClock) -> Result<bool> {
     for node in &mut world.cluster.nodes {
         if !node.site.behind_false_clock(clock) {
@@ -37,8 +37,9 @@ async fn is_active(world: &World, place: usize, client: &Client, token: &str) ->
     answer.active().context("an answer that says whether it is active")
 }
 
-/// The last entry tells a time before the outage, and no clock that counts from boot knows better. What the nodes write
-/// by themselves after their start may tell it first: that a `ReadIndex` does is held by the unit tests of `LeaderTime`.
+/// The last log entry has a timestamp from before the outage, and no monotonic clock covers the gap. The nodes' own
+/// writes after startup may advance cluster time first, so the unit tests of `LeaderTime` verify that a `ReadIndex`
+/// advances it too.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_token_that_ended_while_all_nodes_were_down_is_inactive_in_the_first_answer() -> Result<()> {
     let mut world = World::new().await?;
@@ -56,8 +57,9 @@ async fn a_token_that_ended_while_all_nodes_were_down_is_inactive_in_the_first_a
     world.cluster.finish().await
 }
 
-/// The voters' clocks are behind the last stamp, so cluster time stands still. A node that went on by itself would call
-/// a token ended that others call good, and acknowledge its revocation without making it.
+/// The voters' clocks are behind the last timestamp, so cluster time stands still. A node that advanced time on its own
+/// would consider a token expired that the others consider valid, and would acknowledge its revocation without applying
+/// it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn while_cluster_time_stands_still_no_node_runs_ahead_and_a_revocation_is_made() -> Result<()> {
     let mut world = World::new().await?;
@@ -72,7 +74,7 @@ async fn while_cluster_time_stands_still_no_node_runs_ahead_and_a_revocation_is_
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     for place in 0..3 {
         let token = world.node(place).https.token(&brief).await?;
-        // A node's own clock would find it ended.
+        // By a node's own clock, the token has expired after this pause.
         tokio::time::sleep(SHORT + Duration::from_secs(2)).await;
         for other in 0..3 {
             ensure!(is_active(&world, other, &brief, &token).await?, "node {} ran ahead", other + 1);

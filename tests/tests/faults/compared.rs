@@ -12,7 +12,7 @@ async fn succeeds(node: &Node, arguments: &[&str]) -> Result<String> {
     Ok(said.into_owned())
 }
 
-/// Changes one line of an exported chain.
+/// Copies an exported audit chain with one line altered, and returns the index of that event.
 fn tampered(from: &Path, to: &Path) -> Result<u64> {
     let text = std::fs::read_to_string(from)?;
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
@@ -31,7 +31,7 @@ async fn replicas_are_equal_and_chains_unbroken_across_a_killed_leader() -> Resu
     let said = succeeds(world.node(at), &["cluster", "verify"]).await?;
     ensure!(said.contains("verdict  agreed") && said.matches("agrees").count() == 3, "{said}");
 
-    // A client with a wrong secret, counted at one node.
+    // A client with a wrong secret, whose rejected attempts are counted on one node.
     let mut wrong = world.client.clone();
     wrong.secret = "not its secret".to_owned();
     ensure!(world.node(at).https.ask_token(&wrong, "").await?.status == 401, "a wrong secret was right");
@@ -41,7 +41,7 @@ async fn replicas_are_equal_and_chains_unbroken_across_a_killed_leader() -> Resu
     ensure!(missing.status.code() == Some(1), "one was not compared: {}", missing.status);
     world.cluster.nodes[leader].start(None)?;
     world.cluster.nodes[leader].ready().await?;
-    // A stop writes what was counted.
+    // A graceful shutdown writes the pending counts.
     world.cluster.nodes[at].terminate().await?;
     world.cluster.nodes[at].start(None)?;
     world.cluster.nodes[at].ready().await?;

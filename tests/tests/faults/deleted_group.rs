@@ -7,13 +7,13 @@ use woad_tests::{Scim, eventually};
 
 use crate::world::World;
 
-/// More than two steps of the job remove.
+/// More members than the deletion job removes in two steps.
 const MEMBERS: usize = 240;
-/// As many as one request may add.
+/// The maximum number of members that one request may add.
 const AT_ONCE: usize = 80;
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// The steps that a node's job has taken.
+/// Returns the number of steps that the group deletion job has completed on a node.
 async fn steps(world: &World, place: usize) -> Option<u64> {
     let metrics = world.node(place).admin.get("/metrics").await.ok()?.body;
     let line = r#"woad_job_steps_total{job="group_deletion",outcome="done"} "#;
@@ -28,7 +28,7 @@ async fn the_next_leader_ends_the_deletion_of_a_group_that_a_killed_one_began() 
     let group = scim.group("physics").await?;
     let mut people = Vec::new();
     for number in 0..MEMBERS {
-        // Without a password: hashing so many would be most of the test.
+        // The users have no password, because hashing so many would dominate the test's run time.
         let mut body = Scim::person_body(&format!("person{number}"));
         body.as_object_mut().context("body")?.remove("password");
         let made = scim.send(Method::POST, "/Users", Some(&body)).await?.expect(201)?.json()?;
@@ -51,7 +51,7 @@ async fn the_next_leader_ends_the_deletion_of_a_group_that_a_killed_one_began() 
     let survivors: Vec<usize> = (0..3).filter(|place| *place != leader).collect();
     world.cluster.leader(&survivors).await?;
 
-    // Gone is gone, whatever is left of its rows.
+    // The group stays deleted, even if some of its rows remain.
     for &place in &survivors {
         let scim = scim.at(&world.node(place).https);
         ensure!(scim.send(Method::GET, &format!("/Groups/{group}"), None).await?.status == 404, "it is back");

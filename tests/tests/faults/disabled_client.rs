@@ -6,7 +6,7 @@ use crate::world::World;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_disable_has_answered_no_replica_issues_or_calls_a_token_active() -> Result<()> {
     let world = World::new().await?;
-    // One after another, each through another node.
+    // The clients are disabled in sequence, each through a different node.
     for number in 0..sized(6, 12) {
         let at = number % 3;
         let client = world.cluster.client(at, &world.realm, &format!("doomed-{number}")).await?;

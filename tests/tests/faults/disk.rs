@@ -1,4 +1,4 @@
-//! A disk that fails, hangs or is full. (F20, F22 to F26.)
+//! Tests with a disk that fails, hangs or is full (F20, F22 to F26).
 
 use std::fs;
 use std::process::{Child, Command, Stdio};
@@ -11,23 +11,23 @@ use woad_tests::{Cluster, Node, Realm, Site, SmallDisk, eventually, not_exercise
 use crate::world::World;
 
 const LIMIT: Duration = Duration::from_secs(20);
-/// A flush may take 30 s, a stop 10 s; a busy machine gets more.
+/// A flush may take 30 s and a shutdown 10 s; the rest is a margin for busy machines.
 const ENDS: Duration = Duration::from_secs(70);
-/// The exit code of a disk that fails.
+/// The exit code of a node whose disk has failed.
 const DISK: i32 = 74;
-/// The process aborted itself: the disk kept it from stopping.
+/// The signal with which the process aborts itself when the disk prevents a clean shutdown.
 const ABORTED: i32 = 6;
 
-/// A process whose flushes go wrong.
+/// An `strace` process that injects a fault into a node's flushes until it is dropped.
 pub(crate) struct Injected(Child);
 
 impl Injected {
-    /// Every flush of the node from now on does this instead, as strace says it.
+    /// Injects a fault, given in `strace` syntax, into every later flush of the node.
     pub(crate) async fn into(node: &Node, what: &str) -> Result<Self> {
         Self::attach(Command::new("strace"), node, what).await
     }
 
-    /// Affects only the flushes of the node's write-ahead log.
+    /// Injects a fault only into the flushes of the node's write-ahead log.
     pub(crate) async fn into_log(node: &Node, what: &str) -> Result<Self> {
         let mut command = Command::new("strace");
         for entry in fs::read_dir(node.data().join("db"))? {
@@ -40,7 +40,8 @@ impl Injected {
         Self::attach(command, node, what).await
     }
 
-    /// Affects only the flushes of the sentinel file. A disk probe writes to it, and a node does not exit when they hang.
+    /// Injects a fault only into the flushes of the sentinel file. A disk probe writes to that file, and a node does
+    /// not exit when those flushes hang.
     pub(crate) async fn into_sentinel(node: &Node, what: &str) -> Result<Self> {
         let mut command = Command::new("strace");
         command.arg("-P").arg(node.data().join("sentinel"));
@@ -58,7 +59,7 @@ impl Injected {
     }
 }
 
-/// Whether every thread that is still alive has a tracer. The first injected error may already have ended the process.
+/// Returns whether every live thread has a tracer. The first injected error may already have made the process exit.
 fn is_traced(process: u32) -> bool {
     let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
     let mut statuses = threads.filter_map(|thread| fs::read_to_string(thread.path().join("status")).ok());
@@ -86,7 +87,8 @@ async fn write(node: &Node, realm: &Realm, name: &str) -> Result<u16> {
     Ok(node.admin.post(&path, &Realm::client_body(name)).await?.status)
 }
 
-/// Repeats a write until it is done. After an attempt with an unknown outcome, the next one may find the name taken.
+/// Retries a write until it succeeds. After an attempt with an unknown outcome, the next one may find that the name is
+/// already taken.
 async fn write_until_done(what: &str, node: &Node, realm: &Realm, name: &str) -> Result<()> {
     let look = async || matches!(write(node, realm, name).await, Ok(201 | 409)).then_some(());
     eventually(what, LIMIT, look).await.map(drop)
@@ -133,7 +135,8 @@ async fn a_leader_whose_flush_hangs_for_ever_hands_over_and_ends() -> Result<()>
     ensure!(write(world.node(others[1]), &world.realm, "later").await? == 201, "writes go on");
     let unready = async || world.node(leader).admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
     eventually("the hung node is unready", LIMIT, unready).await?;
-    // The thread that hangs keeps the process from being gone, as a disk would: it is let go once the rest has ended.
+    // The hung thread keeps the process from exiting, as a real disk would. It is released once the rest of the node
+    // has shut down.
     let ended = async || {
         let log = world.node(leader).log();
         (log.contains("woad: this node serves no more") || log.contains("the process is aborted")).then_some(())
@@ -161,7 +164,7 @@ async fn a_node_whose_flush_hangs_while_it_restarts_comes_back() -> Result<()> {
     write_until_done("the others write", world.node(leader), &world.realm, "meanwhile").await?;
     let unready = async || node.admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
     eventually("its flush hangs", LIMIT, unready).await?;
-    // The answer may be lost in the stop.
+    // The response may be lost during the shutdown.
     drop(node.admin.order(&format!("/v1/cluster/members/{id}/restart")).await);
     let late = async || node.log().contains("the store did not stop in time").then_some(());
     eventually("the stop gives up on the store", LIMIT, late).await?;
@@ -190,7 +193,7 @@ async fn full_disks_refuse_growth_and_nothing_else_and_room_heals() -> Result<()
     let (one, two) = ((leader + 1) % 3, (leader + 2) % 3);
     let token = cluster.node(leader)?.https.token(&client).await?;
 
-    // A follower past its hard watermark leaves service, and the cluster goes on.
+    // A follower past its hard watermark leaves service, and the cluster keeps working.
     disks[one].fill(8 * 1024)?;
     let node = cluster.node(one)?;
     let unready = async || node.admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
@@ -198,7 +201,8 @@ async fn full_disks_refuse_growth_and_nothing_else_and_room_heals() -> Result<()
     ensure!(said.body.contains("exhausted"), "{}", said.body);
     ensure!(write(cluster.node(two)?, &realm, "one-full").await? == 201, "one full disk of three refuses nothing");
 
-    // Most of them are: what makes records is refused everywhere, what ends something is not.
+    // With a majority of disks full, every node rejects writes that create records, but still accepts revocations and
+    // deletions.
     disks[two].fill(20 * 1024)?;
     let tried = std::sync::atomic::AtomicU32::new(0);
     let look = async || {
@@ -210,7 +214,7 @@ async fn full_disks_refuse_growth_and_nothing_else_and_room_heals() -> Result<()
     let gone = realm.client_path("one-full");
     cluster.node(two)?.admin.send("DELETE", &gone, "", bytes::Bytes::new()).await?.expect(204)?;
 
-    // The leader's own disk: it does not lead any more.
+    // A leader whose own disk is full gives up leadership.
     disks[two].free();
     disks[leader].fill(8 * 1024)?;
     let look = async || {

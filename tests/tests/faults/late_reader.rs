@@ -8,7 +8,7 @@ use woad_tests::sized;
 
 use crate::world::World;
 
-/// They keep a `ReadIndex` under way at every moment, which a late reader must not share.
+/// These readers keep a `ReadIndex` in flight at all times. A read that starts later must not share it.
 const BACKGROUND: usize = 16;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

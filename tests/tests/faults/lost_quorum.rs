@@ -6,12 +6,12 @@ use woad_tests::{Answer, Realm, Setup, eventually};
 
 use crate::world::World;
 
-/// Short, so that its end is seen; longer than an election, as it must be.
+/// Short enough for the test to see the grace period expire, but longer than an election, as it must be.
 const GRACE_MS: u64 = 3_000;
-/// Two seconds are promised; a busy machine gets more.
+/// The guarantee is two seconds; the rest is a margin for busy machines.
 const REFUSED_WITHIN: Duration = Duration::from_millis(4_500);
 
-/// A 503 that says when to come back, and came soon.
+/// Checks that the response is a prompt 503 with a `Retry-After` header.
 fn unavailable(what: &str, answer: &Answer, took: Duration) -> Result<()> {
     ensure!(answer.status == 503, "{what}: {} {}", answer.status, answer.body);
     ensure!(answer.header("retry-after").parse::<u64>().is_ok(), "{what}: no Retry-After");

@@ -1,5 +1,5 @@
-//! What a cluster promises while its processes are stopped, replaced and cut off, beside what the rows of the fault lab show
-//! (`tests/chaos`: killed nodes and rolling restarts, for example).
+//! System tests of a cluster's guarantees while its processes are stopped, replaced or partitioned. They complement the
+//! scenarios of the fault lab (`tests/chaos`), such as killed nodes and rolling restarts.
 
 #![expect(
     clippy::indexing_slicing,

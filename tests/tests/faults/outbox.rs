@@ -1,4 +1,4 @@
-//! Messages, while their receivers are down or slow and the nodes that send them are killed.
+//! Tests of outbox delivery while the destinations are down or slow and the sending nodes are killed.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,15 +13,15 @@ use woad_tests::{
 };
 
 const MESSAGES: &str = "/v1/cluster/messages";
-/// Of each kind, between two kills.
+/// The number of messages of each kind that are queued between two kills.
 const BATCH: usize = 6;
-/// How long receivers take for an answer.
+/// The time that a slow destination takes to respond.
 const SLOW: Duration = Duration::from_millis(100);
 const LIMIT: Duration = Duration::from_secs(60);
-/// Webhooks that one server is sent at once.
+/// The number of webhooks that are sent to one server concurrently.
 const WEBHOOKS_AT_ONCE: usize = 2;
 
-/// The messages of a kind in one of these states.
+/// Lists the messages of a kind that are in one of these states.
 async fn in_state(cluster: &Cluster, kind: &str, states: &[&str]) -> Result<Vec<Value>> {
     let mut found = Vec::new();
     for state in states {
@@ -41,7 +41,7 @@ async fn write(cluster: &Cluster, place: usize, hook: &str) -> Result<()> {
     Ok(())
 }
 
-/// The configuration with which a node reaches and trusts the test's webhook servers.
+/// Returns the configuration section with which a node reaches and trusts the test's webhook servers.
 fn outgoing_section(folder: &TempDir, authority: &Authority) -> Result<String> {
     let file = folder.path().join("authority.pem");
     fs::write(&file, authority.pem())?;
@@ -59,8 +59,8 @@ fn counted(ids: impl IntoIterator<Item = String>) -> BTreeMap<String, usize> {
     })
 }
 
-/// Each message arrives. A mail never comes twice; where a kill left it unknown whether it came, it is listed. A webhook comes
-/// twice only there, and with the same id.
+/// Every message is delivered. An email is never delivered twice: if a kill leaves its outcome unknown, it is listed as
+/// in doubt. A webhook is delivered twice only in that case, and with the same ID.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_outlive_their_senders() -> Result<()> {
     let kills = sized(3, 10);
@@ -69,7 +69,7 @@ async fn messages_outlive_their_senders() -> Result<()> {
     let sections = MailSink::section(mail_at) + &outgoing_section(&folder, &authority)?;
     let mut cluster = Cluster::configured(Setup::default(), &sections).await?;
 
-    // Both receivers are down.
+    // Both destinations are down.
     let hook_url = format!("https://127.0.0.1:{}/hook/s3cret-path", hook_at.port());
     cluster.secret("s3cret-path");
     write(&cluster, 0, &hook_url).await?;
@@ -80,7 +80,7 @@ async fn messages_outlive_their_senders() -> Result<()> {
         };
         eventually("it is said that the receiver can't be reached", LIMIT, tried).await?;
     }
-    // Now they are slow.
+    // Now they are up, but slow.
     let sink = MailSink::start(mail_at, SLOW).await?;
     let hook = Hook::start(hook_at, &authority, folder.path(), SLOW).await?;
     for round in 0..kills {
@@ -110,7 +110,7 @@ async fn messages_outlive_their_senders() -> Result<()> {
     let written = BATCH * (kills + 1);
     let doubtful = in_state(&cluster, "mail", &["in-doubt"]).await?;
     ensure!(!doubtful.is_empty(), "no kill left anything unknown");
-    // An operator decides: what is not there is sent once more.
+    // The operator resolves the messages in doubt: those that did not arrive are sent again.
     let came = counted(sink.mails().iter().map(|mail| mail.id().to_owned()));
     for message in &doubtful {
         let (admin, path) = (&cluster.node(1)?.admin, format!("{MESSAGES}/{}", id(message)));
@@ -150,7 +150,7 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
         ensure!(unsent.len() >= 5 && unsent.iter().all(|message| message["answer"] == ""), "{unsent:?}");
         Ok(())
     };
-    // Emails of one queue begin in order of age.
+    // Deliveries from one email queue start oldest first.
     for number in 0..5 {
         send("mail", format!("ann{number}@{}", MailSink::HANGING_DOMAIN)).await?;
     }
@@ -158,7 +158,8 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     eventually("the healthy email has arrived", LIMIT, async || sink.mails().pop()).await?;
     none_timed_out("mail").await?;
 
-    // They share the healthy server's IP address, and are few enough for a node with the fewest connections.
+    // The hanging servers share the healthy server's IP address, and are few enough for a node with the lowest
+    // connection limit.
     let hanging = (0..10).map(|_| TcpListener::bind("127.0.0.1:0")).collect::<Result<Vec<_>, _>>()?;
     for server in &hanging {
         send("webhook", format!("https://{}/", server.local_addr()?)).await?;
@@ -173,7 +174,8 @@ async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()
     cluster.finish().await
 }
 
-/// A real mail server gets each mail once; those of which a kill left it unknown are listed, and not sent again.
+/// A real mail server receives each email once. Emails whose outcome is unknown after a kill are listed as in doubt and
+/// not sent again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_mail_reaches_debians_mail_server_once() -> Result<()> {
     let (mails, kills) = (sized(30, 1_000), sized(1, 10));
@@ -211,7 +213,7 @@ async fn each_mail_reaches_debians_mail_server_once() -> Result<()> {
     cluster.finish().await
 }
 
-/// How often each mail arrived.
+/// Counts how often each email was delivered.
 fn ids_of(exim: &Exim) -> Result<BTreeMap<String, usize>> {
     let mails = exim.delivered()?.into_iter().map(|text| ReceivedMail { text, ..ReceivedMail::default() });
     Ok(counted(mails.map(|mail| mail.id().to_owned())))

@@ -9,13 +9,14 @@ use crate::world::World;
 /// Longer than an election (400 to 800 ms) and the longest lease.
 const PAUSE: Duration = Duration::from_secs(3);
 const TOKENS: usize = 40;
-/// Readers at the woken node, each asking about all tokens over and over.
+/// The number of readers on the resumed node. Each introspects all tokens repeatedly.
 const READERS: usize = 8;
 const HAMMERED: Duration = Duration::from_secs(2);
-/// How much longer a reader continues that has had only errors.
+/// How much longer a reader continues if it has received only errors.
 const RECOVERY: Duration = Duration::from_secs(20);
 
-/// Asks about every token until `until`, and until the node has answered; each was revoked, elsewhere, before.
+/// Introspects every token repeatedly until `until` has passed and the node has returned a result. All the tokens were
+/// revoked earlier through another node.
 async fn hammer(https: Endpoint, client: Client, tokens: Vec<String>, until: Instant) -> Result<(usize, usize)> {
     let (mut inactive, mut refused) = (0, 0);
     while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY) {
@@ -42,7 +43,7 @@ async fn leader_stopped_for_longer_than_an_election_serves_nothing_stale_when_wo
     for _ in 0..TOKENS {
         tokens.push(world.node(leader).https.token(&world.client).await?);
     }
-    // Connections that are open when the process stops: their requests are read the moment it wakes.
+    // These connections are open when the process is paused, so their requests are read as soon as it resumes.
     let woken = world.node(leader).https.clone();
     ensure!(woken.introspect(&world.client, &tokens[0]).await?.active() == Some(true), "the token is good at first");
 

@@ -1,4 +1,4 @@
-//! F34 and F32: a folder that was put back to an older state, sentinel and all.
+//! F34 and F32: a data directory that was rolled back to an older state, including its sentinel file.
 
 use std::fs;
 use std::path::Path;
@@ -11,7 +11,7 @@ use woad_tests::{Node, Realm, eventually, program};
 use crate::world::World;
 
 const LIMIT: Duration = Duration::from_secs(20);
-/// The exit code that asks to join again.
+/// The exit code which signals that the node must join the cluster again.
 const REJOIN: i32 = 65;
 
 fn copy(from: &Path, to: &Path) -> Result<()> {
@@ -28,7 +28,7 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A member's entry in the cluster status at `node`.
+/// Returns a member's entry in the cluster status of `node`.
 async fn member(node: &Node, id: u64) -> Option<Value> {
     let status = node.status().await.ok()?;
     status.get("members")?.as_array()?.iter().find(|member| member["id"] == id).cloned()
@@ -85,7 +85,7 @@ async fn a_folder_put_back_is_refused_by_the_leader_and_its_node_joins_again_wit
     let token = world.cluster.join_token(leader).await?;
     let mut command = tokio::process::Command::new(program("woad")?);
     command.arg("--config").arg(world.node(gone).config()).arg("rejoin").stdin(std::process::Stdio::piped());
-    // The variables of a test run are none of the program's.
+    // The test run's environment variables must not reach the program.
     command.env_clear().stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped());
     let mut child = command.spawn()?;
     let mut typed = child.stdin.take().context("standard input")?;

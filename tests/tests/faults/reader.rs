@@ -6,24 +6,25 @@ use woad_tests::{Realm, Setup, eventually};
 
 use crate::world::World;
 
-/// An election or a membership change takes about a second; a busy machine may be slow.
+/// An election or a membership change takes about a second, but a busy machine may be slow.
 const SOON: Duration = Duration::from_secs(30);
 
 impl World {
-    /// What a node says of a member.
+    /// Returns a member's entry in the cluster status of the given node.
     async fn member(&self, asked: usize, id: u64) -> Option<Value> {
         let status = self.node(asked).status().await.ok()?;
         let members = status.get("members")?.as_array()?;
         members.iter().find(|member| member["id"] == id).cloned()
     }
 
-    /// Makes a client at one node and finds it at another; a token revoked at the one is inactive at the other.
+    /// Checks that a client created on one node is visible on another, and that a token revoked on the first is
+    /// inactive on the second.
     async fn works(&self, at: usize, seen_at: usize, id: &str) -> Result<()> {
         let (writes, reads) = (self.node(at), self.node(seen_at));
         let path = format!("/v1/realms/{}/clients", self.realm.id);
         eventually("a write at the node", SOON, async || {
             let answer = writes.admin.post(&path, &Realm::client_body(id)).await.ok()?;
-            // Said again after an unknown outcome, it is there already.
+            // A retry after an unknown outcome may find that the client already exists.
             [201, 409].contains(&answer.status).then_some(())
         })
         .await?;
@@ -58,7 +59,7 @@ async fn a_reader_serves_everything_and_counts_for_no_quorum_until_it_is_promote
         .await?;
     }
 
-    // Cut off from two voters it says so, and is back when they are.
+    // While two voters are unreachable, the read replica reports that it is not ready. It recovers when they return.
     for place in [1, 2] {
         world.node(place).pause()?;
     }
@@ -71,7 +72,7 @@ async fn a_reader_serves_everything_and_counts_for_no_quorum_until_it_is_promote
     world.cluster.node_mut(READER)?.ready().await?;
     world.works(READER, 1, "after-the-cut").await?;
 
-    // With it and one voter gone, two of three voters are a quorum.
+    // With the read replica and one voter down, the remaining two of three voters are a quorum.
     world.cluster.node_mut(READER)?.kill().await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     world.cluster.node_mut(leader)?.kill().await?;
@@ -82,7 +83,7 @@ async fn a_reader_serves_everything_and_counts_for_no_quorum_until_it_is_promote
     world.cluster.node_mut(leader)?.ready().await?;
     world.cluster.node_mut(READER)?.ready().await?;
 
-    // As a voter it can take the place of another one.
+    // Once promoted, it can replace another voter.
     let promote = format!("/v1/cluster/members/{id}/promote");
     world.node(one).admin.order(&promote).await?.expect(200)?;
     let votes = async || world.member(one, id).await.filter(|member| member["voter"] == true);
@@ -98,7 +99,7 @@ async fn a_reader_serves_everything_and_counts_for_no_quorum_until_it_is_promote
     .await?;
     world.works(READER, other, "as-a-voter").await?;
 
-    // Two voters tolerate no failure, so the operator has to say that it is meant.
+    // Two voters tolerate no failure, so the operator must confirm the demotion explicitly.
     let demote = format!("/v1/cluster/members/{id}/demote");
     let refused = world.node(other).admin.order(&demote).await?;
     ensure!(refused.status == 409 && refused.body.contains("tolerates-less"), "{refused:?}");

@@ -6,7 +6,7 @@ use woad_tests::{Setup, Writers, eventually};
 
 use crate::world::World;
 
-/// A snapshot after this much log, so that one minute of writes is more than a log holds.
+/// The log size that triggers a snapshot. It is small enough that one minute of writes exceeds what the log retains.
 pub(crate) const SNAPSHOT_BYTES: u64 = 64 * 1024;
 const LIMIT: Duration = Duration::from_secs(45);
 
@@ -15,7 +15,7 @@ impl World {
         Self::with(Setup { nodes: 3, spare, snapshot_bytes: Some(SNAPSHOT_BYTES) }, json!({})).await
     }
 
-    /// Writes at some nodes until every one of them has purged its log beyond an index.
+    /// Writes on the given nodes until each of them has purged its log beyond `index`.
     pub(crate) async fn write_beyond(&self, places: &[usize], index: u64) -> Result<woad_tests::Acknowledged> {
         let nodes = self.cluster.nodes.iter().filter(|node| places.contains(&node.place));
         let writers = Writers::start(nodes.clone(), &self.realm, &self.client, 3);

@@ -11,7 +11,7 @@ use woad_tests::{Node, Setup, eventually, program};
 
 use crate::world::World;
 
-/// The new node joins and copies the data meanwhile; a busy machine may be slow.
+/// The new node must join and copy the data within this time, and a busy machine may be slow.
 const LIMIT: Duration = Duration::from_secs(60);
 
 fn replace(at: &Node, old: u64, token: &Path) -> Result<Child> {

@@ -1,4 +1,4 @@
-//! Membership changes while a member's disk hangs, from before the quorum check or only after it.
+//! Tests of membership changes while a member's disk hangs, starting either before or after the quorum check.
 
 use std::fs;
 use std::process::Output;

@@ -28,7 +28,7 @@ async fn a_person_stays_signed_in_when_the_leader_that_signed_them_in_is_killed(
         let again = Tokens::of(application.redeem(other, &page.parameter("code")).await?)?;
         other.get_as("/userinfo", &again.access).await?.expect(200)?;
     }
-    // What the killed node gave is good, and good once.
+    // The code and refresh token that the killed node issued are valid, but only once.
     let redeemed = Tokens::of(application.redeem(&others[0], &code).await?)?;
     let refreshed = Tokens::of(application.refresh(&others[1], &tokens.refresh).await?)?;
     world.cluster.node_mut(leader)?.start(None)?;

@@ -1,4 +1,4 @@
-//! Reading back what was promised.
+//! Verifies that acknowledged writes are durable by reading them back.
 
 use std::sync::Arc;
 
@@ -9,11 +9,11 @@ use woad_tests::Acknowledged;
 
 use crate::world::World;
 
-/// Requests at once while reading back: an operations listener takes 64 connections.
+/// The number of concurrent requests while reading back. An operations listener accepts 64 connections.
 const AT_ONCE: usize = 16;
 
 impl World {
-    /// Reads every acknowledged write at every node.
+    /// Checks that every acknowledged write is visible on every node.
     pub(crate) async fn all_there(&self, acknowledged: &Acknowledged) -> Result<()> {
         ensure!(!acknowledged.clients.is_empty() && !acknowledged.revoked.is_empty(), "nothing was promised");
         let turns = Arc::new(Semaphore::new(AT_ONCE));

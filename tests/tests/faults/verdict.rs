@@ -5,17 +5,18 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::{Cluster, Node, eventually, program};
 
-/// A member counts as silent after three seconds; a busy machine gets more.
+/// A member is considered unresponsive after three seconds; the rest is a margin for busy machines.
 const NOTICED: Duration = Duration::from_secs(30);
 
-/// What `woadctl` says of the cluster at a node: output and exit status.
+/// Runs `woadctl` against a node and returns its standard output and exit code.
 fn told(node: &Node, words: &[&str]) -> Result<(String, Option<i32>)> {
     let output =
         Command::new(program("woadctl")?).arg("--socket").arg(node.data().join("woad.sock")).args(words).output()?;
     Ok((String::from_utf8(output.stdout)?, output.status.code()))
 }
 
-/// Checks that the status, its JSON and the doctor begin with this verdict at a node, and the exit status.
+/// Checks that `cluster status`, its JSON output and `cluster doctor` all start with this verdict on a node, and checks
+/// their exit codes.
 fn check_verdict(node: &Node, verdict: &str, exit: i32) -> Result<()> {
     let (text, code) = told(node, &["cluster", "status"])?;
     ensure!(text.starts_with(verdict) && code == Some(exit), "the status says {text}, exit status {code:?}");
@@ -28,7 +29,7 @@ fn check_verdict(node: &Node, verdict: &str, exit: i32) -> Result<()> {
     Ok(())
 }
 
-/// Waits until each of these nodes gives this verdict in all three forms.
+/// Waits until each of these nodes reports this verdict in all three forms.
 async fn all_say(cluster: &Cluster, places: &[usize], verdict: &str, exit: i32) -> Result<()> {
     for place in places {
         let node = cluster.node(*place)?;
@@ -44,7 +45,7 @@ async fn all_say(cluster: &Cluster, places: &[usize], verdict: &str, exit: i32) 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_node_gives_the_same_verdict_on_the_cluster() -> Result<()> {
     let mut cluster = Cluster::three().await?;
-    // The doctor also asks for the custody of the recovery bundle, so its exit status is 1 in a healthy cluster too.
+    // The doctor also asks about the custody of the recovery bundle, so its exit code is 1 even in a healthy cluster.
     all_say(&cluster, &[0, 1, 2], "healthy: 3 voters", 0).await?;
     let leader = cluster.leader(&[0, 1, 2]).await?;
     let (first, second) = ((leader + 1) % 3, (leader + 2) % 3);

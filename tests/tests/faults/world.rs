@@ -1,4 +1,4 @@
-//! A cluster of three with a realm and a client in it.
+//! The test fixture: a three-node cluster with a realm and a client.
 
 use std::process::Output;
 
@@ -29,7 +29,7 @@ impl World {
         &self.cluster.nodes[place]
     }
 
-    /// The nodes but one.
+    /// Returns all nodes except the one at the given index.
     pub(crate) fn others(&self, place: usize) -> impl Iterator<Item = &Node> {
         self.cluster.nodes.iter().filter(move |node| node.place != place)
     }

@@ -10,18 +10,18 @@ use woad_tests::{Writers, eventually, program};
 
 use crate::world::{PATIENCE, World, address, connect};
 
-/// What a node needs at least is 1 536.
+/// A node needs at least 1,536 file descriptors.
 const FILES: u64 = 1_600;
 const TOO_FEW: u64 = 512;
-/// What so many files leave for connections at https.
+/// The number of HTTPS connections that this file limit allows.
 const PLACES: f64 = 192.0;
 
-/// Limits this process and what it starts.
+/// Sets the open file limit of this process and its children.
 fn limit(files: u64) -> Result<()> {
     Ok(setrlimit(Resource::Nofile, Rlimit { current: Some(files), maximum: Some(files) })?)
 }
 
-/// Seconds of processor time that a process has used.
+/// Returns the CPU time that a process has used, in seconds.
 fn processor(pid: &str) -> Result<u64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
     let after = stat.rsplit(')').next().context("stat")?;
@@ -30,7 +30,7 @@ fn processor(pid: &str) -> Result<u64> {
     Ok((ticks(11)? + ticks(12)?) / 100)
 }
 
-/// The process that runs with this configuration file.
+/// Finds the ID of the process that runs with this configuration file.
 fn process_of(config: &std::path::Path) -> Result<String> {
     for entry in fs::read_dir("/proc")? {
         let name = entry?.file_name().to_string_lossy().into_owned();
@@ -52,7 +52,8 @@ async fn connections_take_no_descriptor_from_raft_and_too_few_stop_the_start() -
     let (to, pid) = (world.target().https_address, process_of(&world.target().config())?);
     let worked = processor(&pid)?;
 
-    // More than the node has descriptors for; this process keeps as many as it may.
+    // Opens more connections than the node has descriptors for. This process keeps as many open as its own limit
+    // allows.
     let mut held = std::collections::VecDeque::new();
     for number in 0..3_000u32 {
         held.push_back(connect(address(u8::try_from(number % 200)?), to).await?);
@@ -61,7 +62,7 @@ async fn connections_take_no_descriptor_from_raft_and_too_few_stop_the_start() -
         }
     }
     let open = fs::read_dir(format!("/proc/{pid}/fd"))?.count();
-    // One that must go for another is gone a moment later.
+    // A connection that is evicted for a new one takes a moment to close.
     let counted = async || world.counted("woad_connections_open", &[("listener", "https")]).await.ok();
     let within = async || counted().await.filter(|open| *open <= PLACES);
     let connections = eventually("connections keep to their places", PATIENCE, within).await?.0;

@@ -1,4 +1,5 @@
-//! F53: HTTP/2 frames that cost their sender nothing. Each flood ends its connection, and the memory stays what it was.
+//! F53: HTTP/2 frames that are cheap to send. Each flood gets its connection closed, and the node's memory use does not
+//! grow.
 
 use anyhow::{Result, ensure};
 use woad_tests::HOST;
@@ -16,11 +17,10 @@ const WINDOW_UPDATE: u8 = 8;
 const CONTINUATION: u8 = 9;
 const END_STREAM: u8 = 1;
 const END_HEADERS: u8 = 4;
-/// Frames of a flood.
 const FLOOD: u32 = 20_000;
-/// Connections that flood, one after the other.
+/// The number of flooding connections, opened one after another.
 const ROUNDS: usize = 5;
-/// What may be kept of all of them: caches, buffers of the allocator.
+/// The memory that may be retained after all floods, for caches and allocator buffers.
 const GROWTH: f64 = 32.0 * 1024.0 * 1024.0;
 
 fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
@@ -31,7 +31,8 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// `https://<host>/jwk`, by HPACK's static table and literals; `post` to `/token`.
+/// Encodes the headers of `GET https://<host>/jwk` with HPACK's static table and literals, or those of `POST /token` if
+/// `post` is set.
 fn head(host: &str, post: bool) -> Vec<u8> {
     let mut block = vec![if post { 0x83 } else { 0x82 }, 0x87];
     for (index, value) in [(0x04, if post { "/token" } else { "/jwk" }), (0x01, host)] {
@@ -46,7 +47,7 @@ fn floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
     let (get, post) = (head(host, false), head(host, true));
     let many = |each: &dyn Fn(u32) -> Vec<u8>| (0..FLOOD).map(each).collect::<Vec<_>>().concat();
     let first = frame(HEADERS, END_HEADERS, 1, &post);
-    // 16 KiB of headers are allowed: this is a list of 1 MiB, from one entry of the dynamic table.
+    // The header limit is 16 KiB. This header list expands to 1 MiB from one entry of the dynamic table.
     let mut huge = get.clone();
     huge.extend([0x40, 1, b'x', 0x7f, 0x81, 0x1f]);
     huge.extend([b'y'; 4096]);
@@ -87,7 +88,7 @@ async fn floods_of_frames_end_their_connection_and_leave_no_memory_behind() -> R
             }
         }
         if round == 0 {
-            // What the first round leaves is what any use leaves.
+            // The first round sets the baseline, since any use of the node retains that much memory.
             before = world.counted("process_resident_memory_bytes", &[]).await?;
         }
     }

@@ -1,4 +1,4 @@
-//! Wrong credentials by the hundred, and a neighbour behind the same address whose are right.
+//! Tests with hundreds of wrong credentials, while another caller at the same IP address has valid ones.
 
 use std::time::Duration;
 
@@ -37,36 +37,36 @@ async fn guesses_are_limited_by_name_or_address_and_nobody_else_is() -> Result<(
     ensure!((20..40).contains(&wrong), "{wrong}");
     let throttled = world.counted("woad_authentications_throttled_total", &[]).await?;
     ensure!(throttled >= 60.0, "{throttled}");
-    // Only this client is slowed down: behind the address there may be a whole institute.
+    // Only this client is throttled, because a whole institution may share the IP address.
     let answer = at.ask_token(&other, "storage.read:/").await?;
     ensure!(answer.status == 200, "a neighbour of whom nothing was known here: {}", answer.status);
 
-    // Names that nobody has count for the address, and stop no client that there is.
+    // Unknown client IDs count against the IP address, and don't block existing clients.
     for number in 0..40 {
         let nobody = Client { id: format!("nobody-{number}"), secret: "guess".to_owned() };
         ensure!([401, 429].contains(&introspects(&at, &nobody).await?.0));
     }
     let mut answer = at.get_as("/userinfo", "not.a.token").await?;
     if answer.status == 401 {
-        // The address regains one attempt every ten seconds, and that may have been just now.
+        // The IP address regains one attempt every ten seconds, which may have just happened.
         answer = at.get_as("/userinfo", "not.a.token").await?;
     }
     ensure!(answer.status == 429 && !answer.header("retry-after").is_empty(), "{}", answer.status);
-    // This node hears of a new client a moment after the one that made it.
+    // This node learns of a new client shortly after the node that created it.
     let third = world.cluster.client(0, &world.realm, "third").await?;
     let answered = async || at.ask_token(&third, "storage.read:/").await.ok().filter(|answer| answer.status == 200);
     eventually("a client that there is gets its token", Duration::from_secs(10), answered).await?;
 
-    // The neighbour, hundreds of times.
+    // A caller with valid credentials at the same IP address is never throttled.
     for _ in 0..300 {
         ensure!(introspects(&at, &world.client).await?.0 == 200);
     }
     ensure!(at.introspect(&world.client, &token).await?.active() == Some(true));
-    // Other nodes count for themselves.
+    // Each node keeps its own counts.
     for node in world.cluster.nodes.iter().take(2) {
         node.https.token(&other).await?;
     }
-    // Without credentials nothing is guessed.
+    // A request without credentials does not count as a guess.
     ensure!(at.get("/userinfo").await?.status == 401);
     world.cluster.finish().await
 }

@@ -1,4 +1,4 @@
-//! F55: two hundred people sign in at once.
+//! F55: two hundred users sign in concurrently.
 
 use std::time::{Duration, Instant};
 
@@ -51,7 +51,7 @@ async fn two_hundred_logins_at_once_leave_introspection_alone() -> Result<()> {
     let statuses = tokio::spawn(async move {
         let mut seen = std::collections::BTreeMap::<u16, usize>::new();
         while let Some(done) = logins.join_next().await {
-            // A caller that gave up waiting has no answer.
+            // A caller that timed out has no response.
             let status = done.ok().and_then(Result::ok).map_or(0, |answer| answer.status);
             *seen.entry(status).or_default() += 1;
         }

@@ -1,4 +1,4 @@
-//! F51: connections that only sit there.
+//! F51: idle connections.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -8,12 +8,13 @@ use woad_tests::{Writers, eventually};
 
 use crate::world::{PATIENCE, TARGET, World, address, connect, counted, hold, many_files};
 
-/// What the fault matrix says.
+/// The number that the fault matrix specifies.
 const CONNECTIONS: usize = 5_000;
 /// The defaults of `limits.connections_per_source` and `limits.connections`.
 const PER_SOURCE: f64 = 1024.0;
 const TOTAL: f64 = 4096.0;
-/// The most connections open at a peer port at any instant: 64 handshakes, 16 replaced ones that are closing, and the members' own.
+/// The maximum number of connections open on a peer port at any instant: 64 handshakes, 16 evicted ones that are
+/// closing, and the members' own.
 const AT_PEER_PORT: f64 = 128.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -24,12 +25,12 @@ async fn five_thousand_idle_connections_keep_nobody_out_of_https() -> Result<()>
     let to = world.target().https_address;
     let ours = world.target().https.clone();
 
-    // The address of our own client as well: its new connections replace the flood's.
+    // The flood uses the same IP address as our own client, whose new connections evict those of the flood.
     let one = hold(CONNECTIONS, |_| [127, 0, 0, 1].into(), to).await?;
     let fresh = [("listener", "https"), ("reason", "fresh")];
     world.counts("the flood replaces itself", "woad_connections_closed_total", &fresh, 3_900.0).await?;
     let held = async |most: f64| world.counted("woad_connections_open", &https).await.ok().filter(|open| *open <= most);
-    // One that must go for another is gone a moment later.
+    // A connection that is evicted for a new one takes a moment to close.
     let open = eventually("one address has its share", PATIENCE, async || held(PER_SOURCE).await).await?.0;
     println!("one address: {open} of {CONNECTIONS} connections are held");
     ours.token(&world.client).await?;
@@ -87,7 +88,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     let written = async || Some(writers.count()).filter(|count| *count > 0);
     let before = eventually("a write succeeds under the flood", PATIENCE, written).await?.0;
 
-    // And while it goes on, a member comes back: its connections get through.
+    // A member restarts during the flood, and its connections must get through.
     let stop = Arc::new(AtomicBool::new(false));
     let made = Arc::new(AtomicUsize::new(0));
     let mut floods = Vec::new();

@@ -1,4 +1,5 @@
-//! Floods: more connections, slower ones, larger ones and more wrong ones than a node can bear. It bears them.
+//! System tests which verify that a node survives floods of connections, slow clients, large requests and wrong
+//! credentials.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

@@ -1,4 +1,4 @@
-//! F49: a node in 256 MiB, and more requests than fit.
+//! F49: a node limited to 256 MiB receives more requests than fit in its memory.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,11 +11,11 @@ use woad_tests::{eventually, not_exercised};
 use crate::world::{PATIENCE, TARGET, World, many_files};
 
 const LIMIT: u64 = 256 * 1024 * 1024;
-/// Requests at once, each with most of the largest form.
+/// The number of concurrent requests, each with a form close to the maximum size.
 const REQUESTS: usize = 900;
 const FORM: usize = 60_000;
 
-/// A control group of version 1 with that much memory, gone when dropped.
+/// A cgroup v1 with the memory limit. It is removed when dropped.
 struct Group(PathBuf);
 
 impl Group {
@@ -26,7 +26,7 @@ impl Group {
         Ok(Self(path))
     }
 
-    /// Moves this process in; what it starts is in it too.
+    /// Moves this process into the cgroup. Processes that it starts afterwards are in it too.
     fn enter(&self) -> Result<()> {
         Ok(fs::write(self.0.join("cgroup.procs"), std::process::id().to_string())?)
     }
@@ -42,7 +42,7 @@ impl Drop for Group {
     }
 }
 
-/// The control group that this process is in.
+/// Returns the path of this process's memory cgroup.
 fn own() -> Result<PathBuf> {
     let groups = fs::read_to_string("/proc/self/cgroup")?;
     let line = groups.lines().find(|line| line.contains(":memory:")).context("no memory controller of version 1")?;
@@ -67,7 +67,7 @@ async fn a_node_in_256_mib_sheds_and_survives() -> Result<()> {
     let limit = world.counted("woad_memory_limit_bytes", &[]).await?;
     ensure!(limit <= 268_435_456.0, "the limit was not found: {limit}");
 
-    // All that a form may have but its last byte: the node holds what it read.
+    // Sends all of the form except its last byte, so that the node keeps what it has read in memory.
     let (to, authority) = (world.target().https_address, world.cluster.authority.pem().to_owned());
     let mut requests = JoinSet::new();
     for _ in 0..REQUESTS {

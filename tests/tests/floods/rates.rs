@@ -1,4 +1,4 @@
-//! A client that asks more often than it may, at whichever node.
+//! Tests of the per-client rate limit, which applies across all nodes.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use woad_tests::eventually;
 
 use crate::world::World;
 
-/// The nodes ask each other twice a second.
+/// The nodes exchange their counts twice a second.
 const HEARD: Duration = Duration::from_secs(20);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -19,7 +19,7 @@ async fn what_a_client_asked_for_at_one_node_counts_at_all() -> Result<()> {
     nodes[0].admin.send("PATCH", &format!("/v1/realms/{}", realm.id), "application/json", limited.into()).await?;
     let busy = world.cluster.client(0, realm, "busy").await?;
     let calm = world.cluster.client(0, realm, "calm").await?;
-    // The other node has to know the client, or it does not ask for it.
+    // The second node must have seen the client, or it does not request the client's count from its peers.
     ensure!(nodes[1].https.ask_token(&busy, "storage.read:/").await?.status == 200);
     let over = async || {
         let answer = nodes[0].https.ask_token(&busy, "storage.read:/").await.ok()?;

@@ -1,4 +1,4 @@
-//! F52: who asks a byte a second, and who never says what it wants.
+//! F52: clients that send one byte per second, and clients that never send a request.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use woad_tests::raw::Raw;
 
 use crate::world::{World, address, hold, many_files};
 
-/// Of each kind.
+/// The number of slow clients of each kind.
 const SLOW: usize = 100;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,4 +1,5 @@
-//! A cluster of three with a realm and a client; connections from many addresses of loopback; and what a node counts.
+//! The test fixture: a three-node cluster with a realm and a client, and helpers to connect from many loopback
+//! addresses and to read metrics.
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -10,9 +11,9 @@ use serde_json::json;
 use tokio::net::{TcpSocket, TcpStream};
 use woad_tests::{Client, Cluster, Node, Realm, eventually};
 
-/// Longer than any of the limits that close connections.
+/// Longer than any of the timeouts that close connections.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(45);
-/// The place of the node that is flooded.
+/// The index of the node that is flooded.
 pub(crate) const TARGET: usize = 2;
 
 pub(crate) struct World {
@@ -33,7 +34,7 @@ impl World {
         &self.cluster.nodes[TARGET]
     }
 
-    /// Starts the target again with these lines in its section of limits.
+    /// Restarts the target node with these lines in its `[limits]` section.
     pub(crate) async fn limit(&mut self, lines: &str) -> Result<()> {
         let node = self.cluster.node_mut(TARGET)?;
         let config = node.config();
@@ -44,18 +45,18 @@ impl World {
         node.ready().await.map(drop)
     }
 
-    /// What the target counts under a name with these labels, all other labels summed.
+    /// Returns the value of a metric of the target node with these labels, summed over all other labels.
     pub(crate) async fn counted(&self, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
         counted(self.target(), name, labels).await
     }
 
-    /// Waits until the target has counted so much.
+    /// Waits until a metric of the target node reaches `least`.
     pub(crate) async fn counts(&self, what: &str, name: &str, labels: &[(&str, &str)], least: f64) -> Result<()> {
         let look = async || self.counted(name, labels).await.ok().filter(|count| *count >= least).map(drop);
         eventually(what, PATIENCE, look).await.map(drop)
     }
 
-    /// How long a token takes at the target, at the 99th of a hundred; none fails.
+    /// Returns the 99th percentile latency of 100 token requests to the target node. All of them must succeed.
     pub(crate) async fn p99(&self) -> Result<Duration> {
         let mut took = Vec::new();
         for _ in 0..100 {
@@ -67,7 +68,7 @@ impl World {
         took.into_iter().nth(98).context("a hundred")
     }
 
-    /// Every node issues tokens that every node knows.
+    /// Checks that every node issues tokens that all nodes accept.
     pub(crate) async fn serves(&self) -> Result<()> {
         for node in &self.cluster.nodes {
             let token = node.https.token(&self.client).await?;
@@ -85,7 +86,7 @@ impl World {
     }
 }
 
-/// What a node counts under a name with these labels, all other labels summed.
+/// Returns the value of a node's metric with these labels, summed over all other labels.
 pub(crate) async fn counted(node: &Node, name: &str, labels: &[(&str, &str)]) -> Result<f64> {
     let text = node.admin.get("/metrics").await?.expect(200)?.body;
     let wanted: Vec<String> = labels.iter().map(|(label, value)| format!("{label}=\"{value}\"")).collect();
@@ -100,18 +101,18 @@ pub(crate) async fn counted(node: &Node, name: &str, labels: &[(&str, &str)]) ->
     Ok(sum)
 }
 
-/// Lets this process open as many files as the system allows.
+/// Raises this process's open file limit to the maximum that the system allows.
 pub(crate) fn many_files() -> Result<()> {
     let limit = getrlimit(Resource::Nofile);
     Ok(setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum })?)
 }
 
-/// An address of loopback that is nobody else's.
+/// Returns a loopback IP address that nothing else uses.
 pub(crate) fn address(number: u8) -> IpAddr {
     Ipv4Addr::new(127, 7, 0, number).into()
 }
 
-/// A connection from there.
+/// Opens a TCP connection from the given source address.
 pub(crate) async fn connect(from: IpAddr, to: SocketAddr) -> Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
     socket.set_reuseaddr(true)?;
@@ -119,7 +120,7 @@ pub(crate) async fn connect(from: IpAddr, to: SocketAddr) -> Result<TcpStream> {
     tokio::time::timeout(PATIENCE, socket.connect(to)).await.context("no connection")?.context("connect")
 }
 
-/// So many connections that say nothing.
+/// Opens `count` connections that send nothing.
 pub(crate) async fn hold(count: usize, from: impl Fn(usize) -> IpAddr, to: SocketAddr) -> Result<Vec<TcpStream>> {
     let mut held = Vec::with_capacity(count);
     for number in 0..count {

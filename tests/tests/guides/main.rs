@@ -1,6 +1,6 @@
-//! Guides are executed: the command blocks of `docs/by-hand.md`, `docs/backup.md` and `docs/voms.md` with three
-//! processes on 127.0.0.1 to 127.0.0.3 in the place of the hosts, those of README, `docs/demo.md` and `docs/people.md` against
-//! a running demo, and `deploy/woad.toml` as a node would read it.
+//! Executes the guides. The command blocks of `docs/by-hand.md`, `docs/backup.md` and `docs/voms.md` run against three
+//! processes on 127.0.0.1 to 127.0.0.3, which stand in for the hosts. Those of the README, `docs/demo.md` and
+//! `docs/people.md` run against a live demo. `deploy/woad.toml` is checked as a node would read it.
 
 mod newcomer;
 
@@ -23,7 +23,7 @@ fn the_backup_guide_works_as_written() -> Result<()> {
 
 #[test]
 fn the_guide_to_voms_works_as_written() -> Result<()> {
-    /// The certificates that the guide takes for granted.
+    /// Creates the certificates that the guide assumes to exist.
     const GRID: &str = include_str!("../../src/guide/grid.sh");
     if !script::tools_present(&["openssl"])? {
         return Ok(());

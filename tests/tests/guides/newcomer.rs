@@ -1,4 +1,5 @@
-//! The demo as a newcomer meets it: it says what to try, the guides work against it, and it leaves nothing behind.
+//! Tests the demo as a first-time user sees it: it suggests commands to try, the guides work against it, and it leaves
+//! nothing behind.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
@@ -10,12 +11,12 @@ use woad_tests::guide::script::{against_demo, tools_present};
 use woad_tests::guide::{Stage, block, page};
 use woad_tests::program;
 
-/// A search path without our programs.
+/// A search path that does not contain the Woad binaries.
 const PATH: &str = "/usr/bin:/bin";
-/// Whose blocks are run, one after the other.
+/// The pages whose command blocks are run, in this order.
 const GUIDES: [&str; 4] = ["README.md", "docs/demo.md", "docs/people.md", "docs/joining.md"];
 
-/// The demo, which takes its nodes with it however the test ends.
+/// The running demo. Dropping it stops the demo and its nodes, however the test ends.
 struct Demo(Child);
 
 impl Demo {
@@ -32,7 +33,7 @@ impl Drop for Demo {
     }
 }
 
-/// The rest of the line that begins with these words.
+/// Returns the rest of the first line that starts with the given text.
 fn after<'a>(text: &'a str, words: &str) -> Result<&'a str> {
     text.lines()
         .find_map(|line| line.trim().strip_prefix(words))
@@ -45,7 +46,7 @@ fn shell(script: &str) -> Result<String> {
     Ok(String::from_utf8(output.stdout)?)
 }
 
-/// The command blocks of the guides, in a shell that has read the demo's file.
+/// Runs the guides' command blocks in a shell that has sourced the demo's environment file.
 fn guides(stage: &Stage) -> Result<()> {
     let mut blocks = Vec::new();
     for name in GUIDES {
@@ -64,7 +65,7 @@ fn the_demo_says_what_to_try_the_guides_work_against_it_and_nothing_is_left() ->
     let (folder, stage) = (tempfile::tempdir()?, Stage::new()?);
     let file = stage.path().join("demo.env");
     let mut demo = Command::new(program("woadctl")?);
-    // Without a search path it finds no client of the grid, and does with its own.
+    // With an empty `PATH` the demo finds no grid client and uses its built-in one.
     demo.args(["demo", "--env-file"])
         .arg(&file)
         .env("TMPDIR", folder.path())
@@ -97,7 +98,7 @@ fn the_demo_says_what_to_try_the_guides_work_against_it_and_nothing_is_left() ->
     shell(&format!("kill -9 {}", after(&told, "kill -9 ")?))?;
     let ended = until("has ended")?;
     let number = after(&ended, "Node ")?.split(' ').next().unwrap_or_default();
-    // The cluster knows it by the same number.
+    // The cluster reports the node under the same number.
     shell(&format!(". {variables}\nwoadctl cluster status | grep '^{number} '"))?;
     until("To start it again: env -u WOAD_OPERATIONS_SOCKET ")?;
 

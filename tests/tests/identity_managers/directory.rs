@@ -1,4 +1,4 @@
-//! Signing in by a directory, and how fresh its word is.
+//! Tests sign-in through an LDAP directory, and how long the data read from it is trusted.
 
 use std::time::Instant;
 
@@ -10,7 +10,8 @@ use crate::world::{World, claims, groups, with};
 
 const MUELLER: &str = r"cn=Müller\, Jö (guest),dc=lab";
 
-/// Müller is in `production`, which is in `atlas`, which is in `production` again. Alice is in `atlas`.
+/// Returns the LDIF of the test directory. Müller is in `production`, which is in `atlas`, which is in `production`
+/// again. Alice is in `atlas`.
 fn lab() -> String {
     let atlas = Slapd::group("atlas", [Slapd::dn("alice"), "cn=production,dc=lab".to_owned()]);
     let production = Slapd::group("production", [MUELLER.to_owned(), "cn=atlas,dc=lab".to_owned()]);
@@ -22,7 +23,7 @@ fn leaves(group: &str, uid: &str) -> String {
     format!("dn: cn={group},dc=lab\nchangetype: modify\ndelete: member\nmember: {}\n", Slapd::dn(uid))
 }
 
-/// What the password grant answers.
+/// Sends a password grant request and returns the response.
 async fn password_grant(world: &World, name: &str, password: &str) -> Result<woad_tests::Answer> {
     let body =
         json!({ "client": { "client_name": "tool", "grant_types": ["password"], "scope": "openid wlcg.groups" } });

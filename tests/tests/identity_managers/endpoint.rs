@@ -1,4 +1,4 @@
-//! The web service that tells groups and attributes: asked by us, and offered by us.
+//! Tests the web service that returns groups and attributes, both when Woad queries it and when Woad provides it.
 
 use anyhow::{Result, ensure};
 use base64::Engine as _;

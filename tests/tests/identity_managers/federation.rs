@@ -1,4 +1,4 @@
-//! A federation: its metadata from several sources, and choosing among its institutes.
+//! Tests a SAML federation: loading its metadata from several sources, and choosing among its IdPs.
 
 use std::ops::Range;
 
@@ -13,7 +13,7 @@ use crate::world::{PATIENCE, World, claims, says, text, with};
 const SIRTFI: &str = "https://refeds.org/sirtfi";
 const DAY: i64 = 86_400;
 
-/// Its institutes all have one key.
+/// A cluster and a federation whose IdPs all share one key.
 struct Federation {
     world: World,
     server: Documents,
@@ -32,7 +32,7 @@ impl Federation {
         })
     }
 
-    /// Institute 1 hides from discovery, and 2 has Sirtfi.
+    /// Builds the federation's signed metadata. IdP 1 is hidden from discovery, and IdP 2 declares Sirtfi.
     fn document(&self, signer: &SamlKey, numbers: Range<usize>, ends_in: i64) -> Result<String> {
         let categories = |number| match number {
             1 => &["http://refeds.org/category/hide-from-discovery"][..],
@@ -50,7 +50,7 @@ impl Federation {
         with(&own, more)
     }
 
-    /// Makes the manager `fed`, and waits for its first load, which nobody has to ask for.
+    /// Creates the identity source `fed` and waits for its first metadata load, which starts automatically.
     async fn connect(&self, more: &Value) -> Result<Value> {
         self.world.connect("fed", "edugain", &self.settings(more)).await?;
         self.world.report("fed", |sync| !sync["last"].is_null()).await
@@ -61,7 +61,7 @@ impl Federation {
         Ok(page.left().is_ok_and(|url| url.starts_with(&format!("{}/sign-in?SAMLRequest=", entity_id(institute)))))
     }
 
-    /// Waits until it can be chosen, or no longer.
+    /// Waits until the IdP can be selected or, if `expected` is false, no longer can.
     async fn offers(&self, institute: usize, expected: bool) -> Result<()> {
         eventually("the institute is offered, or not", PATIENCE, async || {
             (self.can_choose(institute).await.ok()? == expected).then_some(())
@@ -70,7 +70,7 @@ impl Federation {
         .map(drop)
     }
 
-    /// The sum of the lines of a node's metrics that have all these words.
+    /// Sums the samples in a node's metrics whose lines contain all the given substrings.
     async fn metric(&self, place: usize, words: &[&str]) -> Result<u64> {
         let all = self.world.cluster.node(place)?.admin.get("/metrics").await?.body;
         let lines = all.lines().filter(|line| !line.starts_with('#') && words.iter().all(|word| line.contains(word)));
@@ -78,7 +78,7 @@ impl Federation {
     }
 }
 
-/// In KiB.
+/// Reads a memory field of a process from `/proc`, in KiB.
 fn memory(process: u32, line: &str) -> Result<u64> {
     let status = std::fs::read_to_string(format!("/proc/{process}/status"))?;
     Ok(between(&status, &format!("{line}:"), "kB")?.trim().parse()?)
@@ -114,7 +114,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_source_that_fails_keeps_i
     println!("{} institutes in {} MiB of metadata: {more} MiB more memory", 2 * half, (2 * first.len()) >> 20);
     ensure!(more <= 100);
 
-    // Loads by the clock, which find nothing new.
+    // Scheduled loads, which find nothing new.
     world.change("fed", &json!({ "sync_every": "1s" })).await?;
     let loads = async || it.metric(0, &["woad_identity_manager_requests_total", "\"metadata\"", "done"]).await;
     let after = async |count: u64| {
@@ -157,7 +157,7 @@ async fn a_federation_is_loaded_in_little_memory_and_a_source_that_fails_keeps_i
     it.world.cluster.finish().await
 }
 
-/// The address behind the link with these words.
+/// Returns the URL of the link with the given text.
 fn link(page: &Page, words: &str) -> Result<String> {
     let before = page.answer()?.body.split_once(words).with_context(|| format!("no {words}: {page:?}"))?.0;
     Ok(unescaped(between(before.rsplit_once("href=").context("no link")?.1, "\"", "\"")?))
@@ -189,7 +189,7 @@ async fn people_choose_their_institute_without_a_script_and_none_speaks_for_anot
         "{page:?}"
     );
 
-    // The same name from another institute is another person, who does not get her user name either.
+    // The same identifier from another IdP is a different user, who does not get her user name either.
     let other = claims(&sign_in(world, (3, &it.key), &mira).await?.access)?["sub"].clone();
     ensure!(other != own && world.user("mira@u9.example").await?["id"] == own);
     let (mut browser, saying) = depart(world, 3).await?;

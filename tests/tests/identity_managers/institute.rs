@@ -1,4 +1,4 @@
-//! Signing in at one SAML institute, whose messages `xmlsec1` makes as Shibboleth would.
+//! Tests sign-in at a single SAML IdP, whose messages `xmlsec1` produces as Shibboleth would.
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ use crate::world::{PATIENCE, SCOPE, World, claims, groups, says, with};
 
 const MIRA: (&str, &str) = (EPPN, "mira@u0.example");
 
-/// With the institute 0 as the manager `uni`.
+/// Starts a cluster with IdP 0 as the identity source `uni`.
 async fn connected(nodes: usize, settings: &Value) -> Result<(World, SamlKey)> {
     let (world, key) = (World::new(nodes).await?, SamlKey::new()?);
     let own = json!({ "metadata": entity(0, &[&key], &[]), "newcomers": "create", "saml_key": SamlKey::new()?.pair() });
@@ -44,7 +44,7 @@ async fn an_answer_counts_once_in_the_cluster_and_only_in_the_browser_that_asked
     let page = post(&world, &mut browser, &answer).await?;
     world.tokens(&mut browser, page).await?;
 
-    // One who is on the way there themselves, and one who is not.
+    // One browser that has its own sign-in in progress, and one that has none.
     for mut other in [depart(&world, 0).await?.0, world.browser()] {
         let stolen = signed(&key, &depart(&world, 0).await?.1.with(&[MIRA]))?;
         is_refused(&post(&world, &mut other, &stolen).await?, 403, "did not ask for it")?;
@@ -75,7 +75,7 @@ async fn people_are_known_by_any_lasting_identifier_that_they_ever_had() -> Resu
     }
     let (world, key) = connected(1, &json!({})).await?;
     let (uni, lasting) = ((0, &key), (SUBJECT_ID, "4711@u0.example"));
-    // As an import from INDIGO IAM, or an administrator of release 0.1, has linked it.
+    // Link the identity as an import from INDIGO IAM, or an administrator of release 0.1, would have.
     let mira = Person::create(world.admin(), &world.realm, "mira").await?;
     world.woadctl(&format!(
         "user link-identity add main mira --kind saml --issuer {} --subject {EPPN}:{}",
@@ -87,7 +87,7 @@ async fn people_are_known_by_any_lasting_identifier_that_they_ever_had() -> Resu
     }
     let jo = (EPPN, "jo@u0.example");
     ensure!(sub(&sign_in(&world, uni, &[jo]).await?)? == world.user("jo@u0.example").await?["id"]);
-    // Of two accounts; and mira's principal name after it has passed to somebody new.
+    // Identifiers that belong to two accounts; then Mira's principal name after it was reassigned to a new user.
     for sent in [[lasting, jo], [(SUBJECT_ID, "new@u0.example"), MIRA]] {
         ensure!(says(&visit(&world, uni, &sent).await?.1, "more than one person"), "{sent:?}");
     }
@@ -99,7 +99,7 @@ async fn people_are_known_by_any_lasting_identifier_that_they_ever_had() -> Resu
         "a transient name counts"
     );
 
-    // Unlinking one identifier unlinks the institute.
+    // Unlinking one identifier unlinks the whole IdP.
     let mut browser = world.browser();
     world.log_in(&mut browser, "mira", PASSWORD).await?;
     let remove = browser.open("/account").await?.form("subject")?;
@@ -143,7 +143,7 @@ async fn an_encrypted_assertion_brings_groups_assurance_and_the_second_factor() 
     let page = post(&world, &mut browser, &form("/saml/SSO", "SAMLResponse", &response)).await?;
     let tokens = world.tokens(&mut browser, page).await?;
     ensure!(groups(&tokens)? == "/uni /uni/atlas" && claims(&tokens.id)?["acr"] == "https://refeds.org/profile/mfa");
-    // The name in a domain that is not the institute's is not taken.
+    // The principal name is ignored, because its domain does not belong to the IdP.
     ensure!(world.user("mira").await?["assurance"] == json!([high]));
 
     let again = world.portal.authorize(SCOPE, &[("aarc_idp_hint", &entity_id(0)), ("prompt", "login")]);

@@ -1,6 +1,8 @@
-//! People of SimpleSAMLphp, which is connected by itself, and of LemonLDAP, which is in a federation, sign in with Chromium.
+//! Users of SimpleSAMLphp, which is configured as a single IdP, and of LemonLDAP, which is in a federation, sign in
+//! with Chromium.
 //!
-//! The providers are at `127.0.0.1` and we are at `localhost`: two sites, between which a browser keeps `SameSite` cookies back.
+//! The IdPs are at `127.0.0.1` and Woad is at `localhost`. These are different sites, so the browser withholds
+//! `SameSite` cookies between them.
 
 use std::path::Path;
 use std::time::Duration;
@@ -18,7 +20,7 @@ use crate::world::{SCOPE, World, groups, text, with};
 const CHROMIUM: &str = "/usr/bin/chromium";
 const PATIENCE: Duration = Duration::from_secs(140);
 
-/// The federation publishes what the provider says of itself now, with a name, among thirty others.
+/// Publishes the IdP's current metadata in the federation, among thirty other entities.
 async fn publish(world: &World, server: &Documents, signer: &SamlKey, provider: &Provider) -> Result<String> {
     let trusted = [reqwest::Certificate::from_pem(world.authority.pem().as_bytes())?];
     let client = reqwest::Client::builder().tls_certs_only(trusted).no_proxy().build()?;
@@ -52,7 +54,7 @@ async fn people_of_simplesamlphp_and_lemonldap_sign_in_and_out_with_chromium() -
     )?;
     Person::create(world.admin(), &world.realm, "root").await?;
     world.woadctl("user grant root administrator")?;
-    // The browser ends at one of our own pages, with the code in its address.
+    // The browser ends up at one of Woad's own pages, with the authorization code in the URL.
     let back = format!("{}/readyz", world.realm.issuer);
     let client =
         world.realm.client_of(world.admin(), &Application::body("notebook", Kind::Confidential, &back)).await?;
@@ -63,7 +65,7 @@ async fn people_of_simplesamlphp_and_lemonldap_sign_in_and_out_with_chromium() -
         "simplesamlphp": { "origin": simple.origin, "metadata": simple.metadata_url(), "folder": simple.folder.path() },
     });
 
-    // The second time both have replaced their certificates.
+    // In the second round both IdPs have replaced their certificates.
     for is_first in [true, false] {
         tokio::try_join!(simple.start_with_new_key(), lemon.start_with_new_key())?;
         publish(&world, &server, &signer, &lemon).await?;

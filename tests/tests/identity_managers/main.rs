@@ -1,6 +1,5 @@
-//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, SimpleSAMLphp, LemonLDAP,
-//! and mocks on loopback for what
-//! only products do that can't run here.
+//! Tests users who come from directories and other identity providers: slapd, Samba as Active Directory, a second Woad,
+//! SimpleSAMLphp and LemonLDAP. Mocks on loopback cover the behaviour of products that cannot run here.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

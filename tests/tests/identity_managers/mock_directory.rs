@@ -1,4 +1,5 @@
-//! A directory that sends the members of a large group in ranges, as Active Directory does and Samba does not.
+//! A mock LDAP directory that returns the members of a large group in ranges, as Active Directory does and Samba does
+//! not.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,13 +11,13 @@ use tokio::net::TcpListener;
 
 use crate::world::World;
 
-/// So many people, all in the group `atlas`.
+/// A directory with a given number of users, all in the group `atlas`.
 pub(crate) struct MockDirectory {
     pub(crate) settings: Value,
     garbles: Arc<AtomicBool>,
 }
 
-/// One value in BER.
+/// Encodes one value in BER.
 fn ber(tag: u8, content: &[u8]) -> Vec<u8> {
     [&[tag, 0x84][..], &u32::try_from(content.len()).unwrap_or_default().to_be_bytes(), content].concat()
 }
@@ -29,7 +30,7 @@ fn entry(dn: &str, attributes: &[(&str, Vec<String>)]) -> Vec<u8> {
     ber(0x64, &[ber(4, dn.as_bytes()), ber(0x30, &attributes.iter().flat_map(attribute).collect::<Vec<_>>())].concat())
 }
 
-/// What a search finds, by words in the request.
+/// Returns the entries for a search, selected by substrings of the request.
 fn found(request: &str, count: usize, range: usize) -> Vec<Vec<u8>> {
     let dn = |number: usize| format!("uid=p{number},dc=lab");
     let from = request.split_once("member;range=").and_then(|(_, rest)| rest.split_once('-')?.0.parse().ok());
@@ -91,7 +92,7 @@ impl MockDirectory {
         Ok(mock)
     }
 
-    /// Whether searches end with a result that is none.
+    /// Sets whether searches end with a malformed result.
     pub(crate) fn garble(&self, from_now: bool) {
         self.garbles.store(from_now, Ordering::Relaxed);
     }

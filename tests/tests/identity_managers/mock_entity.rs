@@ -1,4 +1,4 @@
-//! Entities of an OpenID Federation, whose statements lie on one server.
+//! Mock OpenID Federation entities, whose statements are hosted on one server.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub(crate) struct Entity {
 }
 
 impl Entity {
-    /// One with a new key. It has published nothing.
+    /// Creates an entity with a new key. It has not published anything yet.
     pub(crate) fn new(server: &Arc<Documents>, name: &'static str) -> Result<Self> {
         let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING)?;
         Ok(Self { id: server.put(&format!("/{name}"), String::new()), name, key, server: Arc::clone(server) })
@@ -36,12 +36,12 @@ impl Entity {
         json!({ "keys": [{ "kty": "EC", "crv": "P-256", "x": x, "y": y, "kid": self.name }] })
     }
 
-    /// As a setting names it as an anchor.
+    /// Formats the entity as a trust anchor with pinned keys, as the settings expect it.
     pub(crate) fn pinned(&self) -> String {
         format!("{} {:#}", self.id, self.jwks())
     }
 
-    /// A JWT of its own that lasts ten minutes, unless the claims say otherwise.
+    /// Signs a JWT as this entity. It is valid for ten minutes unless `claims` overrides that.
     pub(crate) fn sign(&self, typ: &str, claims: &Value) -> Result<String> {
         let claims = with(&json!({ "iss": self.id, "iat": now(), "exp": now() + 600, "jti": rand_id()? }), claims);
         let header = json!({ "alg": "ES256", "kid": self.name, "typ": typ });
@@ -49,7 +49,7 @@ impl Entity {
         Ok(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(self.key.sign(&SystemRandom::new(), input.as_bytes())?)))
     }
 
-    /// What it says of itself.
+    /// Builds the entity's self-signed entity configuration.
     pub(crate) fn configuration(&self, superiors: &[&Self], more: &Value) -> Result<String> {
         let claims = json!({
             "sub": self.id, "jwks": self.jwks(), "authority_hints": superiors.iter().map(|one| &one.id).collect::<Vec<_>>(),
@@ -63,7 +63,7 @@ impl Entity {
         Ok(())
     }
 
-    /// Publishes that the entity with this id has these keys.
+    /// Publishes a subordinate statement that the entity `id` has the keys `jwks`.
     pub(crate) fn vouch_for(&self, id: &str, jwks: &Value, more: &Value) -> Result<()> {
         let url = Url::parse_with_params(&self.id, [("sub", id)])?;
         let statement = self.sign(STATEMENT, &with(&json!({ "sub": id, "jwks": jwks }), more))?;

@@ -1,4 +1,5 @@
-//! An institute that says what a test tells it to. It needs no server: all that it sends travels with the browser.
+//! A mock SAML IdP that asserts whatever the test chooses. It needs no server, because the browser carries all its
+//! messages.
 
 use std::io::Read as _;
 
@@ -15,7 +16,7 @@ use crate::world::{SCOPE, World};
 pub(crate) const EPPN: &str = "urn:oid:1.3.6.1.4.1.5923.1.1.1.6";
 pub(crate) const SUBJECT_ID: &str = "urn:oasis:names:tc:SAML:attribute:subject-id";
 
-/// The message in the address at which a browser was sent away.
+/// Decodes the SAML message in the URL to which the browser was redirected.
 pub(crate) fn message(page: &Page, parameter: &str) -> Result<String> {
     page.left()?;
     let mut xml = String::new();
@@ -28,7 +29,7 @@ pub(crate) fn between<'a>(text: &'a str, before: &str, after: &str) -> Result<&'
     Ok(rest.split_once(after).map_or(rest, |(found, _)| found))
 }
 
-/// What an institute would say to the request with which a browser was sent there.
+/// Builds the IdP's response to the request with which the browser was redirected to it.
 pub(crate) fn answering(institute: usize, page: &Page) -> Result<Saying> {
     let request = message(page, "SAMLRequest")?;
     let (us, consumer) = (between(&request, "<saml:Issuer>", "<")?, between(&request, "ServiceURL=\"", "\"")?);
@@ -39,12 +40,12 @@ pub(crate) fn form(action: &str, field: &str, xml: &str) -> Form {
     Form { action: action.to_owned(), fields: vec![(field.to_owned(), BASE64_STANDARD.encode(xml))] }
 }
 
-/// The form with a signed assertion.
+/// Builds the form that posts a response with a signed assertion.
 pub(crate) fn signed(key: &SamlKey, saying: &Saying) -> Result<Form> {
     Ok(form("/saml/SSO", "SAMLResponse", &saying.response(&key.sign(&saying.assertion(true))?, false)))
 }
 
-/// Posts a form as from another site: without cookies, which come only with the redirect.
+/// Posts a form as if from another site: without cookies, which are sent only after the redirect.
 pub(crate) async fn post(world: &World, browser: &mut Browser, form: &Form) -> Result<Page> {
     let answer = world.browser().fetch(Method::POST, &form.action, Some(&form.fields)).await?;
     if answer.status == 303 {
@@ -53,7 +54,7 @@ pub(crate) async fn post(world: &World, browser: &mut Browser, form: &Form) -> R
     Ok(Page::Shown { path: form.action.clone(), answer })
 }
 
-/// A new browser on its way to the portal, sent to an institute.
+/// Starts a sign-in to the portal in a new browser, up to the redirect to the IdP.
 pub(crate) async fn depart(world: &World, institute: usize) -> Result<(Browser, Saying)> {
     let mut browser = world.browser();
     let page = browser
@@ -62,7 +63,7 @@ pub(crate) async fn depart(world: &World, institute: usize) -> Result<(Browser, 
     Ok((browser, answering(institute, &page)?))
 }
 
-/// There and back, with these attributes.
+/// Makes the round trip to the IdP and back; the IdP asserts the given attributes.
 pub(crate) async fn visit(
     world: &World,
     (institute, key): (usize, &SamlKey),
@@ -73,7 +74,7 @@ pub(crate) async fn visit(
     Ok((browser, page))
 }
 
-/// The same, on to the portal's tokens.
+/// Makes the round trip to the IdP and returns the portal's tokens.
 pub(crate) async fn sign_in(world: &World, at: (usize, &SamlKey), attributes: &[(&str, &str)]) -> Result<Tokens> {
     let (mut browser, page) = visit(world, at, attributes).await?;
     world.tokens(&mut browser, page).await

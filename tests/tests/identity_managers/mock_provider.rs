@@ -1,4 +1,4 @@
-//! An OpenID provider that says what a test tells it to, and a web service that tells groups.
+//! A mock OpenID provider that returns whatever the test chooses. It also serves as a web service that returns groups.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -24,7 +24,7 @@ use crate::world::{SCOPE, World, with};
 
 pub(crate) const SECRET: &str = "s3cret of the client";
 
-/// A request that came: its path, its `Authorization` header, and its parameters.
+/// A request that the mock received: its path, `Authorization` header and parameters.
 #[derive(Clone, Debug)]
 pub(crate) struct Asked {
     pub(crate) path: String,
@@ -34,16 +34,16 @@ pub(crate) struct Asked {
 
 #[derive(Default)]
 pub(crate) struct State {
-    /// What is answered at a path, or at a path with `?` and a value that one of the parameters has.
+    /// Canned responses, keyed by path, or by path, `?` and the value of any one parameter.
     pub(crate) answers: BTreeMap<String, (u16, Value)>,
-    /// The challenge and the tokens of each code.
+    /// The PKCE challenge and the tokens for each authorization code.
     codes: BTreeMap<String, (String, Value)>,
     pub(crate) asked: Vec<Asked>,
     pub(crate) is_down: bool,
 }
 
 pub(crate) struct MockProvider {
-    /// Its issuer too, unless a test says otherwise.
+    /// The mock's origin, which is also its issuer unless a test overrides that.
     pub(crate) origin: String,
     certificate: String,
     pub(crate) key: EcdsaKeyPair,
@@ -108,7 +108,7 @@ impl MockProvider {
         Ok(mock)
     }
 
-    /// One that is the identity manager of this id.
+    /// Starts a mock and registers it as the identity source `id`.
     pub(crate) async fn connected(world: &World, id: &str, preset: &str, settings: &Value) -> Result<Self> {
         let mock = Self::start(world).await?;
         world.connect(id, preset, &with(&mock.settings(), settings)).await?;
@@ -123,12 +123,12 @@ impl MockProvider {
         self.state().answers.insert(at.to_owned(), (status, body));
     }
 
-    /// The requests that came to a path.
+    /// Returns the requests received at `path`.
     pub(crate) fn asked(&self, path: &str) -> Vec<Asked> {
         self.state().asked.iter().filter(|asked| asked.path == path).cloned().collect()
     }
 
-    /// Has a discovery document below a path.
+    /// Serves a discovery document under the given path prefix.
     pub(crate) fn discover(&self, below: &str, issuer: &str) {
         let at = |path: &str| format!("{}/{path}", self.origin);
         let document = json!({
@@ -149,14 +149,14 @@ impl MockProvider {
         json!({ "issuer": self.origin, "client_id": "woad", "client_secret": SECRET, "certificate": self.certificate })
     }
 
-    /// The claims of an ID token for a browser that was sent here: the usual ones, but for these.
+    /// Builds the ID token claims for a browser that was redirected here: the defaults, overridden by `claims`.
     pub(crate) fn claims(&self, sent: &Page, claims: &Value) -> Result<Value> {
         let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
         let usual = json!({ "iss": self.origin, "aud": "woad", "iat": now, "exp": now + 300, "nonce": sent.parameter("nonce") });
         Ok(with(&usual, claims))
     }
 
-    /// Makes a code for this ID token; the address to which the browser is sent back.
+    /// Issues a code for this ID token and returns the callback URL for the browser.
     pub(crate) fn back_with(&self, sent: &Page, id_token: &str) -> Result<String> {
         let (state, tokens) = (sent.parameter("state"), json!({ "id_token": id_token, "access_token": "opaque" }));
         let code = format!("code-{}", sent.parameter("code_challenge"));
@@ -165,12 +165,12 @@ impl MockProvider {
         Ok(format!("{}?code={code}&state={state}", back.path()))
     }
 
-    /// The same for somebody with these claims.
+    /// Issues a code for a user with these claims and returns the callback URL for the browser.
     pub(crate) fn back(&self, sent: &Page, claims: &Value) -> Result<String> {
         self.back_with(sent, &signed(&self.key, &self.claims(sent, claims)?)?)
     }
 
-    /// Somebody with these claims comes by this provider, on the way to the portal.
+    /// Signs a user with these claims in through this provider, as part of a sign-in to the portal.
     pub(crate) async fn visit(&self, world: &World, id: &str, claims: &Value) -> Result<(Browser, Page)> {
         let mut browser = world.browser();
         let sent = depart(world, &mut browser, id).await?;
@@ -178,14 +178,14 @@ impl MockProvider {
         Ok((browser, page))
     }
 
-    /// The portal's tokens for them.
+    /// Signs a user with these claims in through this provider and returns the portal's tokens.
     pub(crate) async fn sign_in(&self, world: &World, id: &str, claims: &Value) -> Result<woad_tests::Tokens> {
         let (mut browser, page) = self.visit(world, id, claims).await?;
         world.tokens(&mut browser, page).await
     }
 }
 
-/// Presses a provider's button on the way to the portal.
+/// Starts a sign-in to the portal and clicks the provider's button.
 pub(crate) async fn depart(world: &World, browser: &mut Browser, id: &str) -> Result<Page> {
     let page = browser.open(&world.portal.authorize(SCOPE, &[])).await?;
     let start = format!("/login/with/{id}?");

@@ -1,4 +1,5 @@
-//! OpenID Federation: two trust anchors, an intermediate below both, and below that a relying party, or Woad on either side.
+//! Tests OpenID Federation with two trust anchors and an intermediate under both. The leaf is a mock relying party, or
+//! Woad as both relying party and provider.
 
 use std::sync::Arc;
 
@@ -32,7 +33,8 @@ fn policy(of_client: &Value) -> Value {
 }
 
 impl Federation {
-    /// The realm trusts `strict` alone, and its nodes these authorities for https beside that of the statements.
+    /// Starts a cluster whose realm trusts only the anchor `strict`. For HTTPS, the nodes trust the given CAs in
+    /// addition to the CA of the statement server.
     async fn new(nodes: usize, authorities: &str) -> Result<Self> {
         let (authority, trusted) = (Authority::named("Federation")?, NamedTempFile::new()?);
         std::fs::write(&trusted, [authority.pem(), authorities].concat())?;
@@ -46,7 +48,7 @@ impl Federation {
         it.mend().map(|()| it)
     }
 
-    /// Publishes all links, without policies.
+    /// Publishes every link of the trust chains, without policies.
     fn mend(&self) -> Result<()> {
         for anchor in [&self.strict, &self.open] {
             anchor.publish(&[], &NOTHING)?;
@@ -77,7 +79,7 @@ impl Federation {
             .await
     }
 
-    /// Checks that registering is refused with these words, and publishes all links anew.
+    /// Asserts that registration is rejected with the given message, then publishes every link again.
     async fn refuses(&self, more: &Value, words: &str) -> Result<()> {
         let answer = self.send(&self.request(more)?).await?;
         ensure!(answer.status == 400 && answer.body.contains(words), "not {words}: {} {}", answer.status, answer.body);
@@ -95,7 +97,7 @@ impl Federation {
         self.authorize(&[("request", &self.notebook.sign("oauth-authz-req+jwt", &asked)?)])
     }
 
-    /// Posts a form as the notebook.
+    /// Posts a form, authenticated as the notebook client.
     async fn post(&self, path: &str, form: &[(&str, &str)]) -> Result<Answer> {
         let assertion =
             self.notebook.sign("JWT", &json!({ "sub": self.notebook.id, "aud": self.world.realm.issuer }))?;
@@ -136,7 +138,7 @@ async fn a_member_is_a_client_from_its_first_request_until_its_chain_ends() -> R
     let unsigned = it.world.browser().open(&it.authorize(&[("redirect_uri", BACK)])?).await?;
     ensure!(unsigned.parameter("error") == "invalid_request", "{unsigned:?}");
 
-    // The intermediate drops it.
+    // The intermediate drops the client.
     it.network.vouch(&it.notebook, &json!({ "exp": now() - 1 }))?;
     let has_ended = async || {
         it.world.browser().open(&it.signed_request().ok()?).await.ok().filter(|page| !page.asks_for("password"))
@@ -146,7 +148,7 @@ async fn a_member_is_a_client_from_its_first_request_until_its_chain_ends() -> R
     let pushed = [("response_type", "code"), ("redirect_uri", BACK)];
     it.post("/par", &pushed).await?.expect(401)?;
 
-    // Taken in again, it goes on by itself, also under another leader.
+    // Once the intermediate lists it again, the client recovers automatically, even under another leader.
     it.mend()?;
     it.world.woadctl("cluster transfer")?;
     it.post("/par", &pushed).await?.expect(201)?;
@@ -206,7 +208,7 @@ async fn a_chain_with_a_forged_ended_or_forbidden_link_makes_no_client() -> Resu
     it.refuses(&json!({ "crit": ["novelty"] }), "critical").await?;
     it.refuses(&json!({ "authority_hints": [it.notebook.id] }), "404").await?;
     for (name, superiors) in [("notebook", None), ("network", Some(&[&it.strict][..])), ("strict", Some(&[][..]))] {
-        // Somebody has taken over the server, but has not the key.
+        // An attacker has taken over the entity's server but does not have its key.
         let impostor = Entity::new(&it.server, name)?;
         if let Some(superiors) = superiors {
             impostor.publish(superiors, &NOTHING)?;
@@ -228,7 +230,7 @@ async fn a_chain_with_a_forged_ended_or_forbidden_link_makes_no_client() -> Resu
         it.strict.vouch(&it.network, &said)?;
         it.refuses(&NOTHING, words).await?;
     }
-    // Superiors that name each other.
+    // Two superiors that name each other form a cycle.
     it.open.publish(&[&it.network], &NOTHING)?;
     it.network.publish(&[&it.open], &NOTHING)?;
     it.refuses(&NOTHING, "leads to a trust anchor").await?;

@@ -1,7 +1,8 @@
-//! An organisation connects slapd, Active Directory and a second Woad in the console, and their people sign in with Chromium.
+//! An organisation connects slapd, Active Directory and a second Woad in the console, and their users sign in with
+//! Chromium.
 //!
-//! One test, since making a domain takes ten seconds. The provider is at `127.0.0.1` and we are at `localhost`: two sites, between
-//! which a browser keeps `SameSite` cookies back.
+//! This is a single test because provisioning a domain takes ten seconds. The provider is at `127.0.0.1` and Woad is at
+//! `localhost`. These are different sites, so the browser withholds `SameSite` cookies between them.
 
 use std::path::Path;
 use std::time::Duration;
@@ -65,7 +66,8 @@ async fn who_is_disabled_in_active_directory_is_suspended_whatever_else_is_set(
     Ok(())
 }
 
-/// A second Woad at which `mira`, who is in `lhcb`, signs in; with its issuer and our client's secret there.
+/// Starts a second Woad at which `mira`, a member of `lhcb`, can sign in. Returns its cluster, its issuer and the
+/// secret of the client registered there.
 async fn institute(world: &World) -> Result<(Cluster, String, String)> {
     let cluster = Cluster::one_beside().await?;
     let node = cluster.node(0)?;
@@ -100,7 +102,7 @@ async fn people_of_slapd_active_directory_and_another_woad_sign_in_with_chromium
     let (other, issuer, secret) = institute(&world).await?;
     Person::create(world.admin(), &world.realm, "root").await?;
     world.woadctl("user grant root administrator")?;
-    // The browser ends at one of our own pages, with the code in its address.
+    // The browser ends up at one of Woad's own pages, with the authorization code in the URL.
     let back = format!("{}/readyz", world.realm.issuer);
     let client =
         world.realm.client_of(world.admin(), &Application::body("notebook", Kind::Confidential, &back)).await?;

@@ -1,4 +1,4 @@
-//! Signing in at a provider: whose answer counts, and whose account it opens.
+//! Tests sign-in at an OpenID provider: which responses are accepted, and which account they sign in to.
 
 use anyhow::{Result, ensure};
 use base64::Engine as _;
@@ -13,7 +13,7 @@ pub(crate) fn mira() -> Value {
     json!({ "sub": "1001", "preferred_username": "mira", "email": "mira@op.example", "email_verified": true, "given_name": "Mira" })
 }
 
-/// With the provider `op`, whose people get an account.
+/// Starts a cluster with the provider `op`, whose users get an account at their first sign-in.
 pub(crate) async fn world(settings: &Value) -> Result<(World, MockProvider)> {
     let world = World::new(1).await?;
     world.cluster.secret(SECRET);
@@ -44,7 +44,7 @@ async fn a_known_address_with_another_sub_is_a_stranger_who_links_only_after_sig
     let tokens = provider.sign_in(&world, "op", &theirs).await?;
     ensure!(claims(&tokens.access)?["sub"] == alice.id && groups(&tokens)?.is_empty());
 
-    // From the account page, an account there that is somebody else's here.
+    // From the account page, try to link an upstream identity that belongs to another local user.
     let sent = browser.open("/login/with/op?link=true").await?;
     let page = browser.open(&provider.back(&sent, &mira())?).await?;
     ensure!(says(&browser.submit(&page.form("sure")?).await?, "was not linked"));

@@ -1,4 +1,4 @@
-//! What particular providers do differently, by mocks that follow their documentation.
+//! Tests the quirks of specific OpenID providers, using mocks that follow their documentation.
 
 use anyhow::{Context as _, Result, ensure};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED, UnparsedPublicKey};

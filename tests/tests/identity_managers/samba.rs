@@ -1,4 +1,4 @@
-//! Active Directory: a Samba domain controller that speaks LDAP alone, at a loopback address of its own.
+//! Active Directory for tests: a Samba domain controller that serves only LDAP, on its own loopback address.
 
 use std::fs;
 use std::path::Path;
@@ -17,9 +17,9 @@ use crate::world::PATIENCE;
 
 const PROGRAM: &str = "/usr/sbin/samba";
 const ADMINISTRATOR: &str = "Adm1n!strator";
-/// The password of its people.
+/// The password of the domain's users.
 pub(crate) const PASSWORD: &str = "Wond3r!land";
-/// Where they are.
+/// The DN of the container that holds the users.
 pub(crate) const USERS: &str = "CN=Users,DC=ad,DC=example,DC=org";
 
 pub(crate) struct Samba {
@@ -29,14 +29,14 @@ pub(crate) struct Samba {
 }
 
 impl Samba {
-    /// Its ports are fixed and below 1024, so it needs root.
+    /// Returns whether Samba can run here. Its ports are fixed and below 1024, so it needs root.
     pub(crate) fn can_run() -> bool {
         Path::new(PROGRAM).exists()
             && tools::missing(&["samba-tool"]).is_empty()
             && rustix::process::geteuid().is_root()
     }
 
-    /// Somebody who signs in with [`PASSWORD`].
+    /// Returns the LDIF of a user who signs in with [`PASSWORD`].
     pub(crate) fn person(cn: &str, name: &str) -> String {
         let password: Vec<u8> = format!("\"{PASSWORD}\"").encode_utf16().flat_map(u16::to_le_bytes).collect();
         let (dn, password) = (BASE64_STANDARD.encode(format!("CN={cn},{USERS}")), BASE64_STANDARD.encode(password));
@@ -55,7 +55,7 @@ impl Samba {
             "samba-tool domain provision -s /dev/null --realm=AD.EXAMPLE.ORG --domain=ADX --adminpass={ADMINISTRATOR} \
              --server-role=dc --dns-backend=NONE --host-ip={address} --host-name=dc1 --targetdir={at}/ad"
         ))?;
-        // As in the certificate that Samba makes itself, the address is not in it.
+        // Like the certificate that Samba generates itself, this one does not contain the IP address.
         authority.issue(&["dc1"], folder.path())?;
         let options = [
             "server services=ldap".to_owned(),
@@ -79,7 +79,7 @@ impl Samba {
         Ok(Self { address, _child: child, folder })
     }
 
-    /// Adds entries, or makes the changes that an LDIF names.
+    /// Applies an LDIF that adds or modifies entries.
     pub(crate) fn modify(&self, ldif: &str) -> Result<()> {
         let file = self.folder.path().join("change.ldif");
         fs::write(&file, ldif)?;
@@ -87,7 +87,8 @@ impl Samba {
         tools::line(&format!("ldapmodify -a -x -o tls_reqcert=allow {bind} -f {}", file.display())).map(drop)
     }
 
-    /// The settings of an identity manager that searches the whole domain, and trusts this one certificate.
+    /// Returns the settings of an identity source that searches the whole domain and trusts only this server's
+    /// certificate.
     pub(crate) fn settings(&self) -> Result<Value> {
         Ok(json!({
             "servers": format!("ldaps://{}", self.address), "bind_dn": "Administrator@ad.example.org", "bind_password": ADMINISTRATOR,

@@ -1,4 +1,4 @@
-//! SimpleSAMLphp and LemonLDAP as identity providers, with the configurations in `tests/saml`, behind TLS at `127.0.0.1`.
+//! Runs SimpleSAMLphp and LemonLDAP as SAML IdPs behind TLS at `127.0.0.1`, with the configurations in `tests/saml`.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -27,7 +27,7 @@ pub(crate) enum Product {
 pub(crate) struct Provider {
     product: Product,
     pub(crate) origin: String,
-    /// Its key and certificate, and our metadata as `sp.xml`.
+    /// Holds the IdP's key and certificate, and Woad's metadata as `sp.xml`.
     pub(crate) folder: TempDir,
     plain: SocketAddr,
     child: Option<Child>,
@@ -40,7 +40,7 @@ pub(crate) fn are_installed() -> bool {
 }
 
 impl Provider {
-    /// One that does not run yet.
+    /// Prepares an IdP without starting it.
     pub(crate) async fn new(product: Product, authority: &Authority) -> Result<Self> {
         let (listener, tls, plain) = (TcpListener::bind("127.0.0.1:0").await?, authority.acceptor()?, free_address()?);
         let origin = format!("https://{}", listener.local_addr()?);
@@ -49,7 +49,8 @@ impl Provider {
                 let tls = tls.clone();
                 tokio::spawn(async move {
                     let mut outer = tokio::io::BufReader::new(tls.accept(stream).await?);
-                    // Both serve one connection at a time, and browsers open some that they never use.
+                    // Wait for data first: both products serve one connection at a time, and browsers open connections
+                    // that they never use.
                     tokio::io::AsyncBufReadExt::fill_buf(&mut outer).await?;
                     anyhow::Ok(tokio::io::copy_bidirectional(&mut outer, &mut TcpStream::connect(plain).await?).await?)
                 });
@@ -66,7 +67,7 @@ impl Provider {
         }
     }
 
-    /// Starts it, or starts it again, with a new key.
+    /// Starts or restarts the IdP with a new key.
     pub(crate) async fn start_with_new_key(&mut self) -> Result<()> {
         if let Some(mut child) = self.child.take() {
             child.kill().await?;

@@ -1,4 +1,4 @@
-//! An identity manager's own SCIM address.
+//! Tests an identity source's own SCIM endpoint.
 
 use anyhow::{Result, ensure};
 use http::Method;
@@ -10,7 +10,7 @@ use crate::mock_provider::MockProvider;
 use crate::provider::has_session;
 use crate::world::{PATIENCE, World, claims, text};
 
-/// A new key of `hr`.
+/// Creates a SCIM key for the identity source `hr`.
 fn key(world: &World) -> Result<Value> {
     let made: Value = world.woadctl("idm key create hr -o json")?.parse()?;
     world.cluster.secret(text(&made["key"]));

@@ -1,4 +1,4 @@
-//! Reading a whole directory.
+//! Tests synchronisation of a whole directory.
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ fn name(number: usize) -> String {
     format!("p{number:05}")
 }
 
-/// So many people, all in `atlas`.
+/// Returns the LDIF of `count` users, all in the group `atlas`.
 fn people(count: usize) -> String {
     let all = (0..count).map(|number| Slapd::person(&name(number)));
     all.chain([Slapd::group("atlas", (0..count).map(|number| Slapd::dn(&name(number))))]).collect()
@@ -22,7 +22,8 @@ fn members(world: &World) -> Result<usize> {
     Ok(listed["members"].as_array().map_or(0, Vec::len))
 }
 
-/// How many entries of the log a run takes, with the two that ask for it and keep its report.
+/// Runs a sync that changes nothing and returns how many Raft log entries it took, including the two that request the
+/// run and store its report.
 async fn entries_of_a_run(world: &World) -> Result<u64> {
     let node = &world.cluster.nodes[world.place];
     let before = node.figure("applied").await?;
@@ -52,7 +53,7 @@ async fn a_synchronisation_goes_on_when_its_leader_is_killed_and_makes_nobody_tw
         listed["users"].as_array().into_iter().flatten().map(|user| text(&user["user_name"])).collect();
     names.sort_unstable();
     ensure!(names == (0..count).map(name).collect::<Vec<_>>() && members(&world)? == count);
-    // Nodes also write checkpoints and figures by themselves.
+    // Nodes also write checkpoints and statistics on their own.
     ensure!(entries_of_a_run(&world).await? < 10);
     world.cluster.finish().await
 }
@@ -138,6 +139,6 @@ async fn a_malformed_answer_ends_one_run_and_nothing_else() -> Result<()> {
     ensure!(world.sync("lab").await?["fault"] != "" && world.refusal("somebody", "a password").await? == 503);
     directory.garble(false);
     entries_of_a_run(&world).await?;
-    // Its log has the library's panic.
+    // Stop without checking the node's log, which contains the LDAP library's panic.
     world.cluster.stop().await
 }

@@ -1,4 +1,4 @@
-//! Nodes that may ask servers on loopback, a realm, and an application at which people sign in.
+//! Test fixture: nodes that may connect to servers on loopback, a realm, and a client that users sign in to.
 
 use std::time::Duration;
 
@@ -20,15 +20,15 @@ pub(crate) struct World {
     pub(crate) gate: Gate,
     pub(crate) realm: Realm,
     pub(crate) portal: Application,
-    /// It may introspect.
+    /// A client that may introspect tokens.
     pub(crate) storage: Client,
-    /// Of the other servers. Nodes trust it only where an identity manager's settings name it.
+    /// The CA of the external servers. Nodes trust it only where an identity source's settings specify it.
     pub(crate) authority: Authority,
-    /// The node that is asked.
+    /// The index of the node that receives the test's requests.
     pub(crate) place: usize,
 }
 
-/// The members of both.
+/// Merges two JSON objects. Members of the second override those of the first.
 pub(crate) fn with(one: &Value, more: &Value) -> Value {
     one.as_object()
         .into_iter()
@@ -46,7 +46,7 @@ pub(crate) fn claims(token: &str) -> Result<Value> {
     Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
 }
 
-/// The groups in an access token, between blanks.
+/// Returns the groups in the access token, sorted and separated by spaces.
 pub(crate) fn groups(tokens: &Tokens) -> Result<String> {
     let mut all: Vec<String> =
         serde_json::from_value(claims(&tokens.access)?["wlcg.groups"].clone()).unwrap_or_default();
@@ -54,7 +54,7 @@ pub(crate) fn groups(tokens: &Tokens) -> Result<String> {
     Ok(all.join(" "))
 }
 
-/// Whether a page is shown that has these words.
+/// Returns whether a page is displayed and contains the given text.
 pub(crate) fn says(page: &Page, words: &str) -> bool {
     page.answer().is_ok_and(|answer| woad_tests::unescaped(&answer.body).contains(words))
 }
@@ -64,12 +64,12 @@ impl World {
         Self::with_outgoing(nodes, "").await
     }
 
-    /// With these lines in the section `outgoing` of each node.
+    /// Starts a cluster with `lines` added to the `outgoing` section of each node's configuration.
     pub(crate) async fn with_outgoing(nodes: usize, lines: &str) -> Result<Self> {
         Self::of(Cluster::configured(Setup { nodes, ..Setup::default() }, &format!("{OUTGOING}{lines}")).await?).await
     }
 
-    /// Of one node, beside another.
+    /// Starts a single-node cluster that can run alongside another cluster.
     pub(crate) async fn beside() -> Result<Self> {
         Self::of(Cluster::configured_beside(OUTGOING).await?).await
     }
@@ -93,7 +93,8 @@ impl World {
         })
     }
 
-    /// With the directory `lab`, which has these entries, and is read only when a test asks for that.
+    /// Starts a cluster with the LDAP source `lab`, which holds these entries and is synchronised only when the test
+    /// requests it.
     pub(crate) async fn with_directory(nodes: usize, entries: &str, settings: &Value) -> Result<(Self, Slapd)> {
         let world = Self::new(nodes).await?;
         let slapd = Slapd::start(entries, &world.authority).await?;
@@ -111,7 +112,7 @@ impl World {
         &self.cluster.nodes[self.place].https
     }
 
-    /// A request below the realm, in the administration API.
+    /// Sends an admin API request to a path relative to the realm.
     pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Result<Answer> {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.admin().send(method, &format!("/v1/realms/main{path}"), "application/json", body.into()).await
@@ -131,7 +132,7 @@ impl World {
         self.call("PATCH", "", &json!({ "settings": settings })).await?.expect(200).map(drop)
     }
 
-    /// The last report of a directory, once its runs stand like this.
+    /// Waits until a source's sync status satisfies the predicate, and returns its last report.
     pub(crate) async fn report(&self, id: &str, is_it: impl Fn(&Value) -> bool) -> Result<Value> {
         let look = async || {
             let sync =
@@ -141,7 +142,7 @@ impl World {
         Ok(eventually("the directory is read", PATIENCE, look).await?.0)
     }
 
-    /// Has a directory read; the report.
+    /// Synchronises a source and returns the report.
     pub(crate) async fn sync(&self, id: &str) -> Result<Value> {
         let run =
             self.call("POST", &format!("/identity-managers/{id}/sync"), &Value::Null).await?.expect(200)?.json()?;
@@ -152,7 +153,7 @@ impl World {
         self.admin().show(&format!("/v1/realms/main/users/name:{name}")).await
     }
 
-    /// Runs `woadctl` with these words, between blanks.
+    /// Runs `woadctl` with the given space-separated arguments.
     pub(crate) fn woadctl(&self, words: &str) -> Result<String> {
         let (program, socket) = (program("woadctl")?, self.cluster.nodes[self.place].data().join("woad.sock"));
         let socket = socket.to_string_lossy();
@@ -166,26 +167,26 @@ impl World {
         Browser::new(&self.cluster.endpoints(), &self.realm.issuer)
     }
 
-    /// Types a name and a password on the way to the portal.
+    /// Starts a sign-in to the portal and submits a user name and password.
     pub(crate) async fn log_in(&self, browser: &mut Browser, name: &str, password: &str) -> Result<Page> {
         let page = browser.open(&self.portal.authorize(SCOPE, &[])).await?;
         browser.log_in(page, name, password).await
     }
 
-    /// The status of the page that refuses a name and a password.
+    /// Attempts a sign-in that must fail, and returns the status of the resulting page.
     pub(crate) async fn refusal(&self, name: &str, password: &str) -> Result<u16> {
         let page = self.log_in(&mut self.browser(), name, password).await?;
         anyhow::ensure!(page.asks_for("password"), "{name} is signed in");
         Ok(page.answer()?.status)
     }
 
-    /// The portal's tokens, for a browser that has just signed in on the way there.
+    /// Completes the portal's authorization in a browser that has just signed in, and returns the tokens.
     pub(crate) async fn tokens(&self, browser: &mut Browser, page: Page) -> Result<Tokens> {
         let code = self.portal.code_in(&browser.approve(page).await?)?;
         Tokens::of(self.portal.redeem(self.at(), &code).await?)
     }
 
-    /// The same for somebody who has the usual password.
+    /// Signs a user in with the default password and returns the portal's tokens.
     pub(crate) async fn sign_in(&self, name: &str) -> Result<Tokens> {
         let mut browser = self.browser();
         let page = self.log_in(&mut browser, name, PASSWORD).await?;
@@ -196,7 +197,7 @@ impl World {
         Tokens::of(self.portal.refresh(self.at(), &tokens.refresh).await?)
     }
 
-    /// Whether any node says that an access token is active.
+    /// Returns whether any node reports the access token as active.
     pub(crate) async fn is_active_anywhere(&self, tokens: &Tokens) -> Result<bool> {
         for node in self.cluster.endpoints() {
             if node.introspect(&self.storage, &tokens.access).await?.active() != Some(false) {

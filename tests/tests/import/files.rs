@@ -1,4 +1,4 @@
-//! Lists of people, as programs and people save them.
+//! Tests importing user lists in the various formats in which they get saved, by programs or by hand.
 
 use anyhow::Result;
 use serde_json::{Value, json};
@@ -43,7 +43,7 @@ cn: outer
 member: cn=inner,dc=lab
 ";
 
-/// A realm in which the clean list was imported.
+/// Starts a cluster and imports the clean list into its realm.
 async fn with_zoe() -> Result<World> {
     let world = World::new(1).await?;
     world.call("POST", "/groups", &json!({ "full_name": "cms" })).await?;
@@ -54,7 +54,7 @@ async fn with_zoe() -> Result<World> {
     Ok(world)
 }
 
-/// Whether a file says just what the clean one says.
+/// Imports a file and asserts that it holds exactly the same data as the clean list.
 async fn is_the_same(world: &World, words: &str) -> Result<()> {
     let report = world.import(&format!("file {words}")).await?;
     anyhow::ensure!(

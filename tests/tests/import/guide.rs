@@ -1,4 +1,4 @@
-//! `docs/from-indigo.md` works as written.
+//! Checks that `docs/from-indigo.md` works as written.
 
 use std::fs;
 
@@ -15,7 +15,7 @@ async fn the_evening_works_as_written() -> Result<()> {
         return Ok(());
     }
     let stage = Stage::new()?;
-    // What the page takes for granted: the old server's database and files.
+    // Set up what the guide assumes to exist: the old server's database and files.
     fs::create_dir_all(stage.path().join("root"))?;
     fs::copy(old.settings(), stage.path().join("root/.my.cnf"))?;
     fs::write(stage.path().join("keystore.jwks"), keystore()?)?;

@@ -1,4 +1,5 @@
-//! The database of INDIGO IAM: all of `tests/import/indigo-site.sql` goes on working, or is named.
+//! Tests importing an INDIGO IAM database: everything in `tests/import/indigo-site.sql` either keeps working or is
+//! listed in the report.
 
 use std::fs;
 
@@ -31,13 +32,13 @@ const LOST: [&str; 9] = [
     "whitelisted_site 2, agent",
 ];
 
-/// An old server's database, and the realm that it moves into.
+/// An old server's database and the realm that it is imported into.
 pub(crate) struct Site {
     pub(crate) old: MariaDb,
     pub(crate) world: World,
 }
 
-/// Two keys, the first under the name that INDIGO IAM gives it.
+/// Returns a keystore with two keys, the first under the key ID that INDIGO IAM gives it.
 pub(crate) fn keystore() -> Result<String> {
     Ok(fs::read_to_string(repository().join("api/domain/identity/testdata/keystore.jwks"))?
         .replace("\"old\"", "\"rsa1\""))
@@ -55,7 +56,7 @@ pub(crate) fn storage() -> Client {
     client("storage", "tiny-secret")
 }
 
-/// A refresh token as INDIGO IAM writes them.
+/// Builds an unsigned refresh token, as INDIGO IAM issues them.
 pub(crate) fn unsigned(claims: &Value) -> String {
     format!("eyJhbGciOiJub25lIn0.{}.", BASE64_URL_SAFE_NO_PAD.encode(claims.to_string()))
 }
@@ -69,7 +70,7 @@ fn part(token: &str, place: usize) -> Result<Value> {
 }
 
 impl Site {
-    /// Before the import; `None`: the test is not exercised.
+    /// Sets up the site without importing it. Returns `None` if the test has to be skipped.
     pub(crate) async fn new(nodes: usize) -> Result<Option<Self>> {
         let (Some(old), world) = tokio::try_join!(database(&FILES), World::new(nodes))? else { return Ok(None) };
         world.write("keystore.jwks", keystore()?)?;
@@ -82,25 +83,25 @@ impl Site {
         Ok(Some(Self { old, world }))
     }
 
-    /// One node, after the import.
+    /// Sets up the site with one node and imports it.
     pub(crate) async fn moved() -> Result<Option<(Self, Report)>> {
         let Some(site) = Self::new(1).await? else { return Ok(None) };
         let report = site.import().await?;
         Ok(Some((site, report)))
     }
 
-    /// Of the database as it is now.
+    /// Dumps the database in its current state and imports the dump.
     pub(crate) async fn import(&self) -> Result<Report> {
         self.world.write("iam.sql", self.old.dump("")?)?;
         self.world.import(IMPORT).await
     }
 
-    /// The portal presents somebody's old refresh token.
+    /// Presents a user's old refresh token as the portal.
     pub(crate) async fn refresh(&self, name: &str) -> Result<Answer> {
         portal().refresh(self.world.at(), &token_of(name)).await
     }
 
-    /// What the client `storage` reads there.
+    /// Reads `path` with an access token of the client `storage`.
     pub(crate) async fn read(&self, path: &str) -> Result<Value> {
         let token = Tokens::of(self.world.at().ask_token(&storage(), "scim:read iam:admin.read").await?)?;
         self.world.at().get_as(path, &token.access).await?.expect(200)?.json()
@@ -155,7 +156,7 @@ impl Site {
         Ok(())
     }
 
-    /// Neither application shows a page that asks for approval.
+    /// Asserts that neither client shows a consent page.
     async fn approvals_hold(&self) -> Result<()> {
         let survey = client("survey", "the-secret-of-the-survey-at-this-site");
         let survey = Application::of(survey, "https://survey.example.org/back", Kind::Confidential);

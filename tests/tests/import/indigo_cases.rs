@@ -1,4 +1,4 @@
-//! Where moves from INDIGO IAM, and between other servers, have gone wrong.
+//! Tests the cases in which migrations from INDIGO IAM, and between other servers, have gone wrong.
 
 use anyhow::Result;
 use http::Method;
@@ -15,7 +15,7 @@ async fn whoever_was_locked_out_of_indigo_stays_out() -> Result<()> {
         assert!(!site.world.signs_in(name, PASSWORD).await?, "{name}");
         assert_eq!(site.refresh(name).await?.error(), "invalid_grant", "{name}");
     }
-    // Between the rehearsal and the evening.
+    // Changes on the old server between the trial import and the cutover.
     assert!(site.world.signs_in("mira", PASSWORD).await?);
     site.old
         .run("UPDATE iam_account SET active = 0 WHERE ID = 2; UPDATE client_details SET active = 0 WHERE id = 3")?;
@@ -41,7 +41,7 @@ async fn a_token_does_not_pass_to_whoever_has_its_user_name_now() -> Result<()> 
 async fn the_first_secrets_of_every_indigo_do_not_come_along() -> Result<()> {
     let Some(site) = Site::new(1).await? else { return Ok(()) };
     let mut keys: Value = serde_json::from_str(&keystore()?)?;
-    // The published key is known by how its modulus begins.
+    // The publicly known key is recognised by the start of its modulus.
     keys["keys"][0]["n"] = format!("4GRvJuFantVV3JdjwQOAkf{}", &text(&keys["keys"][0]["n"])[22..]).into();
     site.world.write("keystore.jwks", keys.to_string())?;
     let report = site.import().await?;

@@ -1,4 +1,4 @@
-//! A large import, of which the leader and `woadctl` die.
+//! Tests a large import during which the leader and `woadctl` are killed.
 
 use std::process::Stdio;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! A realm of Keycloak, under its old issuer.
+//! Tests importing a Keycloak realm that keeps its old issuer.
 
 use std::fs;
 
@@ -58,7 +58,7 @@ async fn an_application_that_knows_only_keycloaks_addresses_signs_somebody_in() 
     assert_eq!(each(&world.user("mira").await?["linked"], "issuer"), ["https://accounts.google.com"]);
     world.show("/identity-managers/lab-ldap").await?;
 
-    // A second run leaves what was changed here. The hash that her sign-in has renewed is no change.
+    // A second run keeps local changes. The password hash that Mira's sign-in upgraded is not reported as a change.
     world.call("PATCH", "/users/name:bert", &json!({ "active": false })).await?;
     world
         .import(IMPORT)
@@ -119,7 +119,7 @@ async fn keycloaks_seeds_of_both_kinds_and_its_passkeys_go_on() -> Result<()> {
     for name in ["plain", "encoded"] {
         world.sign_in_with_app(name, "KRUGS4ZANFZSAYJAONSWKZBAMZXXEIDU").await?;
     }
-    // Passkeys are offered at the issuer's own port alone.
+    // Passkeys are offered only on the issuer's own port.
     let (node, origin) = (&world.cluster.nodes[0], "https://iam.test");
     let mut browser =
         Browser::at(&Endpoint::behind_proxy(node.https_address, world.cluster.authority.pem(), origin)?, origin);

@@ -1,4 +1,4 @@
-//! The folder that Keycloak exports of an invented realm `x`.
+//! Generates the directory that Keycloak would export for a fictional realm `x`.
 
 use std::num::NonZeroU32;
 
@@ -17,14 +17,14 @@ use crate::world::World;
 pub(crate) const SECRET: &str = "the-secret-of-the-app-at-keycloak";
 pub(crate) const BACK: &str = "https://app.example.org/back";
 const SALT: &[u8] = b"salt of sixteen.";
-/// Of [`PASSWORD`] and [`SALT`], by the reference implementation.
+/// The Argon2 hash of [`PASSWORD`] with [`SALT`], computed by the reference implementation.
 const ARGON2: &str = "G0l16VOUQO/d0Fm1aUvARIMf/0JT5ADVc410rNQsrVM=";
 
 pub(crate) fn id(number: u8) -> String {
     format!("dddddddd-0000-4000-8000-{number:012}")
 }
 
-/// Two of its members hold JSON as text.
+/// Builds a credential. Two of its members hold JSON encoded as a string.
 pub(crate) fn credential(kind: &str, secret: &Value, data: &Value) -> Value {
     json!({ "type": kind, "secretData": secret.to_string(), "credentialData": data.to_string() })
 }
@@ -33,7 +33,7 @@ fn password(value: &str, data: &Value) -> Value {
     credential("password", &json!({ "value": value, "salt": BASE64_STANDARD.encode(SALT) }), data)
 }
 
-/// The usual password by one of Keycloak's kinds of PBKDF2.
+/// Builds a credential for the default password, hashed with one of Keycloak's PBKDF2 variants.
 pub(crate) fn pbkdf2(name: &str, iterations: u32) -> Result<Value> {
     let algorithm = if name == "pbkdf2" { pbkdf2::PBKDF2_HMAC_SHA1 } else { pbkdf2::PBKDF2_HMAC_SHA256 };
     let mut hash = [0; 64];
@@ -75,7 +75,7 @@ fn users() -> Result<[Vec<Value>; 3]> {
     Ok([vec![mira, user(2, "bert", std::slice::from_ref(&cheap)), locked], apps, vec![dear, service]])
 }
 
-/// The private key that signs, and the name that Keycloak gives it.
+/// Returns the private signing key and the key ID that Keycloak gives it.
 pub(crate) fn key() -> Result<(String, String)> {
     use aws_lc_rs::signature::{KeyPair as _, RsaKeyPair};
     let der = PrivateKeyDer::from_pem_file(TestVo::vectors().join("pki/user2.key.pem"))?;
@@ -110,7 +110,7 @@ pub(crate) fn realm() -> Result<Value> {
     }))
 }
 
-/// Writes the folder `export`.
+/// Writes the directory `export`.
 pub(crate) fn write(world: &World) -> Result<()> {
     world.cluster.secret(SECRET);
     world.write("export/x-realm.json", realm()?.to_string())?;

@@ -1,4 +1,4 @@
-//! A site moves in: dumps of a real MariaDB, exports, files and a running server, all by `woadctl`.
+//! Tests migrating a site with `woadctl`, from dumps of a real MariaDB, exports, files and a running server.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

@@ -1,4 +1,4 @@
-//! The same reads at two servers that have imported the same dump.
+//! Tests comparing the same read requests on two servers that have imported the same dump.
 
 use anyhow::Result;
 use serde_json::json;

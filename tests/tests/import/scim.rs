@@ -1,4 +1,4 @@
-//! A running SCIM server: another Woad.
+//! Tests importing from a running SCIM server, which is another Woad.
 
 use anyhow::Result;
 use serde_json::{Value, json};

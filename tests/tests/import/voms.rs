@@ -1,4 +1,5 @@
-//! The database of VOMS Admin, `tests/import/voms-site.sql`: its people get their attributes from `voms-proxy-init`.
+//! Tests importing the VOMS Admin database `tests/import/voms-site.sql`: its users get their attributes from
+//! `voms-proxy-init`.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -18,7 +19,7 @@ use crate::world::{Report, World, database, each, text};
 const IMPORT: &str = "voms --dump voms.sql --zone Europe/Rome --user-name-attribute nickname";
 const FILES: [&str; 2] = ["voms-tables.sql", "voms-site.sql"];
 
-/// A node that serves the VO, and trusts a second authority.
+/// A node that serves the VO and trusts a second CA.
 struct Vo {
     world: World,
     report: Report,
@@ -67,8 +68,9 @@ impl Vo {
         Ok(Some(Self { world, report, pki, port, second }))
     }
 
-    /// The proxy that `voms-proxy-init2` makes for this name, as `voms-proxy-info2` shows it; or why there is none. The certificate
-    /// is of the second authority; without a name, Alice's of the first.
+    /// Creates a proxy certificate with `voms-proxy-init2` and returns the output of `voms-proxy-info2`, or the error
+    /// output on failure. With a name, the user certificate is issued by the second CA; without one, Alice's
+    /// certificate from the first CA is used.
     async fn proxy(&self, name: Option<&str>, request: &str) -> Result<Result<String, String>> {
         let (vectors, folder) = (TestVo::vectors(), self.world.folder.path());
         let key = fs::read_to_string(vectors.join("pki/user.key.pem"))?;
@@ -165,7 +167,7 @@ async fn people_are_matched_by_certificate_and_never_by_address() -> Result<()> 
     assert_eq!([world.groups_of("mira").await?, world.groups_of("voms.2").await?], ["", "test.vo"]);
     assert!(world.groups_of("amueller").await?.contains("test.vo/analysis"));
 
-    // A second run leaves what was changed here.
+    // A second run keeps local changes.
     world.call("DELETE", "/groups/name:test.vo/members/name:voms.2", &Value::Null).await?;
     let again = import(&world, &old, "--hex-blob --compact").await?;
     again.has("kept", &["Bert Other", "removed here"])?;

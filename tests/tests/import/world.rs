@@ -1,4 +1,4 @@
-//! Nodes with an empty realm, `woadctl` at a follower, and its report.
+//! Test fixture: nodes with an empty realm, `woadctl` connected to a follower, and its import report.
 
 use std::fs;
 use std::process::{Command, Stdio};
@@ -15,15 +15,15 @@ use woad_tests::{
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
-    /// The node that is asked: a follower, if there is one.
+    /// The index of the node that receives the test's requests: a follower, if there is one.
     pub(crate) place: usize,
-    /// Where `woadctl` runs.
+    /// The working directory of `woadctl`.
     pub(crate) folder: TempDir,
-    /// An application that no import has brought.
+    /// A client that was registered directly, not imported.
     pub(crate) probe: Application,
 }
 
-/// What a run of `woadctl` has said.
+/// The output of a `woadctl` run.
 #[derive(Debug)]
 pub(crate) struct Report {
     pub(crate) succeeded: bool,
@@ -35,7 +35,7 @@ pub(crate) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// One member of each entry of a list, sorted.
+/// Returns the value of `member` for each entry of a JSON array, sorted.
 pub(crate) fn each<'a>(list: &'a Value, member: &str) -> Vec<&'a str> {
     let mut all: Vec<&str> = list.as_array().into_iter().flatten().map(|one| text(&one[member])).collect();
     all.sort_unstable();
@@ -46,7 +46,7 @@ pub(crate) fn client(id: &str, secret: &str) -> Client {
     Client { id: id.to_owned(), secret: secret.to_owned() }
 }
 
-/// `None`: there is no MariaDB, and the test is not exercised.
+/// Starts MariaDB and loads `files`. Returns `None`, which skips the test, if MariaDB is not installed.
 pub(crate) async fn database(files: &[&str]) -> Result<Option<MariaDb>> {
     if !MariaDb::is_installed() {
         return not_exercised("mariadb-server-core or mariadb-client is not installed").map(|()| None);
@@ -55,13 +55,13 @@ pub(crate) async fn database(files: &[&str]) -> Result<Option<MariaDb>> {
 }
 
 impl Report {
-    /// The lines with this verdict, each as its place, name and reason.
+    /// Returns the report lines with this verdict, each formatted as location, name and reason.
     pub(crate) fn lines(&self, verdict: &str) -> Vec<String> {
         let all = self.json["lines"].as_array().into_iter().flatten().filter(|line| line["verdict"] == verdict);
         all.map(|line| format!("{}, {}: {}", text(&line["place"]), text(&line["what"]), text(&line["why"]))).collect()
     }
 
-    /// Whether there is a line with this verdict that has all these words.
+    /// Asserts that a line with this verdict contains all the given fragments.
     pub(crate) fn has(&self, verdict: &str, words: &[&str]) -> Result<()> {
         let lines = self.lines(verdict);
         ensure!(
@@ -72,7 +72,7 @@ impl Report {
         Ok(())
     }
 
-    /// Whether these are all lines with this verdict, by how they begin.
+    /// Asserts that the lines with this verdict are exactly those that start with the given prefixes.
     pub(crate) fn has_only(&self, verdict: &str, starts: &[&str]) -> Result<()> {
         let lines = self.lines(verdict);
         let all_are_there = starts.iter().all(|start| lines.iter().any(|line| line.starts_with(start)));
@@ -84,13 +84,13 @@ impl Report {
         Ok(())
     }
 
-    /// The sum of a column over the kinds whose names begin so.
+    /// Sums a column over the record kinds whose names start with `kind`.
     pub(crate) fn count(&self, kind: &str, column: &str) -> u64 {
         let all = self.json["counts"].as_array().into_iter().flatten();
         all.filter(|count| text(&count["kind"]).starts_with(kind)).filter_map(|count| count[column].as_u64()).sum()
     }
 
-    /// Whether it has stopped before its first write, and says why.
+    /// Asserts that the import aborted before its first write, with the given reason.
     pub(crate) fn stopped(&self, why: &str) -> Result<()> {
         ensure!(!self.succeeded && self.json.is_null() && self.errors.contains(why), "{self:?}");
         Ok(())
@@ -102,12 +102,12 @@ impl World {
         Self::of(Cluster::start(Setup { nodes, ..Setup::default() }).await?, "").await
     }
 
-    /// One node, in a test that has another cluster already.
+    /// Starts a single node in a test that already has another cluster.
     pub(crate) async fn beside() -> Result<Self> {
         Self::of(Cluster::one_beside().await?, "").await
     }
 
-    /// With an issuer that has this path.
+    /// Creates the realm in `cluster`, with `path` as the path of its issuer.
     pub(crate) async fn of(mut cluster: Cluster, path: &str) -> Result<Self> {
         let all = cluster.running();
         let place = (cluster.leader(&all).await? + 1) % all.len();
@@ -131,7 +131,7 @@ impl World {
         &self.cluster.nodes[self.place].https
     }
 
-    /// Where programs find that node.
+    /// Returns the origin at which external programs reach the selected node.
     pub(crate) fn origin(&self) -> String {
         format!("https://{}", self.cluster.nodes[self.place].https_address)
     }
@@ -142,7 +142,7 @@ impl World {
         Ok(fs::write(path, content)?)
     }
 
-    /// `woadctl` with these words, between blanks.
+    /// Builds a `woadctl` command with the given space-separated arguments.
     pub(crate) fn command(&self, words: &str) -> Result<Command> {
         let mut command = Command::new(program("woadctl")?);
         command.arg("--socket").arg(self.cluster.nodes[self.place].data().join("woad.sock")).args(["--output", "json"]);
@@ -150,7 +150,7 @@ impl World {
         Ok(command)
     }
 
-    /// Runs it to its end. What it says has none of the test's secrets.
+    /// Runs `woadctl` to completion and asserts that its output contains none of the test's secrets.
     pub(crate) async fn woadctl(&self, words: &str) -> Result<Report> {
         let output = tokio::process::Command::from(self.command(words)?).output().await?;
         let (said, errors) = (String::from_utf8(output.stdout)?, String::from_utf8(output.stderr)?);
@@ -165,7 +165,7 @@ impl World {
         self.woadctl(&format!("import {words} --realm main")).await
     }
 
-    /// A request below the realm, in the administration API, that succeeds.
+    /// Sends an admin API request to a path relative to the realm and asserts that it succeeds.
     pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Result<Answer> {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         let answer =
@@ -186,7 +186,7 @@ impl World {
         Ok(each(&self.user(name).await?["groups"], "full_name").join(" "))
     }
 
-    /// The user names of all people.
+    /// Returns the names of all users, sorted and separated by spaces.
     pub(crate) async fn people(&self) -> Result<String> {
         Ok(each(&self.show("/users").await?["users"], "user_name").join(" "))
     }
@@ -195,7 +195,8 @@ impl World {
         Browser::new(&self.cluster.endpoints(), &format!("https://{HOST}"))
     }
 
-    /// A browser in which a name and a password were typed on the way to the probe, and its next page.
+    /// Starts a sign-in to the probe client and submits a user name and password. Returns the browser and the next
+    /// page.
     pub(crate) async fn log_in(&self, name: &str, password: &str) -> Result<(Browser, Page)> {
         let mut browser = self.browser();
         let page = browser.open(&self.probe.authorize("openid", &[])).await?;
@@ -203,25 +204,25 @@ impl World {
         Ok((browser, page))
     }
 
-    /// The probe's tokens, if a browser has signed in.
+    /// Completes the authorization and returns the probe client's tokens. Fails if the browser is not signed in.
     pub(crate) async fn tokens(&self, (mut browser, page): (Browser, Page)) -> Result<Tokens> {
         let code = self.probe.code_in(&browser.approve(page).await?)?;
         Tokens::of(self.probe.redeem(self.at(), &code).await?)
     }
 
-    /// Whether a name and a password alone get the probe its tokens.
+    /// Returns whether a user name and password are enough for the probe client to get tokens.
     pub(crate) async fn signs_in(&self, name: &str, password: &str) -> Result<bool> {
         Ok(self.tokens(self.log_in(name, password).await?).await.is_ok())
     }
 
-    /// Signs in with the usual password and a code of an app that has this seed, in base32.
+    /// Signs in with the default password and a TOTP code generated from this base32 seed.
     pub(crate) async fn sign_in_with_app(&self, name: &str, seed: &str) -> Result<Tokens> {
         let (mut browser, page) = self.log_in(name, PASSWORD).await?;
         let page = browser.submit(&page.form("code")?.with("code", &App::new(seed).code_in(0))).await?;
         self.tokens((browser, page)).await
     }
 
-    /// The `sub` that userinfo tells of somebody who has the usual password.
+    /// Signs a user in with the default password and returns the `sub` from the userinfo endpoint.
     pub(crate) async fn subject(&self, name: &str) -> Result<String> {
         let tokens = self.tokens(self.log_in(name, PASSWORD).await?).await?;
         Ok(text(&self.at().get_as("/userinfo", &tokens.access).await?.expect(200)?.json()?["sub"]).to_owned())

@@ -1,4 +1,4 @@
-//! The example for Ansible, and that no secret is to be seen while it runs.
+//! Tests the example Ansible playbook, and that no secret is exposed while it runs.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -13,14 +13,15 @@ use woad_tests::not_exercised;
 
 use crate::packages::package;
 
-/// Stands for `ssh`: the word before the last one is the host, the last one the command.
+/// A stand-in for `ssh`: the second-to-last argument is the host, and the last is the command.
 const SSH: &str = r#"#!/bin/bash
 name=${@: -2:1}
 exec nsenter --target "$(<"$(dirname "$0")/$name.init")" --all --root --wd \
     /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 /bin/sh -c "${@: -1}"
 "#;
 
-/// Command lines of all processes, again and again. A join token is recognised by how it begins.
+/// Polls the command lines of all processes and collects those that contain a join token, which is recognised by its
+/// prefix.
 fn watch_command_lines(stop: Arc<AtomicBool>, beginning: &'static str) -> std::thread::JoinHandle<Vec<String>> {
     std::thread::spawn(move || {
         let mut seen = Vec::new();
@@ -40,7 +41,7 @@ fn watch_command_lines(stop: Arc<AtomicBool>, beginning: &'static str) -> std::t
 
 async fn story(mut hosts: Hosts) -> Result<()> {
     const HOSTS: usize = 2;
-    /// How join tokens begin.
+    /// The prefix of join tokens.
     const TOKEN: &str = "woad1.";
     let share = hosts.share();
     let (mut inventory, ssh) = (vec!["[woad]\n".to_owned()], share.join("ssh"));

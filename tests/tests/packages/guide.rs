@@ -1,4 +1,4 @@
-//! The guide to a first cluster, as written, on three hosts with systemd.
+//! Runs the first-cluster guide as written, on three hosts with systemd.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,8 @@ use woad_tests::hosts::{Hosts, SERVICE};
 
 use crate::packages::package;
 
-/// What a reader has who is not root, and what stands for a terminal at which a token is typed.
+/// Runs before each block: stands in for the `sudo` of a non-root reader, and for the terminal session in which a token
+/// is typed.
 const PRELUDE: &str = r#"
 sudo() {
     while [[ $1 == -* ]]; do shift; done

@@ -1,4 +1,5 @@
-//! The container image, started as engines start it: from its layers, without root, on a disk that can't be written.
+//! Tests the container image the way container engines start it: from its layers, without root, on a read-only file
+//! system.
 
 use std::process::Command;
 
@@ -7,7 +8,7 @@ use woad_tests::guide::repository;
 use woad_tests::hosts::Hosts;
 use woad_tests::not_exercised;
 
-/// Unpacks the image, and starts it twice: with a volume that is another user's, and with its own.
+/// Unpacks the image and starts it twice: with a volume owned by another user, and with one that it owns.
 const SCRIPT: &str = r#"
 set -euo pipefail
 cd "$1"

@@ -1,4 +1,4 @@
-//! Clients that ask again, once, at another node.
+//! Load generator whose clients retry a failed request once, on another node.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -8,24 +8,24 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use woad_tests::{Admin, Client, Endpoint, Realm, sized};
 
-/// What they did.
+/// The results of a load run.
 #[derive(Debug, Default)]
 pub(crate) struct Record {
-    /// Clients whose creation was acknowledged.
+    /// The IDs of the clients whose creation was acknowledged.
     pub(crate) made: Vec<String>,
     pub(crate) tokens: usize,
     /// Requests that failed twice.
     pub(crate) failed: Vec<String>,
 }
 
-/// Requests of users and of operators, all the time.
+/// A continuous stream of user and operator requests.
 pub(crate) struct Load {
     tasks: JoinSet<()>,
     stop: CancellationToken,
     record: Arc<Mutex<Record>>,
 }
 
-/// A node as users and as operators reach it.
+/// A node's public endpoint and its admin API.
 pub(crate) type Node = (Endpoint, Admin);
 
 async fn token(node: &Node, client: &Client) -> Result<()> {
@@ -35,14 +35,14 @@ async fn token(node: &Node, client: &Client) -> Result<()> {
 async fn make(node: &Node, realm: &Realm, id: &str) -> Result<()> {
     let path = format!("/v1/realms/{}/clients", realm.id);
     let answer = node.1.post(&path, &Realm::client_body(id)).await?;
-    // The first request may have made it, though its answer was lost.
+    // The first attempt may have created the client even though its response was lost.
     let made = answer.status == 201 || (answer.status == 409 && !answer.body.contains("uninitialised"));
     ensure!(made, "{} {}", answer.status, answer.body);
     Ok(())
 }
 
 impl Load {
-    /// Starts `each` of them for each node.
+    /// Starts `each` tasks for every node.
     pub(crate) fn start(nodes: &[Node], realm: &Realm, client: &Client, each: usize) -> Self {
         let (mut tasks, stop, record) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Record>>::default());
         for task in 0..nodes.len() * each {
@@ -55,7 +55,8 @@ impl Load {
                     if stop.is_cancelled() {
                         return;
                     }
-                    // Without a pause they take the whole machine, also from the installations that they wait for.
+                    // Without a pause the tasks use the whole machine and starve the installations that they are
+                    // waiting for.
                     tokio::time::sleep(sized(Duration::from_millis(200), Duration::ZERO)).await;
                     let id = format!("load-{task}-{number}");
                     let writes = number % 2 == 0;
@@ -79,7 +80,7 @@ impl Load {
         Self { tasks, stop, record }
     }
 
-    /// Stops them, and tells what they did.
+    /// Stops the tasks and returns their results.
     pub(crate) async fn stop(mut self) -> Record {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}

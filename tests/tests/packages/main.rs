@@ -1,6 +1,6 @@
-//! The packages, installed on hosts with a real systemd: set up, used, upgraded, removed.
+//! Tests the packages on hosts with a real systemd: setup, use, upgrade and removal.
 //!
-//! `scripts/package.sh` makes them; `make test` calls it. `WOAD_PACKAGES` names their folder.
+//! `scripts/package.sh` builds them, and `make test` calls that script. `WOAD_PACKAGES` specifies their directory.
 
 mod ansible;
 mod guide;

@@ -1,4 +1,4 @@
-//! Where the packages are, and newer ones than those.
+//! Locates the packages under test and derives newer versions from them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -6,13 +6,13 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::program;
 
-/// The folder of the packages that were made of the programs under test.
+/// Returns the directory of the packages built from the binaries under test.
 pub(crate) fn folder() -> Result<PathBuf> {
     let beside = || Ok::<_, anyhow::Error>(program("woad")?.parent().context("a folder")?.join("packages"));
     std::env::var_os("WOAD_PACKAGES").map_or_else(beside, |folder| Ok(PathBuf::from(folder)))
 }
 
-/// The package whose name ends so.
+/// Returns the one package whose file name ends with `suffix`.
 pub(crate) fn package(suffix: &str) -> Result<PathBuf> {
     let folder = folder()?;
     let entries =
@@ -29,7 +29,7 @@ fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// The same package with a higher version, and with another example of the configuration.
+/// Writes a copy of the package with a higher version and a different example configuration.
 pub(crate) fn newer(package: &Path, to: &Path) -> Result<()> {
     let folder = tempfile::tempdir()?;
     run(Command::new("dpkg-deb").arg("-R").arg(package).arg(folder.path()))?;

@@ -1,4 +1,5 @@
-//! The package for EL: the same files, and scripts that know an upgrade from a removal.
+//! Tests the RPM package for EL: it has the same files as the Debian package, and its scripts distinguish an upgrade
+//! from a removal.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,14 +13,14 @@ use crate::packages::package;
 
 const RPM: &str = "rpm --nodeps --nosignature";
 
-/// The files of a package, with each folder of completions under the name that it has on EL.
+/// Lists the files in a package, with each shell completion directory under its EL name.
 fn files(program: &str, words: &[&str], package: &Path) -> Result<BTreeSet<String>> {
     let output = Command::new(program).args(words).arg(package).output()?;
     ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let text = String::from_utf8(output.stdout)?;
     let paths = text.lines().filter_map(|line| line.split_whitespace().next_back());
     let paths = paths.map(|path| path.trim_start_matches('.').replace("zsh/vendor-completions", "zsh/site-functions"));
-    // Each format has its own way to name the licence, and needrestart is Debian's.
+    // Each format names the licence file differently, and needrestart is specific to Debian.
     let common = |path: &String| !path.ends_with('/') && !path.ends_with("/copyright") && !path.starts_with("/etc/");
     Ok(paths.filter(common).collect())
 }

@@ -1,4 +1,4 @@
-//! Three hosts from the installation to an upgrade.
+//! Tests three hosts from installation to upgrade.
 
 use std::time::Duration;
 
@@ -24,12 +24,12 @@ END"#;
 const IS_SUSPENDED: &str = "grep -q woad.installed /proc/$(systemctl show --property MainPID --value woad)/cmdline";
 const RESUME_RESTART: &str = "mv /usr/bin/woad.installed /usr/bin/woad";
 
-/// A member of an answer.
+/// Returns the value at a JSON pointer, or null.
 fn at<'a>(answer: &'a Value, path: &str) -> &'a Value {
     answer.pointer(path).unwrap_or(&Value::Null)
 }
 
-/// The process id of the node.
+/// Returns the process ID of the node.
 fn process(host: &Host) -> Result<String> {
     host.run("systemctl show --property MainPID --value woad")
 }
@@ -38,7 +38,7 @@ fn json_of(host: &Host, command: &str) -> Result<Value> {
     Ok(serde_json::from_str(&host.run(command)?)?)
 }
 
-/// Opens the link of the first administrator, sets the password and signs in.
+/// Opens the first administrator's link, sets the password and signs in.
 async fn sign_in(hosts: &Hosts, setup: &Value) -> Result<()> {
     let url = at(setup, "/password_url").as_str().context("no link")?;
     let issuer = format!("https://{SERVICE}");
@@ -54,8 +54,8 @@ async fn sign_in(hosts: &Hosts, setup: &Value) -> Result<()> {
     Ok(())
 }
 
-/// No two hosts have the same machine id, and udev leaves their network addresses as they are (3: somebody has chosen it).
-/// Hosts with one address don't reach each other.
+/// Asserts that the hosts have different machine IDs and that udev leaves their MAC addresses unchanged (type 3 means
+/// explicitly set). Hosts with the same address cannot reach each other.
 fn are_distinct(hosts: &Hosts) -> Result<()> {
     let of = |host| -> Result<String> {
         hosts.host(host)?.run("cat /etc/machine-id /sys/class/net/eth0/{addr_assign_type,address}")
@@ -66,7 +66,7 @@ fn are_distinct(hosts: &Hosts) -> Result<()> {
     Ok(())
 }
 
-/// Installs a package on all hosts in the same moment.
+/// Installs a package on all hosts at the same time.
 fn install(hosts: &Hosts, package: &str) -> Result<()> {
     let started: Result<Vec<_>> =
         (1..=3).map(|host| hosts.host(host)?.start(&format!("{INSTALL} {package}"))).collect();
@@ -77,7 +77,7 @@ fn install(hosts: &Hosts, package: &str) -> Result<()> {
     Ok(())
 }
 
-/// Lets a host join, with the token on standard input.
+/// Joins a host to the cluster, passing the token on standard input.
 fn join(hosts: &Hosts, number: usize) -> Result<()> {
     let token = json_of(hosts.host(1)?, "woadctl token create join -o json")?;
     std::fs::write(hosts.share().join("token"), at(&token, "/token").as_str().context("no token")?)?;
@@ -88,7 +88,7 @@ fn join(hosts: &Hosts, number: usize) -> Result<()> {
     Ok(())
 }
 
-/// The fourth host takes the place of the third.
+/// Replaces the third host with a fourth.
 async fn replace(hosts: &mut Hosts) -> Result<()> {
     hosts.boot().await?.run(&format!("{INSTALL} /srv/newer.deb"))?;
     let replacing = hosts.host(1)?.start("woadctl cluster replace 3 --yes --destroyed --token-file /srv/token")?;
@@ -107,7 +107,7 @@ async fn replace(hosts: &mut Hosts) -> Result<()> {
     well.await.map(drop).context(status)
 }
 
-/// Waits until all members are well again.
+/// Waits until all members are healthy again.
 async fn healthy(admin: &Admin) -> Result<()> {
     let well = eventually("the cluster is healthy", Duration::from_secs(60), async || {
         let status = admin.show("/v1/cluster").await.ok()?;
@@ -116,7 +116,8 @@ async fn healthy(admin: &Admin) -> Result<()> {
     well.await.map(drop)
 }
 
-/// An upgrade in which a node falls silent while another one restarts goes no further until it is back.
+/// Checks that an upgrade stops if one node becomes unresponsive while another restarts, and continues only once that
+/// node is back.
 async fn upgrade(hosts: &Hosts) -> Result<()> {
     let programs = async |host: usize| hosts.host(host)?.admin().show("/v1/cluster/programs").await;
     let restarted = |programs: &Value| -> Option<Vec<u64>> {
@@ -130,7 +131,7 @@ async fn upgrade(hosts: &Hosts) -> Result<()> {
     };
     let status = hosts.host(1)?.admin().show("/v1/cluster").await?;
     let leader = at(&status, "/leader").as_u64().context("no leader")?;
-    // The leader is the last one. Nodes have the numbers of their hosts.
+    // The leader is upgraded last. Each node has the number of its host.
     let (first, second) = match leader {
         1 => (2, 3),
         2 => (1, 3),
@@ -183,7 +184,7 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     let nodes: Result<Vec<Node>> = (1..=3).map(|host| Ok((hosts.endpoint(host)?, hosts.host(host)?.admin()))).collect();
     let load = Load::start(&nodes?, &realm, &client, 2);
 
-    // Unattended upgrades come to all hosts at the same time.
+    // Unattended upgrades reach all hosts at the same time.
     let processes = || -> Result<Vec<String>> { (1..=3).map(|host| process(hosts.host(host)?)).collect() };
     let before = processes()?;
     hosts.host(1)?.run("echo '# mine' >>/etc/woad/woad.toml")?;
@@ -210,7 +211,7 @@ async fn story(mut hosts: Hosts) -> Result<()> {
         admin.show(&realm.client_path(id)).await.with_context(|| format!("{id} was acknowledged"))?;
     }
 
-    // After a power cut whoever starts the first host waits for none of the others.
+    // After a power cut, starting the first host does not block on the others.
     for host in [1, 2, 4] {
         hosts.host(host)?.run("systemctl stop woad")?;
     }
@@ -218,7 +219,7 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     ensure!(hosts.endpoint(1)?.get("/readyz").await?.status == 503, "one of three is ready");
     hosts.host(2)?.run("systemctl start woad")?;
 
-    // Removed and purged, a node keeps its data, and is the same member again.
+    // A node keeps its data when its package is purged, and rejoins as the same member.
     let last = hosts.host(4)?;
     let said = last.run("apt-get purge -y woad")?;
     ensure!(said.contains("rm -r /var/lib/woad"), "{said}");

@@ -1,4 +1,4 @@
-//! What the unit allows the node, seen on a host with systemd.
+//! Tests what the systemd unit allows the node to do, on a host with systemd.
 
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::hosts::{Hosts, SERVICE};
@@ -9,7 +9,7 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     std::fs::copy(package(".deb")?, hosts.share().join("woad.deb"))?;
     let host = hosts.boot().await?;
     host.run("apt-get install -y --no-install-recommends /srv/woad.deb")?;
-    // Somebody tries the example first, and then answers what the command asks at a terminal.
+    // An operator tries the example configuration first, then answers the command's prompts at a terminal.
     host.run(
         "cp /usr/share/doc/woad/woad.toml /etc/woad/ && cp /root/server.* /etc/woad/tls/ && chgrp woad /etc/woad/tls/*",
     )?;
@@ -21,9 +21,9 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     ensure!(host.run("cat /etc/woad/woad.toml")?.contains("Written by `woadctl setup`"));
     for folder in ["/srv/backup", "/mnt/backup", "/home/backup", "/tmp/backup", "/var/tmp/backup"] {
         host.run(&format!("install -d -o woad {folder}/schedule"))?;
-        // What an operator asks for lies where it was asked for.
+        // A backup that an operator requests is written to the requested directory.
         host.run(&format!("woadctl backup create --to {folder}/now --new && ls {folder}/now/*"))?;
-        // What the node is to write by itself does so, too, or the refusal says what to do.
+        // So is a scheduled backup, which the node writes itself; otherwise the error explains the remedy.
         let output = host.output(&format!("woadctl settings set backup.to={folder}/schedule"))?;
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
         if folder.starts_with("/srv") {
@@ -39,7 +39,7 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     host.run("systemctl daemon-reload && systemctl restart woad")?;
     host.run("woadctl settings set backup.to=/mnt/backup/schedule && ls -d /mnt/backup/schedule/*")?;
 
-    // A node that hangs is started again.
+    // A node that hangs is restarted.
     host.run("sed -i s/WatchdogSec=30/WatchdogSec=2/ /usr/lib/systemd/system/woad.service")?;
     host.run("systemctl daemon-reload && systemctl restart woad")?;
     let process = "systemctl show --property MainPID --value woad";

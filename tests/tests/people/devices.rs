@@ -6,7 +6,7 @@ use woad_tests::{Answer, Browser, Tokens, eventually};
 
 use crate::world::{SCOPE, World};
 
-/// Polls at once.
+/// The number of concurrent polls.
 const TIMES: usize = 12;
 
 fn asks_again(answer: &Answer) -> Result<()> {
@@ -15,7 +15,8 @@ fn asks_again(answer: &Answer) -> Result<()> {
     Ok(())
 }
 
-/// The code is asked for at one node, allowed at another and redeemed at all, while the leader stands still.
+/// The device code is requested on one node, approved on another and redeemed on all of them. The flow also works while
+/// the leader is paused.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_device_begins_at_one_node_is_allowed_at_another_and_gets_one_family_everywhere() -> Result<()> {
     let world = World::new().await?;
@@ -41,7 +42,7 @@ async fn a_device_begins_at_one_node_is_allowed_at_another_and_gets_one_family_e
     world.cluster.nodes[leader].pause()?;
     let (mut browser, mut polls) = (Browser::at(world.https(leader + 1), &world.realm.issuer), 0);
     let ask = async || {
-        // Whether the answer was lost or not: what counts is that the device gets its tokens.
+        // The response may be lost; all that matters is that the device gets its tokens.
         let _ = world.public.allow(&mut browser, &person, &codes).await;
         polls += 1;
         let answer = world.public.poll(world.https(leader + 1 + polls % 2), &codes).await;

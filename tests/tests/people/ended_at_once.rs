@@ -4,7 +4,7 @@ use woad_tests::{PASSWORD, Page, Person, Tokens, sized};
 
 use crate::world::{SCOPE, World};
 
-/// Six rounds have each node with each kind of application.
+/// Returns the number of rounds. Six rounds cover every combination of node and client type.
 fn rounds() -> usize {
     sized(6, 12)
 }
@@ -21,7 +21,7 @@ async fn a_changed_password_ends_what_the_old_one_gave() -> Result<()> {
         world.cluster.secret(&password);
         world.scim_at(round).set_password(&person, &password).await?;
         world.dead_everywhere(application, &tokens).await?;
-        // The session is over too, and the old password is one no more.
+        // The session is terminated too, and the old password no longer works.
         let page = browser.open(&application.authorize(SCOPE, &[("prompt", "none")])).await?;
         ensure!(page.parameter("error") == "login_required", "the session goes on: {page:?}");
         let page = browser.open(&application.authorize(SCOPE, &[])).await?;
@@ -82,7 +82,7 @@ async fn a_deleted_persons_tokens_session_and_password_end() -> Result<()> {
             let answer = world.https(place).get_as(&path, world.scim_at(0).token()).await?;
             ensure!(answer.status == 404, "node {}: {} {}", place + 1, answer.status, answer.body);
         }
-        // The name is free, and whoever has it next is somebody else.
+        // The name is free again, and its next holder is a different user.
         let next: Person = world.scim_at(round + 2).person(&name).await?;
         ensure!(next.id != person.id, "an id was given twice");
         world.dead_everywhere(application, &tokens).await?;

@@ -7,22 +7,23 @@ use woad_tests::{Browser, PASSWORD, Page, Person, eventually, forms};
 
 use crate::world::{SCOPE, World};
 
-/// Guesses in all.
+/// The total number of guesses.
 const GUESSES: usize = 1_000;
-/// Guesses at once.
+/// The number of concurrent guesses.
 const AT_ONCE: usize = 20;
-/// Passwords that may be looked at meanwhile: five are free, then there is one at 1, 2, 4 ... s.
+/// The maximum number of guesses that may be verified: five are free, then one each after 1, 2, 4 ... s.
 const LOOKED_AT: u64 = 20;
-/// How long the delay may be after that.
+/// The longest that the delay may be afterwards.
 const DELAY: Duration = Duration::from_secs(60);
 
-/// A password at the login page, and what the page says then: the text people read.
+/// Submits a password on the login page and returns the resulting page.
 async fn attempt(world: &World, mut browser: Browser, name: &str, password: &str) -> Result<Page> {
     let page = browser.open(&world.confidential.authorize(SCOPE, &[])).await?;
     browser.log_in(page, name, password).await
 }
 
-/// What a refused attempt looks like to the one who made it: status and page without what differs from page to page.
+/// Returns what a rejected attempt reveals to the requester: the status and the body, without the form values that
+/// differ between pages.
 fn look_of(page: &Page) -> Result<(u16, String)> {
     let answer = page.answer()?;
     let mut body = answer.body.clone();
@@ -36,18 +37,18 @@ fn look_of(page: &Page) -> Result<(u16, String)> {
     Ok((answer.status, body))
 }
 
-/// The seconds that a throttled attempt is told to wait, and its [`look_of`] without that countdown.
+/// Makes a throttled attempt. Returns the seconds that it is told to wait, and its [`look_of`] without that countdown.
 async fn throttled_attempt(world: &World, person: &Person, password: &str) -> Result<(u32, (u16, String))> {
     let (status, body) = look_of(&attempt(world, world.browser(), &person.user_name, password).await?)?;
     let (before, rest) = body.split_once("Try again in ").context("the attempt was not throttled")?;
     let (countdown, after) = rest.split_once('.').context("the countdown has no end")?;
-    // One unit may be written as a word.
+    // A count of one may be written as a word.
     let count = countdown.split_whitespace().next().and_then(|number| number.parse().ok()).unwrap_or(1);
     let unit = if countdown.contains("minute") { 60 } else { 1 };
     Ok((count * unit, (status, format!("{before}{after}"))))
 }
 
-/// Passwords hashed for comparison, at all nodes so far.
+/// Returns the number of password hashes computed so far, summed over all nodes.
 async fn compared(world: &World) -> Result<u64> {
     let mut sum = 0;
     for node in &world.cluster.nodes {
@@ -64,7 +65,7 @@ async fn compared(world: &World) -> Result<u64> {
 async fn guess(world: &World, name: &str) -> Result<()> {
     let mut guessing = JoinSet::new();
     for start in 0..AT_ONCE {
-        // Each has a page of its own, at a node of its own, and keeps posting its form.
+        // Each task opens its own login page, on the nodes in turn, and keeps posting its form.
         let mut browser = Browser::at(world.https(start), &world.realm.issuer);
         let page = browser.open(&world.confidential.authorize(SCOPE, &[])).await?;
         let form = page.form("password")?.with("username", name);
@@ -107,8 +108,8 @@ async fn a_thousand_guesses_at_three_nodes_are_one_stream_and_lock_no_known_devi
     ensure!(looked_at > 0, "the metric counts nothing");
     ensure!(looked_at <= LOOKED_AT, "{looked_at} of {GUESSES} guesses were looked at");
 
-    // While it is locked, the right password is answered as a wrong one is: guessing on teaches nothing. A lock that has
-    // just begun is longer than what follows.
+    // While the account is locked, the correct password gets the same response as a wrong one, so further guesses
+    // reveal nothing. A lock that has just started outlasts the requests below.
     let counted = compared(&world).await?;
     let locked_again = async || {
         attempt(&world, world.browser(), &person.user_name, "one more guess").await.ok()?;

@@ -1,4 +1,5 @@
-//! People at three nodes: single-use credentials, devices, unique names, suspension, guessed passwords, and access rights.
+//! Tests users on three nodes: single-use credentials, the device flow, unique names, suspension, password guessing and
+//! permissions.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

@@ -1,5 +1,5 @@
-//! Who may do what: every class of caller tries every operation, in its own and in another realm, over the protocols,
-//! the pages, the operators' API and the commands.
+//! Tests the permission matrix: every class of caller tries every operation, in its own realm and in another, through
+//! the protocols, the pages, the admin API and the CLI.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -14,8 +14,8 @@ use woad_tests::{
     Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Site, free_address, program,
 };
 
-/// The expected answers to requests with an access token: `+` the caller has the right, `-` the caller lacks it, `?`
-/// the caller is asked to authenticate. The columns are the callers of `tokens` in the test below.
+/// The expected responses to requests with an access token: `+` the caller has the permission, `-` the caller lacks it,
+/// `?` the caller is asked to authenticate. The columns are the callers in `tokens` in the test below.
 const TOKENS: &str = "
                                   nobody stranger client reads provisions administers person self manager reader people administrator
     GET    /userinfo              ?      ?        -      -     -          -           +      +    +       +      +      +
@@ -36,7 +36,7 @@ const TOKENS: &str = "
     DELETE /scim/v2/Groups/STAFF  ?      ?        -      -     +          +           -      -    -       -      -      +
 ";
 
-/// The same for browsers, by whose session they have. What they post is a form from another person's page.
+/// The expected responses for browsers, by the owner of their session. They post a form taken from another user's page.
 const PAGES: &str = "
                                      nobody stranger person reader administrator
     GET    /account                  ?      ?        +      +      +
@@ -46,7 +46,7 @@ const PAGES: &str = "
     POST   /account/password         -      -        -      -      -
 ";
 
-/// The same for commands, by the token that they are given.
+/// The expected results of `woadctl` commands, by the token that they are given.
 const COMMANDS: &str = "
                                nobody provisions administrator operator
     realm list                 ?      ?          ?             +
@@ -59,7 +59,7 @@ const COMMANDS: &str = "
 
 const OPERATOR: &str = "operator-token-that-only-this-test-knows";
 
-/// Makes every request of a table as every caller, and compares the answers with the table.
+/// Sends every request in a table as every caller, and compares the responses with the table.
 async fn check<F>(table: &str, callers: &[(&str, F)], ask: impl AsyncFn(&F, &str) -> Result<char>) -> Result<()> {
     let mut lines = table.lines().filter(|line| !line.trim().is_empty());
     let head: Vec<&str> = lines.next().context("no head")?.split_whitespace().collect();
@@ -80,8 +80,8 @@ async fn check<F>(table: &str, callers: &[(&str, F)], ask: impl AsyncFn(&F, &str
     Ok(())
 }
 
-/// What an answer says of the caller's rights. If only the request or the state prevents the operation (400, 404, 409),
-/// the caller has the right.
+/// Maps a response to its table symbol. If only the request or the state prevents the operation (400, 404, 409), the
+/// caller has the permission.
 fn verdict(answer: &Answer) -> Result<char> {
     Ok(match answer.status {
         401 => '?',
@@ -139,14 +139,15 @@ impl World {
         Person::create(&self.cluster.node(0)?.admin, &self.realm, name).await
     }
 
-    /// Makes a group below another; its id.
+    /// Creates a subgroup and returns its ID.
     async fn subgroup(&self, full_name: &str) -> Result<String> {
         let admin = &self.cluster.node(0)?.admin;
         let made = admin.post("/v1/realms/main/groups", &json!({"full_name": full_name})).await?.expect(201)?.json()?;
         Ok(made["id"].as_str().context("no id")?.to_owned())
     }
 
-    /// A people's administrator, and a group of auditors. It is not empty: whoever may delete it is told so.
+    /// Creates a user with the role `people-administrator`, and a group of auditors. The group is not empty, so a
+    /// caller who may delete it gets a conflict instead.
     async fn with_roles(&self) -> Result<(Person, String)> {
         let (people, staff) = (self.person("people").await?, self.scim.group("staff").await?);
         self.subgroup("staff/trainees").await?;
@@ -158,7 +159,7 @@ impl World {
         Ok((people, staff))
     }
 
-    /// Makes a client in the realm, and returns its access token with this scope. `at` is an endpoint of the realm.
+    /// Creates a client in the realm and returns its access token for this scope. `at` is an endpoint of the realm.
     async fn program(&self, at: &Endpoint, realm: &Realm, name: &str, scope: &str) -> Result<Option<String>> {
         let body = json!({"client_id": name, "client": {
             "client_name": name, "grant_types": ["client_credentials"], "scope": scope,
@@ -168,7 +169,7 @@ impl World {
         Ok(Some(answer["access_token"].as_str().context("no token")?.to_owned()))
     }
 
-    /// The access token that the application gets when this person signs in.
+    /// Returns the access token that the client gets when this user signs in.
     async fn token(&self, person: &Person, scope: &str) -> Result<Option<String>> {
         let mut browser = Browser::at(self.https(), &self.realm.issuer);
         let tokens = self.application.sign_in(&mut browser, self.https(), person, scope).await?;
@@ -240,7 +241,7 @@ async fn every_caller_may_do_what_the_tables_say_and_no_more() -> Result<()> {
             request = request.bearer_auth(token);
         }
         let body = match (method, path.contains("/Groups")) {
-            // The name is taken: a caller who may create is told so (409), and nothing is created.
+            // The name is taken, so a caller who may create users gets 409 and nothing is created.
             ("POST", false) => Scim::person_body(&somebody.user_name),
             ("POST", true) => {
                 json!({"schemas": ["urn:ietf:params:scim:schemas:core:2.0:Group"], "displayName": "ours"})
@@ -278,7 +279,7 @@ async fn every_caller_may_do_what_the_tables_say_and_no_more() -> Result<()> {
     world.cluster.finish().await
 }
 
-/// Commands and the operators' API with the tokens of others.
+/// Checks that the CLI and the admin API accept only the operator's token.
 async fn operators_alone_operate(
     world: &World,
     provisions: Option<String>,
@@ -306,7 +307,8 @@ async fn operators_alone_operate(
     no_operation_forgets_to_ask(world, &callers[1..3]).await
 }
 
-/// Calls every operation in the operators' OpenAPI document as callers who are not operators. All must be refused.
+/// Calls every operation in the admin API's OpenAPI document as callers who are not operators. All calls must be
+/// rejected.
 async fn no_operation_forgets_to_ask(world: &World, callers: &[(&str, Option<String>)]) -> Result<()> {
     let document = world.cluster.node(0)?.admin.show("/v1/openapi.json").await?;
     let client = reqwest::Client::builder().no_proxy().build()?;

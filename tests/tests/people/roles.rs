@@ -1,4 +1,4 @@
-//! A role that ends at one node has ended at all, whatever was issued under it.
+//! Tests that a role revoked on one node is revoked on all, including for tokens issued under it.
 
 use anyhow::{Result, ensure};
 use bytes::Bytes;
@@ -9,7 +9,7 @@ use crate::world::World;
 
 const CALLBACK: &str = "https://console.test/callback";
 
-/// Somebody joins and leaves a group of readers, at another node each time.
+/// Adds a user to a group of readers and removes them again, on a different node each time.
 pub(crate) async fn ends_everywhere_at_once(world: &World) -> Result<()> {
     let admin = |place: usize| &world.cluster.nodes[place % 3].admin;
     let mut body = Application::body("console", Kind::Confidential, CALLBACK);

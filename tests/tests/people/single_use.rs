@@ -6,12 +6,13 @@ use woad_tests::{Answer, Application, Service, Tokens, eventually};
 
 use crate::world::{SCOPE, World};
 
-/// Presentations at once.
+/// The number of concurrent requests that present the same credential.
 const TIMES: usize = 50;
-/// The grace in which a confidential client may repeat a refresh is 10 s.
+/// How long to wait for the end of the grace period, in which a confidential client may repeat a refresh. The period is
+/// 10 s.
 const GRACE_OVER: Duration = Duration::from_secs(20);
 
-/// The answers that gave tokens; every other one must be `invalid_grant`.
+/// Returns the tokens of the successful responses. Every other response must be `invalid_grant`.
 fn winners(answers: Vec<Answer>) -> Result<Vec<Tokens>> {
     let (won, lost): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| answer.status == 200);
     for answer in lost {
@@ -47,7 +48,7 @@ async fn a_code_presented_50_times_at_three_nodes_is_redeemed_once_and_its_token
     world.cluster.finish().await
 }
 
-/// With the codes, in one cluster.
+/// Shares the cluster of the authorization code test.
 async fn an_assertion_presented_at_three_nodes_gives_one_token(world: &World) -> Result<()> {
     let service = Service::create(&world.cluster.nodes[1].admin, &world.realm, "transfers").await?;
     let assertion = service.assertion("one")?;

@@ -7,7 +7,7 @@ use woad_tests::{Tokens, sized};
 
 use crate::world::{SCOPE, World};
 
-/// People that are suspended beside each other.
+/// The number of users that are suspended concurrently.
 const PEOPLE: usize = 4;
 
 async fn suspended_again_and_again(world: Arc<World>, number: usize, left: Arc<AtomicUsize>) -> Result<()> {
@@ -30,7 +30,7 @@ async fn suspended_again_and_again(world: Arc<World>, number: usize, left: Arc<A
         before = Some(tokens);
     }
     let last = before.context("no round")?;
-    // Restored or not, what a suspension ended stays ended.
+    // Tokens revoked by a suspension stay revoked after the user is resumed.
     world.dead_everywhere(&world.confidential, &last).await
 }
 

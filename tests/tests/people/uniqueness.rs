@@ -8,10 +8,10 @@ use woad_tests::{Scim, sized};
 
 use crate::world::World;
 
-/// Programs at each node that want the same name at once.
+/// The number of concurrent requests for the same name on each node.
 const AT_EACH: usize = 3;
 
-/// Creates all of these at once, each at its node; the ids by what was answered.
+/// Creates all these resources concurrently, on the nodes in turn. Returns the response bodies by status.
 async fn race(world: &World, kind: &str, bodies: Vec<Value>) -> Result<BTreeMap<u16, Vec<Value>>> {
     let mut racing = JoinSet::new();
     for (number, body) in bodies.into_iter().enumerate() {
@@ -26,7 +26,8 @@ async fn race(world: &World, kind: &str, bodies: Vec<Value>) -> Result<BTreeMap<
     Ok(answers)
 }
 
-/// One was made, and every other one was told that the name is taken.
+/// Asserts that one resource was created and that every other request got a uniqueness conflict. Returns the ID of that
+/// resource.
 fn one_won(what: &str, wanted: usize, answers: &BTreeMap<u16, Vec<Value>>) -> Result<String> {
     let of = |status: u16| answers.get(&status).map_or(&[][..], Vec::as_slice);
     let (made, refused) = (of(201), of(409));
@@ -48,7 +49,7 @@ async fn found_everywhere(world: &World, filter: &str, id: &str) -> Result<()> {
     Ok(())
 }
 
-/// A user name in spellings that are one name, none of them with an e-mail address.
+/// Builds a user whose name is one of several equivalent spellings. No two of these users share an email address.
 fn spelt(number: usize, round: usize) -> Value {
     let name = match number % 3 {
         0 => format!("Straße{round}"),

@@ -1,23 +1,23 @@
-//! Three nodes, a program that provisions people, and applications at which they sign in.
+//! Test fixture: three nodes, a SCIM client that provisions users, and clients that they sign in to.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use woad_tests::{Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Tokens};
 
-/// What the tests sign in for.
+/// The scope that the tests request at sign-in.
 pub(crate) const SCOPE: &str = "openid profile offline_access";
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
     pub(crate) realm: Realm,
-    /// At the first node; see [`Self::scim_at`].
+    /// The SCIM client, connected to the first node; see [`Self::scim_at`].
     scim: Scim,
-    /// Has a secret; its refresh tokens have a grace.
+    /// A client with a secret. Its refresh tokens have a grace period.
     pub(crate) confidential: Application,
-    /// Has none; its refresh tokens are strict.
+    /// A client without a secret. Its refresh tokens are strictly single-use.
     pub(crate) public: Application,
-    /// May introspect.
+    /// A client that may introspect tokens.
     pub(crate) inspector: Client,
 }
 
@@ -36,27 +36,27 @@ impl World {
         Ok(Self { cluster, realm, scim, confidential, public, inspector })
     }
 
-    /// The provisioning program at the node at that place.
+    /// Returns the SCIM client, connected to the node with this index.
     pub(crate) fn scim_at(&self, place: usize) -> Scim {
         self.scim.at(self.https(place))
     }
 
-    /// A person, made through the node at that place.
+    /// Creates a user through the node with this index.
     pub(crate) async fn person(&self, place: usize, user_name: &str) -> Result<Person> {
         Person::create(&self.cluster.nodes[place % 3].admin, &self.realm, user_name).await
     }
 
-    /// The https listener of a node; places go round.
+    /// Returns the HTTPS endpoint of a node. The index wraps around.
     pub(crate) fn https(&self, place: usize) -> &Endpoint {
         &self.cluster.nodes[place % 3].https
     }
 
-    /// A browser that goes to another node with each request.
+    /// Returns a browser that sends each request to a different node.
     pub(crate) fn browser(&self) -> Browser {
         Browser::new(&self.cluster.endpoints(), &self.realm.issuer)
     }
 
-    /// Sends the same at once many times, to the nodes in turn.
+    /// Sends the same request `times` times concurrently, to the nodes in turn.
     pub(crate) async fn at_once<F>(&self, times: usize, send: impl Fn(Endpoint) -> F) -> Result<Vec<Answer>>
     where
         F: Future<Output = Result<Answer>> + Send + 'static,
@@ -72,12 +72,12 @@ impl World {
         Ok(answers)
     }
 
-    /// What introspection says about a token at a node.
+    /// Introspects a token on a node.
     pub(crate) async fn introspected(&self, place: usize, token: &str) -> Result<Value> {
         self.https(place).introspect(&self.inspector, token).await?.expect(200)?.json()
     }
 
-    /// Checks that at every node, asked at once, these tokens are worth nothing any more.
+    /// Asserts that these tokens are no longer valid on any node. The nodes are queried concurrently.
     pub(crate) async fn dead_everywhere(&self, application: &Application, tokens: &Tokens) -> Result<()> {
         let each = (0..3).map(|place| self.dead_at(place, application, tokens));
         let [one, two, three] = each.collect::<Vec<_>>().try_into().ok().context("three nodes")?;
@@ -104,7 +104,7 @@ impl World {
         Ok(())
     }
 
-    /// Checks that an access token is worth something, at a node.
+    /// Asserts that the access token is valid on a node.
     pub(crate) async fn alive(&self, place: usize, person: &Person, tokens: &Tokens) -> Result<()> {
         let seen = self.introspected(place, &tokens.access).await?;
         ensure!(seen["active"] == true && seen["sub"] == person.id.as_str(), "node {}: {seen}", place % 3 + 1);

@@ -1,4 +1,4 @@
-//! Foreign provisioning programs at a follower, over TLS: at `/scim/v2`, and at the API of INDIGO IAM.
+//! Runs third-party provisioning tools against a follower over TLS, at `/scim/v2` and at the INDIGO IAM API.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

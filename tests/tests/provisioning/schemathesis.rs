@@ -9,13 +9,15 @@ use woad_tests::{Foreign, Scim, not_exercised, python, sized};
 
 use crate::world::World;
 
-/// What an answer must be, whatever was sent: no failure of the server, and as the served document says.
+/// The checks that every response must pass, whatever the request: no server error, and conformance to the served
+/// OpenAPI document.
 const CHECKS: &str = "not_a_server_error,status_code_conformance,content_type_conformance,response_headers_conformance,\
                       response_schema_conformance,unsupported_method,allow_header_conformance,ignored_auth";
 const ALL_PHASES: &str = "examples,coverage,fuzzing";
 const PATIENCE: Duration = Duration::from_secs(420);
 
-/// They take what another operation takes: in the gate they get made-up requests, but not a thousand that go to the limits of each field.
+/// Operations that accept the same input as another one. In the gate they get generated requests, but not the thousand
+/// that cover the limits of each field.
 const LIKE_OTHERS: [&str; 5] = [
     "PUT /scim/v2/Users/{id}",
     "PUT /scim/v2/Me",
@@ -24,11 +26,11 @@ const LIKE_OTHERS: [&str; 5] = [
     "POST /scim/v2/Groups/.search",
 ];
 
-/// Data that is the same in each run; one request at a time, for three nodes want some of the machine too.
+/// Generates the same data in each run, and sends one request at a time to leave CPU for the three nodes.
 const GENERATION: [&str; 5] = ["--workers", "1", "--generation-deterministic", "--suppress-health-check", "all"];
 
 impl World {
-    /// Runs over every operation of the served document, with so many made-up requests to each.
+    /// Builds a run over every operation in the served document, with `requests` generated requests for each.
     fn schemathesis(&self, python: &Path, phases: &str, requests: &str) -> Foreign {
         self.program(python, "schemathesis")
             .arg("run")
@@ -41,7 +43,8 @@ impl World {
     }
 }
 
-/// Where a person and a group are, so that not every request is about nobody; and what is left out.
+/// Writes the Schemathesis configuration: the IDs of a user and a group, so that not every request addresses a missing
+/// resource, and the phases to skip.
 async fn describe_operations(world: &World) -> Result<()> {
     let made =
         world.scim.send(Method::POST, "/Users", Some(&Scim::person_body("somebody"))).await?.expect(201)?.json()?;
@@ -65,7 +68,7 @@ async fn describe_operations(world: &World) -> Result<()> {
 async fn schemathesis_finds_nothing_undocumented_as_anybody() -> Result<()> {
     let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with schemathesis") };
     let world = World::new().await?;
-    // Whoever is nobody gets one answer to nearly everything: few requests tell that.
+    // An anonymous caller gets the same response to nearly everything, so a few requests are enough.
     let (phases, requests) = sized(("examples,fuzzing", "2"), (ALL_PHASES, "100"));
     let said = world.schemathesis(&python, phases, requests).output(PATIENCE).await;
     println!("{}", said.context("without credentials")?);

@@ -5,9 +5,10 @@ use woad_tests::{not_exercised, python};
 
 use crate::world::World;
 
-/// Some 400 requests.
+/// The time limit for a run of about 400 requests.
 const PATIENCE: Duration = Duration::from_secs(100);
-/// Checks that a server with people and groups gets; fewer would mean that its schemas say too little to be checked.
+/// The minimum number of checks for a server with users and groups. Fewer would mean that its schemas describe too
+/// little to be checked.
 const CHECKS: usize = 80;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -21,7 +22,7 @@ async fn scim2_test_passes_whole_at_a_follower() -> Result<()> {
         .arg(format!("{}/scim/v2", world.origin))
         .arg("test")
         .arg("--verbose");
-    // Its exit status says that every check passed and none was skipped.
+    // A successful exit status means that every check passed and none was skipped.
     let said = scim2.output(PATIENCE).await?;
     let passed = said.lines().filter(|line| line.starts_with("SUCCESS")).count();
     let other =

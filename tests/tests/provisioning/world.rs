@@ -1,4 +1,4 @@
-//! Three nodes whose realm has a follower's address as its issuer, and a program's token there.
+//! Test fixture: three nodes, a realm whose issuer is a follower's URL, and a SCIM client's token for it.
 
 use std::path::{Path, PathBuf};
 
@@ -9,9 +9,9 @@ use woad_tests::{Cluster, Foreign, HOST, Realm, Scim};
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
-    /// At the follower.
+    /// The SCIM client, connected to the follower.
     pub(crate) scim: Scim,
-    /// `https://localhost:...` of the follower.
+    /// The follower's origin, `https://localhost:...`.
     pub(crate) origin: String,
     pub(crate) folder: TempDir,
 }
@@ -35,12 +35,12 @@ impl World {
         Ok(Self { cluster, scim, origin, folder })
     }
 
-    /// The file with the certificate of the authority that foreign programs trust.
+    /// Returns the path of the CA certificate that the third-party tools trust.
     pub(crate) fn authority(&self) -> PathBuf {
         self.folder.path().join("authority.pem")
     }
 
-    /// A program beside that Python, trusting the authority.
+    /// Prepares a tool that is installed next to the given Python interpreter, configured to trust the CA.
     pub(crate) fn program(&self, python: &Path, name: &str) -> Foreign {
         Foreign::new(&python.with_file_name(name))
             .env("SSL_CERT_FILE", self.authority())

@@ -1,4 +1,4 @@
-//! The examples, and how their programs are started.
+//! The example proxy configurations, and the code that starts the proxies.
 
 use std::fs::{self, File};
 use std::net::SocketAddr;
@@ -12,14 +12,14 @@ use tokio::process::{Child, Command};
 use woad_tests::{HOST, eventually};
 
 const START: Duration = Duration::from_secs(20);
-/// Debian's.
+/// The path of the nginx stream module on Debian.
 const STREAM_MODULE: &str = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
-/// A file of `deploy/`.
+/// An example proxy configuration in `deploy/`.
 pub(crate) struct Example {
     file: &'static str,
     program: &'static str,
-    /// Whether TLS is the nodes' own.
+    /// Whether the proxy passes TLS through to the nodes.
     pub(crate) passthrough: bool,
 }
 
@@ -30,18 +30,18 @@ pub(crate) const HAPROXY: Example = Example { file: "haproxy.cfg", program: "/us
 pub(crate) const HAPROXY_PASSTHROUGH: Example =
     Example { file: "haproxy-passthrough.cfg", program: "/usr/sbin/haproxy", passthrough: true };
 
-/// What the test puts in place of names, ports and paths.
+/// The values that the test substitutes for names, ports and paths.
 pub(crate) struct Places<'a> {
     /// Holds `server.pem` and `server.key` for the proxy, `authority.pem` and `clients.pem`.
     pub(crate) folder: &'a Path,
-    /// Where the nodes listen: https, and where they ask for certificates.
+    /// Each node's HTTPS address, and the address at which it requests client certificates.
     pub(crate) nodes: &'a [(SocketAddr, SocketAddr)],
-    /// Where the proxy is to listen: the same two.
+    /// The same two addresses for the proxy to listen on.
     pub(crate) proxy: (SocketAddr, SocketAddr),
 }
 
 impl Example {
-    /// What of this machine is not there.
+    /// Returns a required file that is not installed on this machine, if any.
     pub(crate) fn missing(&self) -> Option<&'static str> {
         let needed =
             if self.is_nginx() && self.passthrough { &[self.program, STREAM_MODULE][..] } else { &[self.program] };
@@ -92,7 +92,7 @@ impl Example {
         Ok(text)
     }
 
-    /// Starts the program as one process that goes with this test.
+    /// Starts the proxy as a single process that is killed when the test ends.
     pub(crate) async fn start(&self, places: &Places<'_>) -> Result<Proxy> {
         let file = places.folder.join(self.file);
         fs::write(&file, self.configuration(places)?)?;
@@ -102,7 +102,7 @@ impl Example {
         if self.is_nginx() {
             command.arg("-c").arg(&file).args(["-g", "daemon off; master_process off;"]);
         } else {
-            // HAProxy wants certificate and key in one file.
+            // HAProxy needs the certificate and the key in one file.
             let pem = places.folder.join("server.pem");
             let both = fs::read_to_string(&pem)? + &fs::read_to_string(places.folder.join("server.key"))?;
             fs::write(pem, both)?;
@@ -116,14 +116,14 @@ impl Example {
     }
 }
 
-/// A proxy that runs.
+/// A running proxy.
 pub(crate) struct Proxy {
     log: PathBuf,
     _process: Child,
 }
 
 impl Proxy {
-    /// What it wrote, for a test that failed.
+    /// Returns the last lines of the proxy's logs, to attach to a test failure.
     pub(crate) fn said(&self) -> String {
         let read = |path: &Path| fs::read_to_string(path).unwrap_or_default();
         let errors = read(&self.log.with_file_name("error.log"));

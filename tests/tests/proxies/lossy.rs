@@ -1,4 +1,4 @@
-//! A stretch of network between the proxy and a node, on which answers can be lost.
+//! A network link between the proxy and a node that can drop responses.
 
 use std::io;
 use std::net::SocketAddr;
@@ -16,7 +16,8 @@ struct Will {
     lost: AtomicUsize,
 }
 
-/// Passes connections on to a node. It understands no TLS: an answer is what the node says after its handshake.
+/// Forwards connections to a node. It does not parse TLS: everything that the node sends after the handshake is treated
+/// as the response.
 pub(crate) struct Lossy {
     pub(crate) address: SocketAddr,
     will: Arc<Will>,
@@ -39,12 +40,12 @@ impl Lossy {
         Ok(Self { address, will, task })
     }
 
-    /// Loses all answers on connections to come, or no longer.
+    /// Sets whether all responses on new connections are dropped.
     pub(crate) fn lose(&self, on: bool) {
         self.will.loses.store(on, Ordering::Relaxed);
     }
 
-    /// How many answers were lost.
+    /// Returns the number of dropped responses.
     pub(crate) fn lost(&self) -> usize {
         self.will.lost.load(Ordering::Relaxed)
     }
@@ -62,7 +63,7 @@ async fn carry(mut proxy: TcpStream, node: SocketAddr, will: &Will) -> io::Resul
         return copy_bidirectional(&mut proxy, &mut node).await.map(drop);
     }
     let (mut asked, mut answered) = (vec![0; 64 * 1024], vec![0; 64 * 1024]);
-    // The proxy speaks, then the node, then the proxy again: that ends the handshake.
+    // The handshake is complete once the proxy has sent, then the node, then the proxy again.
     let mut turns = 0;
     loop {
         tokio::select! {
@@ -74,7 +75,7 @@ async fn carry(mut proxy: TcpStream, node: SocketAddr, will: &Will) -> io::Resul
                 }
             },
             read = node.read(&mut answered) => match read? {
-                // The node has answered and closes.
+                // The node has responded and closed the connection.
                 0 => break,
                 length if turns < 2 => proxy.write_all(&answered[..length]).await?,
                 _ => {}

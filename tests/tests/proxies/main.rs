@@ -1,5 +1,5 @@
-//! Three nodes behind nginx and `HAProxy`, configured by the examples in `deploy/` as they are shipped: only names, ports and
-//! paths are replaced.
+//! Tests three nodes behind nginx and `HAProxy`, configured with the examples in `deploy/` as shipped. Only names,
+//! ports and paths are replaced.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
@@ -16,10 +16,10 @@ use woad_tests::not_exercised;
 use example::{Example, HAPROXY, HAPROXY_PASSTHROUGH, NGINX, NGINX_PASSTHROUGH};
 use world::World;
 
-/// Where the user is. The proxies are at 127.0.0.1.
+/// The user's IP address. The proxies are at 127.0.0.1.
 const USER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
 
-/// People sign in through the proxy, by password and by certificate, and notice nothing of a rolling restart.
+/// Checks that users sign in through the proxy, by password and by certificate, and do not notice a rolling restart.
 async fn serves(example: &'static Example) -> Result<()> {
     if let Some(missing) = example.missing() {
         return not_exercised(&format!("{missing} is not installed"));

@@ -1,4 +1,4 @@
-//! Clients that refresh their tokens all the time while every node is restarted in turn.
+//! Tests clients that refresh their tokens continuously while every node is restarted in turn.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -12,18 +12,19 @@ use woad_tests::{Application, Endpoint, Kind, Tokens, eventually, sized};
 
 use crate::world::World;
 
-/// Between two refreshes of a client.
+/// The pause between two refreshes of a client.
 const PAUSE: Duration = Duration::from_millis(30);
-/// Connections that end are opened again, as every HTTP client does; so often in a row at most.
+/// The maximum number of consecutive connection attempts. Like any HTTP client, these reconnect when a connection is
+/// closed.
 const CONNECTIONS: usize = 3;
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Of each kind.
+/// Returns the number of clients of each type.
 fn count() -> usize {
     sized(4, 10)
 }
 
-/// A client that gives up at the first answer that is not a new token.
+/// A client that fails at the first response that is not a new token.
 struct Refreshing {
     application: Application,
     at: Endpoint,
@@ -53,7 +54,7 @@ impl Refreshing {
     }
 }
 
-/// Restarts all nodes, one after the other; all clients are still signed in at the end.
+/// Restarts the nodes one after the other, and checks that all clients are still signed in at the end.
 pub(crate) async fn nobody_notices(world: &mut World) -> Result<()> {
     let mut all = clients(world, "service", Kind::Confidential, count()).await?;
     all.extend(clients(world, "phone", Kind::Public, count()).await?);
@@ -70,8 +71,8 @@ pub(crate) async fn nobody_notices(world: &mut World) -> Result<()> {
     ended(tasks).await.with_context(|| world.proxy.said())
 }
 
-/// Kills a node under clients that have secrets. An answer may be lost with it, and its request is sent again: by the proxy, or by
-/// the client if the proxy can't.
+/// Kills nodes while confidential clients refresh. A response may be lost with the node; its request is then retried by
+/// the proxy, or by the client if the proxy cannot.
 pub(crate) async fn a_lost_answer_signs_nobody_out(world: &mut World) -> Result<()> {
     let clients = clients(world, "server", Kind::Confidential, 2 * count()).await?;
     let (stop, mut tasks) = start(&clients);
@@ -86,7 +87,7 @@ pub(crate) async fn a_lost_answer_signs_nobody_out(world: &mut World) -> Result<
     ended(tasks).await.with_context(|| world.proxy.said())
 }
 
-/// Clients of a new application, for each of which the person has signed in.
+/// Registers an application and returns `count` clients of it, each with its own sign-in by the user.
 async fn clients(world: &World, id: &str, kind: Kind, count: usize) -> Result<Vec<Arc<Refreshing>>> {
     let application = world.application(id, kind).await?;
     let tokens = world.sign_ins(&application, count).await?;
@@ -97,7 +98,7 @@ async fn clients(world: &World, id: &str, kind: Kind, count: usize) -> Result<Ve
     Ok(tokens.into_iter().map(client).collect())
 }
 
-/// They refresh from now on.
+/// Starts the refresh loop of each client.
 fn start(clients: &[Arc<Refreshing>]) -> (CancellationToken, JoinSet<Result<()>>) {
     let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
     for client in clients {
@@ -113,7 +114,7 @@ async fn ended(mut tasks: JoinSet<Result<()>>) -> Result<()> {
     Ok(())
 }
 
-/// Returns when each client has refreshed twice more.
+/// Waits until each client has refreshed twice more.
 async fn all_refresh(clients: &[Arc<Refreshing>], tasks: &mut JoinSet<Result<()>>) -> Result<()> {
     let each = clients.iter().map(|client| async {
         let before = client.done.load(Ordering::Relaxed);

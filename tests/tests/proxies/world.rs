@@ -1,4 +1,4 @@
-//! A cluster behind a proxy, and a person who uses it.
+//! Test fixture: a cluster behind a proxy, and a user.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ use crate::example::{Example, Places, Proxy};
 use crate::lossy::Lossy;
 
 const SCOPE: &str = "openid offline_access";
-/// A node reads the authorities every few seconds.
+/// How long to wait for the trusted CAs, which a node reloads every few seconds.
 const AUTHORITIES: Duration = Duration::from_secs(20);
 
 fn pki() -> PathBuf {
@@ -28,11 +28,11 @@ pub(crate) struct World {
     pub(crate) proxy: Proxy,
     pub(crate) realm: Realm,
     pub(crate) person: Person,
-    /// The service, as the user reaches it.
+    /// The service's endpoint, as the user reaches it.
     pub(crate) https: Endpoint,
-    /// The same where browsers are asked for a certificate; Alice has one.
+    /// The endpoint that requests a client certificate, reached with Alice's certificate.
     certificates: Endpoint,
-    /// Between the proxy and the first node, where the proxy ends TLS.
+    /// The link between the proxy and the first node, if the proxy terminates TLS.
     lossy: Option<Lossy>,
     _folder: TempDir,
 }
@@ -91,7 +91,7 @@ impl World {
         Application::register(&self.cluster.node(0)?.admin, &self.realm, id, kind).await
     }
 
-    /// Refresh tokens of that many sign-ins at an application.
+    /// Signs in to an application `count` times and returns the refresh tokens.
     pub(crate) async fn sign_ins(&self, application: &Application, count: usize) -> Result<Vec<String>> {
         let mut browser = Browser::at(&self.https, &self.realm.issuer);
         let mut all = Vec::new();
@@ -101,7 +101,7 @@ impl World {
         Ok(all)
     }
 
-    /// Who did what from where, by the realm's audit chain.
+    /// Returns the events with this name from the realm's audit chain.
     async fn events(&self, what: &str) -> Result<Vec<Value>> {
         let page = self.cluster.node(0)?.admin.show(&format!("/v1/realms/{}/audit", self.realm.id)).await?;
         let events = page.get("events").and_then(Value::as_array).context("no events")?.iter();
@@ -138,7 +138,7 @@ impl World {
         let action = if form.action.is_empty() { page } else { &form.action };
         let answer = browser.fetch(http::Method::POST, action, Some(&form.fields)).await?.expect(303)?;
         ensure!(answer.header("location").ends_with("/home"), "{:?}", answer.headers);
-        // The header is the proxy's to set, where it ends TLS, and is nobody's where it does not.
+        // Only the proxy may set this header, and only if it terminates TLS. A client's value is never trusted.
         let forged = self.https.request(http::Method::GET, page).header("x-ssl-client-cert", certificate()?);
         let answer = self.https.send(forged).await?;
         ensure!(!answer.body.contains("signs you in"), "a header signs in: {}", answer.body);
@@ -146,11 +146,12 @@ impl World {
     }
 }
 
-/// Refreshes, of which each third goes to the node whose answers are lost.
+/// The number of refreshes. Every third goes to the node whose responses are dropped.
 const REFRESHES: usize = 9;
 
 impl World {
-    /// The proxy asks another node when an answer does not come, although the first one has replaced the token.
+    /// Checks that a refresh succeeds when the proxy retries it on another node after a lost response, although the
+    /// first node has already rotated the token.
     pub(crate) async fn a_refresh_that_is_sent_twice_gives_a_good_token(&self) -> Result<()> {
         let Some(lossy) = &self.lossy else { return Ok(()) };
         let application = self.application("twice", Kind::Confidential).await?;
@@ -161,13 +162,13 @@ impl World {
             token = Tokens::of(answer).with_context(|| self.proxy.said())?.refresh;
         }
         lossy.lose(false);
-        // HAProxy's question whether the node is well may be one of them.
+        // One of the dropped responses may belong to HAProxy's health check.
         ensure!(lossy.lost() >= 2, "{} answers were lost", lossy.lost());
         Tokens::of(application.refresh(&self.https, &token).await?).map(drop)
     }
 }
 
-/// Alice's certificate as a header has it.
+/// Returns Alice's certificate, formatted as a header value.
 fn certificate() -> Result<String> {
     Ok(fs::read_to_string(pki().join("user.cert.pem"))?.trim().replace('\n', " "))
 }

@@ -1,22 +1,22 @@
-//! An OpenAPI document as programs rely on it.
+//! Extracts the parts of an OpenAPI document that client programs depend on.
 
 use anyhow::{Context as _, Result};
 use serde_json::Value;
 
-/// What people read, which may be said better.
+/// Human-readable members, whose wording may change.
 const PROSE: [&str; 3] = ["description", "summary", "title"];
 
-/// The paths of a document, with what they refer to in place: a schema may get another name. What refers to itself ends
-/// there.
+/// Returns the paths of a document with all references inlined, so that a schema may be renamed. A recursive reference
+/// becomes null.
 ///
 /// # Errors
-/// When a reference leads nowhere.
+/// When a reference cannot be resolved.
 pub(crate) fn paths(document: &Value) -> Result<Value> {
     in_place(document.get("paths").context("no paths")?, document, &mut Vec::new())
 }
 
-/// The schemas of a document by name, each with the names of its properties. Generated clients name their types after them; and a
-/// name that moves to another schema, as numbered ones such as `Shown2` can, loses its properties.
+/// Returns the property names of each schema in a document, by schema name. Generated clients name their types after
+/// the schemas. A name that moves to another schema, as numbered ones such as `Shown2` can, loses its properties.
 ///
 /// # Errors
 /// When the document has no schemas.

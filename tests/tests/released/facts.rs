@@ -1,4 +1,4 @@
-//! What still has to work of a release's data, as its folder says.
+//! Checks what must still work with a release's data, as recorded in that release's directory.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -10,7 +10,7 @@ use woad_tests::{Application, Browser, Client, Endpoint, Kind, Node, Person};
 use crate::holds::holds;
 use crate::{json, text, woadctl};
 
-/// What a release answered, by file, and where it is asked for below the realm.
+/// The files with a release's recorded responses, each with its request path relative to the realm.
 const ANSWERS: [(&str, &str); 6] = [
     ("realm.json", ""),
     ("clients.json", "/clients"),
@@ -46,8 +46,8 @@ impl Facts {
         Ok(Person { id: String::new(), user_name: user_name.to_owned(), password: self.text("/password")? })
     }
 
-    /// The offset in seconds of a wall clock that shows the last minute of the day on which the data were made, or the true time on
-    /// that day. Refresh tokens end after a year, and clients that nobody uses after a day.
+    /// Returns the clock offset, in seconds, to the last minute of the day on which the data was recorded, or zero if
+    /// that is still today. Refresh tokens expire after a year, and unused clients after a day.
     pub(crate) fn its_day(&self) -> Result<i64> {
         let last_minute = format!("{} 23:59 UTC", self.text("/made")?);
         let date = Command::new("date").args(["+%s", "-d", &last_minute]).output()?;
@@ -56,7 +56,7 @@ impl Facts {
         Ok((then - now).min(0))
     }
 
-    /// Tokens, sign-ins, revocations.
+    /// Checks token issuance, sign-in and revocation.
     pub(crate) async fn serves(&self, at: &Endpoint) -> Result<()> {
         let service = self.client("service")?;
         let token = at.token(&service).await?;
@@ -76,7 +76,7 @@ impl Facts {
         Ok(())
     }
 
-    /// What works on [its day](Self::its_day) alone.
+    /// Checks the credentials that are valid only on [the day of the recording](Self::its_day).
     pub(crate) async fn serves_what_ends(&self, at: &Endpoint) -> Result<()> {
         self.application()?.refresh(at, &self.text("/refresh_token_of_alice")?).await?.expect(200)?;
         if let Ok(exchanged) = self.text("/exchanged_refresh_token_of_alice") {
@@ -90,8 +90,8 @@ impl Facts {
         Ok(())
     }
 
-    /// Records, as the release itself answered them. Clients that registered themselves are there only on
-    /// [its day](Self::its_day).
+    /// Checks that all records match the release's own responses. Dynamically registered clients exist only on [the day
+    /// of the recording](Self::its_day).
     pub(crate) async fn has_everything(&self, node: &Node, at: &Endpoint, is_its_day: bool) -> Result<()> {
         let (release, realm) = (self.release, self.text("/realm")?);
         let lines =
@@ -99,7 +99,7 @@ impl Facts {
         let exported = lines(&woadctl(node, &["export", "--realm", &realm, "--file", "-"])?)?;
         holds(&Value::Array(exported), &Value::Array(lines(&text(release, "export.jsonl")?)?), "export")?;
         for (file, path) in ANSWERS {
-            // 0.1 had fewer of them.
+            // Release 0.1 recorded fewer responses.
             let Ok(mut then) = json(release, file) else { continue };
             if let Some(clients) = then.get_mut("clients").and_then(Value::as_array_mut).filter(|_| !is_its_day) {
                 clients.retain(|client| client.get("dynamically_registered") != Some(&Value::Bool(true)));

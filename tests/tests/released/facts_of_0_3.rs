@@ -1,5 +1,5 @@
-//! Checks of the data that releases store from 0.3 on: roles, policies, second factors, the SAML key, and the
-//! exported configuration.
+//! Checks the data that releases store from 0.3 on: roles, policies, second factors, the SAML key, and the exported
+//! configuration.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -13,7 +13,8 @@ use crate::holds::holds;
 use crate::{SINCE_0_3, folder, text, woadctl};
 
 impl Facts {
-    /// Checks all of it, on [the data's day](Self::its_day). `clock_offset` is that of the node's clock.
+    /// Runs all these checks, on [the day of the recording](Self::its_day). `clock_offset` is the offset of the node's
+    /// clock.
     pub(crate) async fn has_what_0_3_added(&self, node: &Node, at: &Endpoint, clock_offset: i64) -> Result<()> {
         if !SINCE_0_3.contains(&self.release) {
             return Ok(());

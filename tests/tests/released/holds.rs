@@ -1,19 +1,20 @@
-//! Whether an answer of today still says what an older one said.
+//! Checks that a current response still contains everything that an older one did.
 
 use anyhow::{Result, bail};
 use serde_json::Value;
 
-/// What narrows a value in a schema. Where it is a schema of what is sent in, more is taken without it.
+/// Schema keywords that constrain a value. Removing one from a request schema only makes it accept more.
 const LIMITS: [&str; 5] = ["additionalProperties", "enum", "maxItems", "maxLength", "required"];
-/// The parts of an OpenAPI document that tell what is sent in.
+/// The parts of an OpenAPI document that describe requests.
 const SENT: [&str; 2] = ["/requestBody/", "/parameters/"];
-/// Members that move on while a cluster lives.
+/// Members whose values advance while a cluster runs.
 const MOVE_ON: [&str; 2] = ["/last_used", "/revision"];
 
-/// What `then` says is in `now`: objects may have gained members, and lists of texts or records items, in any order.
+/// Checks that `now` contains everything in `then`. Objects may have gained members, and arrays may have gained items,
+/// in any order.
 ///
 /// # Errors
-/// Names the first thing that is gone or is another.
+/// When something is missing or has changed; the error names the first such value.
 pub(crate) fn holds(now: &Value, then: &Value, at: &str) -> Result<()> {
     let is_sent = || SENT.iter().any(|sent| at.contains(sent));
     match (now, then) {
@@ -32,7 +33,7 @@ pub(crate) fn holds(now: &Value, then: &Value, at: &str) -> Result<()> {
                 bail!("{at} was optional")
             }
         }
-        // Who sends what was enough must not be refused.
+        // A request that used to be complete must not be rejected now.
         (Value::Array(now), Value::Array(then)) if is_sent() && at.ends_with("/required") => {
             if let Some(new) = now.iter().find(|name| !then.contains(name)) {
                 bail!("{at} has {new}, which was optional");
@@ -42,14 +43,14 @@ pub(crate) fn holds(now: &Value, then: &Value, at: &str) -> Result<()> {
             for (place, then) in then.iter().enumerate() {
                 let kept = now.iter().any(|now| holds(now, then, at).is_ok());
                 if !kept {
-                    // The one at the same place tells best what is another.
+                    // Comparing with the item at the same position gives the most useful error.
                     let at = format!("{at}/{place}");
                     let Some(now) = now.get(place) else { bail!("{at} is gone: {then}") };
                     holds(now, then, &at)?;
                 }
             }
         }
-        // A provider that has learnt something new.
+        // The provider has gained a capability.
         (Value::Bool(true), Value::Bool(false)) if at.ends_with("_supported") => {}
         (Value::String(now), Value::String(then)) if MOVE_ON.iter().any(|name| at.ends_with(name)) && now >= then => {}
         (Value::Number(now), Value::Number(then))

@@ -1,4 +1,5 @@
-//! People and programs who go on while nodes are exchanged. Whoever gets no answer, or none yet, asks the next node once.
+//! Load generator: users and clients that keep working while nodes are replaced. A caller that gets no response, or a
+//! server error, retries once on the next node.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -10,22 +11,22 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 use woad_tests::{Answer, Application, Browser, Client, Cluster, Endpoint, Kind, Person, Realm, Scim, Tokens};
 
-/// Between two requests of a caller.
+/// The pause between two requests of a caller.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Callers that make people and use tokens, at all nodes in turn.
+/// The number of callers that create users and use tokens. They are spread over all nodes.
 const CALLERS: usize = 6;
 
-/// What was promised to all callers.
+/// The acknowledged operations and the failures of all callers.
 #[derive(Debug, Default)]
 pub(crate) struct Told {
-    /// Ids of people who were made.
+    /// The IDs of the users that were created.
     pub(crate) people: Vec<String>,
-    /// Tokens that were revoked.
+    /// The tokens that were revoked.
     pub(crate) revoked: Vec<String>,
-    /// Refresh tokens that were exchanged.
+    /// The number of successful refreshes.
     pub(crate) refreshed: usize,
-    /// What failed at two nodes.
+    /// The errors of requests that failed on two nodes.
     pub(crate) failed: Vec<String>,
 }
 
@@ -38,7 +39,7 @@ struct Caller {
     stop: CancellationToken,
 }
 
-/// Everybody who calls.
+/// All running callers.
 pub(crate) struct Load {
     tasks: JoinSet<()>,
     caller: Caller,
@@ -46,7 +47,7 @@ pub(crate) struct Load {
 
 fn person(name: &str) -> Value {
     let mut body = Scim::person_body(name);
-    // Hashing passwords is another test's load.
+    // Leave out the password; hashing load is covered by another test.
     body.as_object_mut().map(|body| body.remove("password"));
     body
 }
@@ -60,7 +61,7 @@ impl Caller {
         self.places.get(number % self.places.len()).context("no node")
     }
 
-    /// Asks a node, and the next one if that gave no answer or was not able to.
+    /// Sends a request to a node, and retries on the next one if there is no response or a server error.
     async fn ask<F>(&self, number: usize, ask: impl Fn(Endpoint) -> F) -> Result<Answer>
     where
         F: Future<Output = Result<Answer>>,
@@ -85,7 +86,7 @@ impl Caller {
         };
         let made = self.ask(number, send).await?;
         let id = if made.status == 409 {
-            // The first request has made them, although its answer was lost.
+            // The first attempt created the user, but its response was lost.
             let path = format!("/Users?filter=userName%20eq%20%22{name}%22");
             let find = |at: Endpoint| {
                 let (scim, path) = (self.scim.at(&at), &path);
@@ -135,7 +136,7 @@ impl Caller {
         }
     }
 
-    /// Keeps a person signed in at an application.
+    /// Keeps a user signed in to an application by refreshing the token.
     async fn refreshes(self, portal: Application, mut token: String) {
         for number in 0.. {
             if !self.goes_on().await {
@@ -156,7 +157,7 @@ impl Caller {
 }
 
 impl Load {
-    /// Everybody begins, at all nodes.
+    /// Starts all callers, on all nodes.
     pub(crate) async fn start(cluster: &Cluster, realm: &Realm, client: &Client) -> Result<Self> {
         let admin = &cluster.node(0)?.admin;
         let provisioner = Scim::client(admin, realm).await?;
@@ -177,7 +178,7 @@ impl Load {
         Ok(Self { tasks, caller })
     }
 
-    /// Fails if a request failed at two nodes up to now.
+    /// Fails if any request so far has failed on two nodes.
     pub(crate) fn unharmed(&self, when: &str) -> Result<()> {
         let told = self.caller.told();
         let failed = told.failed.first();
@@ -185,7 +186,7 @@ impl Load {
         Ok(())
     }
 
-    /// Ends it, and looks for everything that was promised. Says how much that was.
+    /// Stops the load and verifies that no acknowledged operation was lost. Returns the operation counts.
     pub(crate) async fn stop(mut self) -> Result<Value> {
         self.caller.stop.cancel();
         while self.tasks.join_next().await.is_some() {}

@@ -1,4 +1,5 @@
-//! What earlier releases stored opens whole, and what they offered is still there. `tests/released` has a folder for each.
+//! Tests backward compatibility: all data stored by earlier releases is still readable, and every interface that they
+//! offered still exists. `tests/released` has a directory for each release.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
@@ -19,16 +20,16 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::{Node, program};
 
-/// The releases that have a folder, by commit: 0.1, 0.2, 0.3.
+/// The commits of the releases that have a directory: 0.1, 0.2 and 0.3.
 const RELEASES: [&str; 3] = ["bcc1b0a", "154930f", "53611cb1"];
-/// The releases from 0.3 on. Their folders hold more, and the names of their OpenAPI schemas must stay.
+/// The releases from 0.3 on. Their directories hold more data, and the names of their OpenAPI schemas must not change.
 const SINCE_0_3: &[&str] = RELEASES.split_at(2).1;
 
 fn folder(release: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released").join(release)
 }
 
-/// The last release's node, for tests that run it beside today's.
+/// Returns the path of the last release's node binary, for tests that run it alongside the current one.
 fn last_release() -> Result<PathBuf> {
     let program = std::env::var_os("WOAD_RELEASED_PROGRAM");
     program.map(PathBuf::from).context("WOAD_RELEASED_PROGRAM names no program: make upgrade-check builds it")
@@ -43,7 +44,7 @@ fn json(release: &str, file: &str) -> Result<Value> {
     Ok(serde_json::from_str(&text(release, file)?)?)
 }
 
-/// What a program prints, which must succeed.
+/// Runs a program, which must succeed, and returns its standard output.
 fn printed(name: &str, words: &[&str]) -> Result<String> {
     let output = Command::new(program(name)?).args(words).output()?;
     let complained = String::from_utf8_lossy(&output.stderr);
@@ -51,7 +52,7 @@ fn printed(name: &str, words: &[&str]) -> Result<String> {
     Ok(String::from_utf8(output.stdout)?)
 }
 
-/// What `woadctl` prints of a node.
+/// Runs `woadctl` against a node and returns its standard output.
 fn woadctl(node: &Node, words: &[&str]) -> Result<String> {
     let socket = node.data().join("woad.sock");
     let socket = socket.to_str().context("a path of UTF-8")?;

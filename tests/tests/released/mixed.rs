@@ -1,4 +1,5 @@
-//! Nodes of the last release beside nodes of today: each kind leads, and the level waits for the last old one.
+//! Tests nodes of the last release alongside current nodes: each version can lead, and the cluster level is not raised
+//! until the last old node is upgraded.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -10,7 +11,8 @@ use crate::last_release;
 /// The version of the last release.
 const OLD_VERSION: &str = "0.3.0";
 
-/// Makes a person at each node in turn and reads them at the next; a token of each node is active at all.
+/// Creates a user on each node in turn and reads it on the next, and checks that each node's token is active on the
+/// next.
 async fn works(cluster: &Cluster, realm: &Realm, client: &Client, when: &str) -> Result<()> {
     let name = when.replace(' ', "-");
     for (place, node) in cluster.nodes.iter().enumerate() {
@@ -30,7 +32,7 @@ async fn lead(cluster: &Cluster, place: usize) -> Result<()> {
     let leader = cluster.leader(&all).await?;
     if leader != place {
         let to = cluster.node(place)?.figure("node").await?;
-        // Older releases may say that this was refused though it was done.
+        // Older releases may report the transfer as rejected although it succeeded.
         drop(cluster.node(leader)?.admin.post("/v1/cluster/transfer", &json!({ "to": to })).await?);
     }
     let leads = woad_tests::eventually("it leads", std::time::Duration::from_secs(20), async || {
@@ -58,7 +60,7 @@ async fn an_old_node_and_two_new_ones_form_a_cluster_until_the_upgrade_is_finali
     let today = env!("CARGO_PKG_VERSION");
     ensure!(versions.eq([OLD_VERSION, today, today]), "{status}");
     let plan = cluster.node(1)?.admin.show("/v1/cluster/upgrade").await?;
-    // A release may bring no new level. Then there is nothing to finalise, and the way back stays open.
+    // A release may not introduce a new level. Then there is nothing to finalise, and a rollback stays possible.
     let brings_level = plan["level"] != plan["newest"];
     if brings_level {
         ensure!(plan["possible"] == plan["level"], "{plan}");

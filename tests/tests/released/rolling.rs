@@ -1,5 +1,5 @@
-//! A whole upgrade as an operator does it, one node after the other, while people and programs go on: forward, back to the
-//! version before, forward again, and finalised.
+//! Tests a complete rolling upgrade under load, as an operator performs it: upgrade, roll back to the previous version,
+//! upgrade again, and finalise.
 
 use std::path::Path;
 use std::time::Duration;
@@ -41,7 +41,7 @@ async fn a_cluster_is_upgraded_and_put_back_and_upgraded_again_and_nobody_notice
     cluster.finish().await
 }
 
-/// Puts a program in place of another one, as a package does.
+/// Replaces a binary with another one, as a package does.
 fn install(program: &Path, place: &Path) -> Result<()> {
     let new = place.with_extension("new");
     std::fs::copy(program, &new).with_context(|| new.display().to_string())?;

@@ -1,4 +1,5 @@
-//! A released node's data folder, and its backup: everything in them is still there, and the cluster's level can rise.
+//! Tests the data directory and the backup of a released node: all their data is still there, and the cluster level can
+//! be raised.
 
 use std::path::Path;
 use std::process::Command;
@@ -25,12 +26,12 @@ fn applies_its_export(node: &Node, realm: &str, file: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The realm of the release's data at this node.
+/// Returns an endpoint for the release's realm on the first node.
 fn endpoint(cluster: &Cluster, facts: &Facts) -> Result<Endpoint> {
     Endpoint::behind_proxy(cluster.node(0)?.https_address, cluster.authority.pem(), &facts.text("/issuer")?)
 }
 
-/// The level rises, and a function of the second level works that had to wait for it.
+/// Raises the cluster level, and checks that a feature which needs the second level works afterwards.
 async fn rises(node: &Node, backups: &Path) -> Result<()> {
     std::fs::create_dir(backups)?;
     let plan = node.admin.show("/v1/cluster/upgrade").await?;
@@ -71,7 +72,7 @@ async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> 
         applies_its_export(cluster.node(0)?, &facts.text("/realm")?, &copy.path().join("realm.yaml"))
             .context(release)?;
 
-        // Years may have passed since.
+        // Restart with the real clock: years may have passed since the recording.
         cluster.node_mut(0)?.terminate().await?;
         cluster.node_mut(0)?.site.behind_true_clock();
         cluster.node_mut(0)?.start(None)?;

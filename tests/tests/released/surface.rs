@@ -1,4 +1,4 @@
-//! Commands, options, configuration keys, metrics and documents that a release offered.
+//! Checks that the commands, options, configuration keys, metrics and OpenAPI documents of each release still exist.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -11,27 +11,27 @@ use crate::document::{paths, schemas};
 use crate::holds::holds;
 use crate::{RELEASES, SINCE_0_3, folder, printed, text};
 
-/// What is another on purpose, since it was wrong: the release's file, as `154930f/surface/operators-openapi.json`, the text
-/// that stands there, and what should have stood there.
+/// Deliberate changes that correct a release's mistakes. Each entry has the release's file (such as
+/// `154930f/surface/operators-openapi.json`), the text in it, and the text that it should have had.
 const CORRECTED: [(&str, &str, &str); 2] = [
     (
         "154930f/surface/indigo-openapi.json",
-        // Organisations say which fields people change.
+        // Organisations decide which fields users may edit.
         r#","minItems":3,"maxItems":3}},"required":["editableFields"]"#,
         r#"}},"required":["editableFields"]"#,
     ),
     (
         "154930f/surface/indigo-openapi.json",
-        // The list of OpenID providers was always empty. INDIGO IAM's entries are not buttons, but have one.
+        // The list of OpenID providers was always empty. INDIGO IAM's entries are not buttons; each contains one.
         r##"{"$ref":"#/components/schemas/Button"}}}}},"default":{"$ref":"#/components/responses/Error"}}}},"/iam/config/saml/shortcuts""##,
         r##"{"type":"object"}}}}},"default":{"$ref":"#/components/responses/Error"}}}},"/iam/config/saml/shortcuts""##,
     ),
 ];
 
-/// `woadctl` commands, each followed by its options.
+/// The recorded file lists `woadctl` commands, each followed by its options.
 #[test]
 fn commands_and_options_are_there() -> Result<()> {
-    // Most commands are in every release.
+    // Cache the help texts, because most commands are in every release.
     let mut helps: BTreeMap<String, String> = BTreeMap::new();
     for release in RELEASES {
         let listed = text(release, "surface/woadctl.txt")?;
@@ -50,7 +50,7 @@ fn commands_and_options_are_there() -> Result<()> {
             }
             let option = line.split_whitespace().next().unwrap_or_default();
             let there = help.split(|at: char| at.is_whitespace() || at == ',' || at == '=').any(|word| word == option);
-            // An option that the help no longer names must still be understood. The value may not fit.
+            // An option that the help no longer lists must still be accepted. The dummy value may be invalid.
             let value = line.contains('<').then_some("x");
             let hidden = [words.as_slice(), &[option], value.as_slice(), &["--help"]].concat();
             let is_known = |told: Result<String>| {
@@ -62,7 +62,7 @@ fn commands_and_options_are_there() -> Result<()> {
     Ok(())
 }
 
-/// The rows of a page's tables, cells trimmed; the section's title comes first in each.
+/// Returns the rows of a page's tables, with trimmed cells. The first cell of each row is the section's title.
 fn rows(page: &str) -> Vec<Vec<String>> {
     let (mut section, mut rows) = (String::new(), Vec::new());
     for line in page.lines() {
@@ -77,7 +77,7 @@ fn rows(page: &str) -> Vec<Vec<String>> {
     rows
 }
 
-/// That every row is still there, as far as those of its cells go.
+/// Asserts that every old row is still present, comparing only the given cells.
 fn rows_stay(now: &str, then: &str, cells: &[usize]) -> Result<()> {
     let of = |row: &[String]| cells.iter().map(|cell| row.get(*cell).cloned().unwrap_or_default()).collect::<Vec<_>>();
     let now: Vec<Vec<String>> = rows(now).iter().map(|row| of(row)).collect();
@@ -92,17 +92,17 @@ fn rows_stay(now: &str, then: &str, cells: &[usize]) -> Result<()> {
 #[test]
 fn configuration_keys_and_metrics_are_there() -> Result<()> {
     for release in RELEASES {
-        // Section, key, default, variable.
+        // Compare the section, key, default and environment variable.
         let now = printed("woad", &["config-reference"])?;
         rows_stay(&now, &text(release, "surface/configuration.md")?, &[0, 1, 3, 4])?;
-        // Name, type, labels.
+        // Compare the name, type and labels.
         let now = printed("woad", &["metrics-reference"])?;
         rows_stay(&now, &text(release, "surface/metrics.md")?, &[1, 2, 3])?;
     }
     Ok(())
 }
 
-/// OpenAPI documents, and where they are published.
+/// The recorded OpenAPI documents, and the paths at which they are served.
 const DOCUMENTS: [(&str, &str); 4] = [
     ("surface/scim-openapi.json", "/scim/v2/openapi.json"),
     ("surface/indigo-scim-openapi.json", "/scim/openapi.json"),
@@ -110,7 +110,7 @@ const DOCUMENTS: [(&str, &str); 4] = [
     ("surface/operators-openapi.json", "/v1/openapi.json"),
 ];
 
-/// A document of a release, as it should have been.
+/// Reads a release's document and applies the corrections to it.
 fn corrected(release: &str, file: &str) -> Result<Value> {
     let mut then = text(release, file)?;
     for (_, was, is) in CORRECTED.iter().filter(|(of, ..)| *of == format!("{release}/{file}")) {

@@ -1,4 +1,4 @@
-//! A schedule whose backups go to an object store that is not always there, with keys that change.
+//! Tests scheduled backups to an object store that has outages and whose access keys change.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -15,29 +15,29 @@ use crate::operator::{MARK, all_saved, another_backup, done, import_people, rest
 use crate::store::{Store, error};
 
 const PLACE: &str = "s3://woad/iam";
-/// Stands in the credentials file, and nowhere else.
+/// The secret access key, which must appear only in the credentials file.
 const SECRET: &str = "s3cret-that-only-this-test-knows";
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// The upload is cut off before its end, and what was written can't be removed.
+/// Injected fault: the upload is cut off before its end, and what was written cannot be deleted.
 fn ends_early(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_refused = method == Method::DELETE || (method == Method::PUT && name.ends_with("/manifest"));
     is_refused.then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
-/// Only the new keys count.
+/// Injected fault: only the new access keys are accepted.
 fn has_new_keys(_: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
     let signed = headers.get("authorization").and_then(|value| value.to_str().ok()).unwrap_or_default();
     (!signed.contains("Credential=second/")).then(|| error(StatusCode::FORBIDDEN, "InvalidAccessKeyId"))
 }
 
-/// It does not answer as a store.
+/// Injected fault: the store is unavailable.
 #[expect(clippy::unnecessary_wraps, reason = "others answer now and then")]
 fn is_down(_: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
     Some(error(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"))
 }
 
-/// Puts keys into the file; as one step, because it may be read at any time.
+/// Writes the access keys to the file atomically, because it may be read at any time.
 fn write_keys(file: &Path, store: &Store, id: &str) -> Result<()> {
     let new = file.with_extension("new");
     let endpoint = format!("endpoint = http://{}", store.address);
@@ -50,7 +50,7 @@ async fn write(node: &Node, realm: &Realm, name: &str) -> Result<()> {
     node.admin.post(&format!("/v1/realms/{}/clients", realm.id), &Realm::client_body(name)).await?.expect(201).map(drop)
 }
 
-/// Waits until the node complains so.
+/// Waits until the node's log contains this message.
 async fn complains(node: &Node, words: &str) -> Result<()> {
     eventually(words, LIMIT, async || node.log().contains(words).then_some(())).await.map(drop)
 }
@@ -69,7 +69,7 @@ async fn a_schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_
 
     cluster.show_complaints_only();
 
-    // The first upload is cut off, and the node dies.
+    // The first upload is cut off, and the node is killed.
     store.fault(Some(ends_early));
     let schedule = [format!("backup.to={PLACE}"), format!("backup.credentials_file={path}")];
     let settings = ["settings", "set", &schedule[0], &schedule[1], "backup.ship_log=1s", "backup.log_cap=1MiB"];
@@ -86,7 +86,7 @@ async fn a_schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_
     ensure!(first.len() == 1, "a backup without its end counts: {first:?}");
     done(node, &[&["backup", "verify", "--from"], place.as_slice()].concat()).await?;
 
-    // Keys are replaced, and the file is readable for others for a while. Neither needs a restart.
+    // The keys are replaced, and the file is world-readable for a while. Neither requires a restart.
     store.fault(Some(has_new_keys));
     write(node, &realm, "new-keys").await?;
     complains(node, "InvalidAccessKeyId").await?;
@@ -98,9 +98,10 @@ async fn a_schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_
     fs::set_permissions(&keys, Permissions::from_mode(0o600))?;
     let saved = all_saved(node, &place).await?;
 
-    // The store is away until the log can't be kept any longer.
+    // The store stays down until the log can no longer be retained.
     store.fault(Some(is_down));
-    // Enough to take some seconds: what came within one look at the log can only be purged together.
+    // Import enough to take a few seconds: entries that arrive between two checks of the log can only be purged
+    // together.
     import_people(node, &realm, folder.path(), 12_000).await?;
     let look = async || node.figure("purged").await.ok().filter(|purged| *purged > saved + 1);
     let (purged, _) = eventually("the log is purged although it was not saved", LIMIT, look).await?;
@@ -122,7 +123,7 @@ async fn a_schedule_survives_cut_off_uploads_new_keys_and_a_store_that_was_away_
     cluster.finish().await
 }
 
-/// The logs are searched when the cluster ends.
+/// Asserts that the secret key is neither displayed nor stored. The logs are searched when the cluster is shut down.
 async fn keeps_secret(node: &Node) -> Result<()> {
     let history = done(node, &["settings", "history"]).await?;
     let events = node.admin.show("/v1/cluster/audit").await?;

@@ -1,4 +1,4 @@
-//! A wall clock that ran ahead for a while, and was put right.
+//! Tests backups with a wall clock that ran ahead for a while and was then corrected.
 
 use anyhow::{Result, ensure};
 use woad_tests::{Cluster, FalseClock, Setup, not_exercised};
@@ -14,7 +14,7 @@ async fn a_clock_that_was_a_year_ahead_neither_stops_backups_nor_ages_them() -> 
     let place = [operator::place(&path)?];
     let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
     cluster.show_complaints_only();
-    // The shortest interval there is.
+    // 10 s is the shortest allowed interval.
     let schedule = [&format!("backup.to={}", place[0]), "backup.every=10s", "backup.keep=1", "backup.keep_for=30d"];
     done(cluster.node(0)?, &[&["settings", "set"], schedule.as_slice()].concat()).await?;
     let mut before = another_backup(cluster.node(0)?, &place, 0).await?;

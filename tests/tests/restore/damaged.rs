@@ -1,5 +1,5 @@
-//! Backups that are damaged or can't be opened stop a restore before it changes anything; one from before a rotation of the
-//! cluster key goes on opening.
+//! Tests that a backup which is damaged or cannot be decrypted aborts a restore before it changes anything, and that a
+//! backup from before a cluster key rotation can still be opened.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,18 +15,18 @@ use crate::operator::{self, all_saved, another_backup, done, restore, said, woad
 
 const ROTATES: Duration = Duration::from_secs(40);
 const SAVED: Duration = Duration::from_secs(30);
-/// Somebody who is not root, as the service's user.
+/// A non-root user ID that stands in for the service user.
 const SERVICE: u32 = 12_345;
 
-/// What happens to a file of a backup.
+/// A way to damage a backup file.
 #[derive(Clone, Copy, Debug)]
 enum Damage {
     Cut,
     Flipped,
     Missing,
-    /// There is that of another backup in its place.
+    /// Replaced with the corresponding file of another backup.
     Swapped,
-    /// It says that it is in a format of the future.
+    /// Marked as being in a future format.
     Newer,
 }
 
@@ -48,14 +48,14 @@ impl Damage {
     }
 }
 
-/// A node that is stopped, and what its data folder holds.
+/// A stopped node and the contents of its data directory.
 struct Stopped<'a> {
     node: &'a Node,
     before: BTreeMap<PathBuf, Vec<u8>>,
 }
 
 impl Stopped<'_> {
-    /// A restore must end without a change, and say so.
+    /// Asserts that a restore fails with the expected message and leaves the data directory unchanged.
     fn refuses(&self, row: &str, from: &Path, bundle: &Path, further: &[&str], words: &[&str]) -> Result<()> {
         let output = restore(self.node, from.to_str().context("a path in UTF-8")?, bundle, further)?;
         let text = said(&output);
@@ -67,19 +67,20 @@ impl Stopped<'_> {
     }
 }
 
-/// Whether this is a piece of the log.
+/// Returns whether the path is a log segment.
 fn is_piece(path: &Path) -> bool {
     path.parent().is_some_and(|folder| folder.ends_with("log"))
 }
 
-/// What may lie there in place of this file: the part of that name of another backup, or another piece of the log.
+/// Returns content that could be swapped in for this file: the same part of another backup, or another log segment.
 fn counterpart<'a>(all: &'a BTreeMap<PathBuf, Vec<u8>>, path: &Path) -> Result<&'a [u8]> {
     let is_like = |other: &Path| if is_piece(path) { is_piece(other) } else { other.file_name() == path.file_name() };
     let found = all.iter().find(|(other, _)| *other != path && is_like(other));
     Ok(found.with_context(|| format!("nothing like {}", path.display()))?.1)
 }
 
-/// Makes a folder and all that is in it a user's. Only root can: others stay the owners.
+/// Changes the owner of a directory and all its contents. Only root can do so; for other users, ownership stays as it
+/// is.
 fn give(folder: &Path, user: u32) -> Result<()> {
     for path in content_of(folder)?.into_keys().chain([folder.to_owned()]) {
         let _ = chown(path, Some(user), Some(user));
@@ -87,7 +88,8 @@ fn give(folder: &Path, user: u32) -> Result<()> {
     Ok(())
 }
 
-/// Damages every file of a place with one backup, in every way; `others` has files of other backups.
+/// Damages every file of a target that holds one backup, in every way, and asserts that each restore is rejected.
+/// `others` holds the files of other backups.
 fn every_damage_is_refused(
     stopped: &Stopped<'_>,
     place: &Path,
@@ -104,14 +106,14 @@ fn every_damage_is_refused(
         let part = path.file_name().and_then(|name| name.to_str()).context("a name")?;
         for damage in [Damage::Cut, Damage::Flipped, Damage::Missing, Damage::Swapped, Damage::Newer] {
             let words: &[&str] = match damage {
-                // Nobody can tell it from a piece that was never written.
+                // A missing last segment cannot be distinguished from one that was never written.
                 Damage::Missing if Some(path) == last_piece => continue,
                 Damage::Missing if is_piece(path) => &["the log after entry", "is missing"],
-                // Parts say nothing of their format: the manifest does.
+                // Parts carry no format version; only the manifest does.
                 Damage::Newer if !is_piece(path) && part != "manifest" => continue,
                 Damage::Newer => &["was made by a newer version", "format 7"],
                 _ if is_piece(path) => &[part],
-                // With another letter it may name a part that is not there.
+                // With one character changed, the manifest may name a part that does not exist.
                 Damage::Flipped if part == "manifest" => &[name],
                 _ => &[name, part],
             };
@@ -147,7 +149,7 @@ async fn a_damaged_backup_is_refused_by_name_and_one_of_an_earlier_key_opens() -
     let application = Application::register(&node.admin, &realm, "portal", Kind::Public).await?;
     done(node, &["backup", "create", "--new", "--to", &text(&earlier)?]).await?;
 
-    // A new key, and under it a backup with two pieces of log.
+    // Rotate the key, then create a backup with two log segments under the new key.
     done(node, &["cluster", "rotate-key", "--bundle", &text(&bundle)?]).await?;
     let look = async || node.status().await.ok()?.get("rotations")?.as_array()?.is_empty().then_some(());
     eventually("the cluster key is rotated", ROTATES, look).await?;
@@ -161,7 +163,7 @@ async fn a_damaged_backup_is_refused_by_name_and_one_of_an_earlier_key_opens() -
         eventually("the log has another piece", SAVED, async || pieces().filter(|now| Some(*now) > before)).await?;
         all_saved(node, &[from]).await?;
     }
-    // A second one beside that from before.
+    // Add a second backup next to the one from before the rotation.
     done(node, &["backup", "create", "--to", &text(&earlier)?]).await?;
     let both = another_backup(node, &[&text(&earlier)?], 1).await?;
     for (name, bundle, opens) in
@@ -186,13 +188,14 @@ async fn a_damaged_backup_is_refused_by_name_and_one_of_an_earlier_key_opens() -
         stopped.refuses(until, &place, &bundle, &["--until", until], &[word])?;
     }
 
-    // Where the newest is damaged, the operator decides to go by the one before it.
+    // If the newest backup is damaged, it is the operator who decides to fall back to the previous one.
     let newest = content_of(&earlier)?.into_keys().find(|path| path.ends_with(format!("{}/state-0001", both[1])));
     fs::remove_file(newest.context("the newest backup's state")?)?;
     let words = ["state-0001 is missing", "--without", &both[1]];
     stopped.refuses("the newest is damaged", &earlier, &bundle, &[], &words)?;
 
-    // That was made before the rotation. It opens with the new bundle, and the service's user gets the files.
+    // That backup was created before the rotation. It opens with the new bundle, and the service user owns the restored
+    // files.
     let data = node.data();
     let us = fs::metadata(&data)?.uid();
     give(&data, SERVICE)?;

@@ -1,4 +1,4 @@
-//! A cluster loses all its machines, and comes back as it was one second before somebody deleted the wrong group.
+//! Tests a cluster that loses all its machines and is restored to one second before a group was deleted by mistake.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,29 +18,29 @@ use crate::operator::{self, all_saved, another_backup, done, import_people, rest
 use crate::stream::{Made, Stream};
 
 const NEW_PASSWORD: &str = "quiet summer 82 lantern";
-/// People whom a broken synchronisation suspends.
+/// The number of users that a broken synchronisation suspends.
 const SUSPENDED: usize = 20;
-/// The leader's time and that of the requests are read one after the other.
+/// The tolerance when comparing the leader's time with that of the requests, which are read one after the other.
 const CLOSE: Duration = Duration::from_millis(100);
 const LIMIT: Duration = Duration::from_secs(30);
 /// The end date of a guest's account and membership: 1 January 2046.
 const GUEST_END_MS: u64 = 2_398_377_600_000;
 
-/// What is there before anything goes wrong.
+/// The state of the realm before anything goes wrong.
 struct Before {
     realm: Realm,
     scim: Scim,
-    /// Inspects tokens.
+    /// A client that introspects tokens.
     client: Client,
     application: Application,
     person: Person,
     group: String,
-    /// A token that stays good, and one that is revoked later.
+    /// One token that stays valid, and one that is revoked later.
     tokens: [String; 2],
     refresh: String,
 }
 
-/// Many people, and a few with whom something happens.
+/// Creates many users, and the few users, clients and tokens that the test acts on.
 async fn populate(cluster: &Cluster, folder: &Path) -> Result<Before> {
     let realm = cluster.realm(0, json!({})).await?;
     let node = cluster.node(0)?;
@@ -74,7 +74,7 @@ async fn import_guest(node: &Node, realm: &Realm, folder: &Path) -> Result<()> {
     done(node, &["import", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await.map(drop)
 }
 
-/// The guest's two end dates apply again only when an operator puts them back.
+/// Checks that the guest's two end dates apply again only after an operator reapplies them.
 async fn check_held_end_dates(node: &Node, realm: &Realm) -> Result<()> {
     let dates_in_force = async || {
         let export = operator::woadctl(node, &["export", "--realm", &realm.id, "--file", "-"]).await?;
@@ -91,13 +91,14 @@ fn seconds() -> Result<u64> {
     Ok(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())
 }
 
-/// The second as people write it.
+/// Formats a Unix time as an operator would type it.
 fn written(seconds: u64) -> Result<String> {
     let output = Command::new("date").args(["-u", "-d", &format!("@{seconds}"), "+%Y-%m-%d %H:%M:%SZ"]).output()?;
     Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
-/// Who was made before the end of that second must be there, who was made after it must not.
+/// Asserts that users created before the end of the second `until` exist and that users created after it do not.
+/// Returns both counts.
 fn compare(made: &[Made], there: &BTreeSet<String>, until: u64) -> Result<(usize, usize)> {
     let end = UNIX_EPOCH + Duration::from_secs(until + 1);
     let (mut kept, mut gone) = (0, 0);
@@ -114,7 +115,7 @@ fn compare(made: &[Made], there: &BTreeSet<String>, until: u64) -> Result<(usize
     Ok((kept, gone))
 }
 
-/// The names of all people of the realm.
+/// Returns the names of all users in the realm.
 async fn people(cluster: &Cluster, realm: &Realm, file: &Path) -> Result<BTreeSet<String>> {
     done(cluster.node(4)?, &["export", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await?;
     let text = fs::read_to_string(file)?;
@@ -134,7 +135,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
     let before = populate(&cluster, folder.path()).await?;
     let Before { realm, scim, client, application, .. } = &before;
 
-    // Writes go on while the first backup is made, and after it.
+    // Writes continue during the first backup and after it.
     let stream = Stream::start(scim, &cluster.endpoints()[..3], sized(40, 200));
     let began = Instant::now();
     done(cluster.node(1)?, &["settings", "set", &format!("backup.to={from}"), "backup.ship_log=1s"]).await?;
@@ -144,7 +145,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
     let until = seconds()? + 1;
     eventually("the second is over, and one more", LIMIT, async || (seconds().ok()? > until + 1).then_some(())).await?;
 
-    // What goes wrong, and what was right all the same.
+    // The mistakes, mixed with changes that were intended.
     let node = cluster.node(0)?;
     scim.send(Method::DELETE, &format!("/Groups/{}", before.group), None).await?.expect(204)?;
     node.https.revoke(client, &before.tokens[1]).await?.expect(200)?;
@@ -165,7 +166,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
     let made = stream.stop().await;
     all_saved(cluster.node(1)?, &[from]).await?;
 
-    // Every machine is lost. One old disk turns up again later.
+    // Every machine is lost. One old disk reappears later.
     for node in &mut cluster.nodes[..3] {
         node.kill().await?;
     }
@@ -200,7 +201,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
         let scim = scim.at(&node.https);
         let group = scim.send(Method::GET, &format!("/Groups/{}", before.group), None).await?.expect(200)?.json()?;
         ensure!(group.pointer("/members/0/value") == Some(&json!(before.person.id)), "the group: {group}");
-        // What took power away counts, whenever it was.
+        // Changes that revoked access still apply, whenever they were made.
         for (token, active) in [(&before.tokens[0], true), (&before.tokens[1], false), (&late, false)] {
             let answer = node.https.introspect(client, token).await?;
             ensure!(answer.active() == Some(active), "node {}: {active} expected: {}", node.place + 1, answer.body);
@@ -211,7 +212,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
     let suspended = cluster.node(3)?.admin.show(&format!("/v1/realms/{}/users?status=suspended", realm.id)).await?;
     ensure!(suspended.get("users").and_then(Value::as_array).is_some_and(Vec::is_empty), "{suspended}");
 
-    // The schedule goes on, and neither it nor an operator who prunes touches what the old cluster has written.
+    // The schedule continues. Neither it nor an operator's prune touches the old cluster's files.
     another_backup(cluster.node(4)?, &[from], 0).await?;
     done(cluster.node(3)?, &["backup", "create", "--to", from]).await?;
     let own = cluster.node(3)?.status().await?["cluster_id"].as_str().context("a cluster id")?.to_owned();
@@ -226,7 +227,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
     cluster.stop().await
 }
 
-/// The new password and client secret count, and the old ones don't.
+/// Asserts that the new password and client secret work and that the old ones do not.
 async fn signs_in(cluster: &Cluster, before: &Before, secret: &str) -> Result<()> {
     let Before { application, person, realm, .. } = before;
     let at = &cluster.node(3)?.https;
@@ -243,7 +244,7 @@ async fn signs_in(cluster: &Cluster, before: &Before, secret: &str) -> Result<()
     Ok(())
 }
 
-/// A member of the old cluster finds nobody who listens to it.
+/// Asserts that the restored cluster rejects a member of the old one.
 async fn stays_out(cluster: &mut Cluster, data: std::path::PathBuf) -> Result<()> {
     let place = cluster.add(Site { data: Some(data), ..Site::loopback()? })?;
     cluster.node_mut(place)?.start(None)?;

@@ -1,4 +1,4 @@
-//! The backups of a leader whose followers are gone.
+//! Tests the backups of a leader that has lost its followers.
 
 use std::fs;
 use std::time::Duration;
@@ -21,7 +21,7 @@ async fn a_leader_that_loses_its_quorum_saves_the_last_acknowledged_writes() -> 
     let leader = cluster.leader(&[0, 1, 2]).await?;
     let backed_up = cluster.node(leader)?.figure("applied").await?;
     done(cluster.node(leader)?, &["realm", "create", "last", "--issuer", "https://last.example.org"]).await?;
-    // The same outage takes the backup target away for a while.
+    // The same outage makes the backup target unavailable for a while.
     let unmounted = folder.path().join("unmounted");
     fs::rename(&path, &unmounted)?;
     let followers = [(leader + 1) % 3, (leader + 2) % 3];

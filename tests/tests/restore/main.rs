@@ -1,4 +1,4 @@
-//! Clusters that lose everything and come back from their backups, and backups at places that fail.
+//! Tests clusters that lose everything and are restored from their backups, and backup targets that fail.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

@@ -1,4 +1,4 @@
-//! Places of backups that are full, or that several programs write to at once.
+//! Tests backup targets that are full, or that several processes write to concurrently.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,7 +9,7 @@ use woad_tests::{Cluster, Setup, SmallDisk, content_of, eventually};
 
 use crate::operator::{all_saved, backups, done, said, woadctl};
 
-/// Less than a backup needs.
+/// The free space to leave, in KiB: less than a backup needs.
 const LEFT_KIB: u64 = 4;
 const KEEP: usize = 2;
 const PRUNED: Duration = Duration::from_secs(30);
@@ -24,7 +24,7 @@ async fn runs_that_fail_on_a_full_disk_cost_no_good_backup() -> Result<()> {
     let cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
     let node = cluster.node(0)?;
 
-    // Two operators at once: two backups.
+    // Two concurrent operators get two backups.
     let create = ["backup", "create", "--to", place];
     tokio::try_join!(done(node, &create), done(node, &create))?;
     let good = backups(node, &[place]).await.context("a list")?;
@@ -40,7 +40,7 @@ async fn runs_that_fail_on_a_full_disk_cost_no_good_backup() -> Result<()> {
     ensure!(backups(node, &[place]).await.as_ref() == Some(&good), "a failed run counts");
 
     disk.free();
-    // Of two backups of one state neither is the newer one.
+    // Change the state first: of two backups of the same state, neither is newer.
     done(node, &["realm", "create", "later", "--issuer", "https://later.example.org"]).await?;
     done(node, &create).await?;
     done(node, &["backup", "prune", "--yes", "--keep", &KEEP.to_string(), "--from", place]).await?;
@@ -51,7 +51,7 @@ async fn runs_that_fail_on_a_full_disk_cost_no_good_backup() -> Result<()> {
         done(node, &["backup", "verify", name, "--from", place]).await?;
     }
 
-    // A schedule that keeps fewer makes room before it needs some, so that the log can be saved.
+    // A schedule that keeps fewer backups frees space before it needs any, so that the log can be saved.
     disk.fill(0)?;
     let to = format!("backup.to={place}");
     done(node, &["settings", "set", &to, "backup.keep=1", "backup.ship_log=1s"]).await?;

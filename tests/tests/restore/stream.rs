@@ -1,4 +1,4 @@
-//! People who are made at a steady rate, each with the moments between which that happened.
+//! Load generator that creates users at a steady rate and records the time window in which each was created.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
@@ -10,11 +10,11 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 use woad_tests::{Endpoint, Scim, eventually};
 
-/// Requests under way at once at each node.
+/// The number of concurrent requests on each node.
 const TASKS: u32 = 4;
 const GOES_ON: Duration = Duration::from_secs(30);
 
-/// Somebody whose making was acknowledged.
+/// A user whose creation was acknowledged.
 #[derive(Clone, Debug)]
 pub(crate) struct Made {
     pub(crate) user_name: String,
@@ -22,7 +22,7 @@ pub(crate) struct Made {
     pub(crate) answered: SystemTime,
 }
 
-/// Requests that go on until they are stopped.
+/// A stream of requests that runs until it is stopped.
 pub(crate) struct Stream {
     tasks: JoinSet<()>,
     stop: CancellationToken,
@@ -31,7 +31,7 @@ pub(crate) struct Stream {
 
 async fn make(at: &Scim, user_name: String) -> Result<Made> {
     let mut body = Scim::person_body(&user_name);
-    // Hashing passwords would be most of the work.
+    // Leave out the password, because hashing would dominate the work.
     body.as_object_mut().map(|body| body.remove("password"));
     let asked = SystemTime::now();
     at.send(Method::POST, "/Users", Some(&body)).await?.expect(201)?;
@@ -39,7 +39,7 @@ async fn make(at: &Scim, user_name: String) -> Result<Made> {
 }
 
 impl Stream {
-    /// Makes `rate` people a second, in turn at these nodes.
+    /// Starts creating `rate` users per second, spread over these nodes.
     pub(crate) fn start(scim: &Scim, nodes: &[Endpoint], rate: u32) -> Self {
         let (mut tasks, stop, made) = (JoinSet::new(), CancellationToken::new(), Arc::<Mutex<Vec<Made>>>::default());
         let count = TASKS * u32::try_from(nodes.len()).unwrap_or(1);
@@ -68,14 +68,14 @@ impl Stream {
         self.made.lock().unwrap_or_else(PoisonError::into_inner).len()
     }
 
-    /// Waits until so many more were made.
+    /// Waits until `more` additional users have been created.
     pub(crate) async fn goes_on(&self, more: usize) -> Result<()> {
         let goal = self.count() + more;
         let look = async || (self.count() >= goal).then_some(());
         eventually("the stream goes on", GOES_ON, look).await.map(drop)
     }
 
-    /// Stops, and tells who was made.
+    /// Stops the load and returns the users that were created.
     pub(crate) async fn stop(mut self) -> Vec<Made> {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}

@@ -1,4 +1,5 @@
-//! Several restores of the same backup, as when the first one chose the wrong time, and several recoveries of one cluster.
+//! Tests several restores of the same backup, as when the first one used the wrong time, and several recoveries of one
+//! cluster.
 
 use std::fs;
 

@@ -1,6 +1,6 @@
-//! The runbook is executed: each section of `docs/runbook.md` with a cluster of three that the blocks of
-//! `docs/by-hand.md` have made, on 127.0.0.1 to 127.0.0.3 in the place of the hosts. What a section says has
-//! happened, a block that readers don't see does (`<!-- test on=HOST`).
+//! Executes the runbook. Each section of `docs/runbook.md` runs against a three-node cluster created by the blocks of
+//! `docs/by-hand.md`, with 127.0.0.1 to 127.0.0.3 standing in for the hosts. A block that is hidden from readers
+//! (`<!-- test on=HOST`) causes the incident that the section describes.
 
 mod ask_for_help;
 mod damaged_node;
@@ -14,7 +14,7 @@ use woad_tests::guide::block::{Block, parse, section};
 use woad_tests::guide::script::{on_hosts, tools_present};
 use woad_tests::guide::{Stage, a_cluster, page};
 
-/// Runs a section of the runbook on a cluster of three.
+/// Runs a section of the runbook on a three-node cluster.
 fn run(heading: &str) -> Result<()> {
     if !tools_present(&[])? {
         return Ok(());

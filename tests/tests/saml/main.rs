@@ -1,4 +1,5 @@
-//! What the verifier of SAML accepts and refuses, of documents that `xmlsec1` has signed. Sign-ins are in `identity_managers`.
+//! Tests which documents signed by `xmlsec1` the SAML verifier accepts and rejects. Sign-in is tested in
+//! `identity_sources`.
 
 mod metadata;
 mod responses;
@@ -12,10 +13,10 @@ use woad_tests::saml::{self, SamlKey, Saying};
 
 const US: &str = "https://iam.example/sp";
 const CONSUMER: &str = "https://iam.example/saml/SSO";
-/// Bytes that a message may have held at once, and allocated in all: the second bounds the work as well.
+/// The limits, in bytes, on peak and total allocation while verifying a message. The total also bounds the work done.
 const MEMORY: (u64, u64) = (8 << 20, 32 << 20);
 
-/// An institute, and we.
+/// A SAML IdP and Woad as the service provider, with their keys.
 struct Parties {
     key: SamlKey,
     institute: Institute,
@@ -23,7 +24,7 @@ struct Parties {
     keys: KeyPairs,
 }
 
-/// Runs a test, if `xmlsec1` is there.
+/// Runs a test if `xmlsec1` is installed.
 fn with_parties(test: impl FnOnce(&mut Parties) -> Result<()>) -> Result<()> {
     if !saml::is_installed() {
         return woad_tests::not_exercised("this needs xmlsec1");
@@ -36,24 +37,24 @@ fn institute(keys: &[&SamlKey]) -> Result<Institute> {
     woad_saml::metadata::single(saml::entity(0, keys, &[]).as_bytes(), saml::now()).map_err(anyhow::Error::msg)
 }
 
-/// About somebody with this lasting name.
+/// Builds the content of a response about the user with this persistent name ID.
 fn about(name: &str) -> Saying {
     Saying { name: ("persistent", name.to_owned()), ..Saying::new(0, US, CONSUMER, "_request") }
 }
 
-/// The text with the first `old` replaced, which has to be there.
+/// Replaces the first occurrence of `old`, which must be present.
 fn edited(text: &str, old: &str, new: &str) -> Result<String> {
     ensure!(text.contains(old), "no {old} in {text}");
     Ok(text.replacen(old, new, 1))
 }
 
 impl Parties {
-    /// A response whose assertion is signed.
+    /// Builds a response with a signed assertion.
     fn response(&self, saying: &Saying) -> Result<String> {
         Ok(saying.response(&self.key.sign(&saying.assertion(true))?, false))
     }
 
-    /// The same, with an assertion that the institute itself has written otherwise.
+    /// Builds a response whose assertion was edited before the IdP signed it.
     fn written_with(&self, old: &str, new: &str) -> Result<String> {
         let saying = about("mira");
         Ok(saying.response(&self.key.sign(&edited(&saying.assertion(true), old, new)?)?, false))
@@ -75,12 +76,12 @@ impl Parties {
         Ok(judged)
     }
 
-    /// The name of whom an accepted response is about.
+    /// Asserts that a response is accepted and returns its subject's name ID.
     fn accepts(&self, response: &str) -> Result<String> {
         Ok(self.judge(response)??.name_id.unwrap_or_default().value)
     }
 
-    /// Checks that a response is refused, with these words in the reason.
+    /// Asserts that a response is rejected with an error that contains the given text.
     fn refuses(&self, response: impl AsRef<[u8]>, words: &str) -> Result<()> {
         match self.judge(response)? {
             Err(fault) if fault.to_string().contains(words) => Ok(()),

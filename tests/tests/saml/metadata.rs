@@ -1,4 +1,4 @@
-//! Metadata, as federations sign them.
+//! Tests SAML metadata as federations sign it.
 
 use anyhow::{Result, ensure};
 use woad_saml::{Fault, certificate, metadata};
@@ -6,7 +6,7 @@ use woad_tests::saml::{self, entity, federation, signature};
 
 use crate::{edited, with_parties};
 
-/// The entity ids that are read, and the reasons for those that are left out.
+/// Returns the entity ID of each usable entity, and the reason for each one that is skipped.
 fn read(document: &str) -> Result<Vec<String>> {
     let mut all = Vec::new();
     metadata::read(document.as_bytes(), saml::now(), |found| {
@@ -31,7 +31,7 @@ fn metadata_count_only_whole_signed_and_in_time() -> Result<()> {
         ensure!(verify(&entity(0, &[&it.key], &[])) == Err(Fault::Unsigned));
         ensure!(verify("<!DOCTYPE html><html></html>") == Err(Fault::Doctype));
         ensure!(verify(&good[..good.len() - 30]).is_err() && verify(&format!("{good}{good}")).is_err());
-        // What a signature leaves out is not read either.
+        // Content that the signature does not cover is not read.
         let smuggled = edited(
             &good,
             "</ds:Signature>",

@@ -1,4 +1,4 @@
-//! Responses: who signed, for whom, when, and how encrypted.
+//! Tests the validation of SAML responses: signer, audience, validity period and encryption.
 
 use std::io::Write as _;
 
@@ -28,7 +28,7 @@ fn either_signature_is_enough_and_none_is_not() -> Result<()> {
         }
         it.refuses(mira.response(&plain, false), "not signed")?;
         it.refuses(mira.response(&mira.assertion(true), false), "known key")?;
-        // The response's signature does not make up for a false one of the assertion.
+        // A valid signature on the response does not compensate for an invalid one on the assertion.
         it.refuses(it.key.sign(&mira.response(&edited(&signed, ">mira<", ">root<")?, true))?, "changed after")
     })
 }
@@ -67,7 +67,7 @@ fn a_comment_in_a_name_does_not_cut_it_short() -> Result<()> {
 #[test]
 fn an_unsolicited_assertion_is_refused() -> Result<()> {
     with_parties(|it| {
-        // The response is not signed, so anybody can write a request's id into it.
+        // The response is not signed, so an attacker can insert a request ID.
         let response = it.written_with(r#"InResponseTo="_request""#, "")?;
         it.refuses(&response, "no request")?;
         it.refuses(edited(&response, r#"InResponseTo="_request""#, "")?, "no request")?;
@@ -110,7 +110,7 @@ fn only_keys_from_metadata_count_each_of_them_and_whatever_its_dates() -> Result
         let mira = about("mira");
         let by_curve = curve.sign(&edited(&mira.assertion(true), "rsa-sha256", "ecdsa-sha256")?)?;
         let all = [mira.response(&expired.sign(&mira.assertion(true))?, false), mira.response(&by_curve, false)];
-        // Each has its certificate in its `KeyInfo`.
+        // Each response carries the signer's certificate in its `KeyInfo`.
         all.iter().try_for_each(|response| it.refuses(response, "known key"))?;
         it.institute = institute(&[&expired, &curve, &it.key])?;
         all.iter().chain([&it.response(&mira)?]).try_for_each(|response| it.accepts(response).map(drop))
@@ -156,7 +156,7 @@ fn aes_gcm_is_read_and_aes_cbc_only_in_a_signed_response() -> Result<()> {
             ensure!(it.accepts(&sealed(it, &plain, (&cbc, OAEP), true)?)? == "mira");
             it.refuses(sealed(it, &signed, (&cbc, OAEP), false)?, "AES-CBC is accepted only in a signed response")?;
         }
-        // Anybody can encrypt for us.
+        // Encryption proves nothing about the sender, because anyone can encrypt to Woad's key.
         it.refuses(sealed(it, &plain, ("aes128-gcm", OAEP), false)?, "not signed")?;
         it.refuses(sealed(it, &signed, ("aes128-gcm", "rsa-1_5"), true)?, "rsa-1_5")?;
         let (response, next) = (sealed(it, &signed, ("aes128-gcm", OAEP), false)?, SamlKey::new()?.pair());

@@ -1,4 +1,5 @@
-//! Signature wrapping: something that the institute has signed stays in the document, and something else is to be read.
+//! Tests XML signature wrapping attacks, in which an element signed by the IdP stays in the document while a forged one
+//! is meant to be read.
 
 use anyhow::{Context as _, Result, ensure};
 use woad_tests::saml::Saying;
@@ -7,19 +8,20 @@ use crate::{about, edited, with_parties};
 
 const END: &str = "</ds:Signature>";
 
-/// The first signature of a document, and the document without it.
+/// Returns the first signature of a document, and the document without it.
 fn apart(signed: &str) -> Result<(String, String)> {
     let (start, end) =
         (signed.find("<ds:Signature").context("no signature")?, signed.find(END).context("no end")? + END.len());
     Ok((signed[start..end].to_owned(), format!("{}{}", &signed[..start], &signed[end..])))
 }
 
-/// Puts something behind the first `Issuer`, where a signature stands.
+/// Inserts content after the first `Issuer`, where a signature belongs.
 fn holding(element: &str, content: &str) -> Result<String> {
     edited(element, "</a:Issuer>", &format!("</a:Issuer>{content}"))
 }
 
-/// A forged element with the signature of a genuine one, which lies in each place where a verifier might find it.
+/// Returns variants of a forged element that carry the signature of a genuine one, with the genuine element in each
+/// position where a verifier might find it.
 fn wrapped(forged: &str, genuine: &str) -> Result<Vec<String>> {
     let (signature, bare) = apart(genuine)?;
     let in_object = |content: &str| signature.replace(END, &format!("<ds:Object>{content}</ds:Object>{END}"));
@@ -67,7 +69,8 @@ fn a_signature_counts_only_for_the_element_that_holds_it() -> Result<()> {
         let mira = about("mira");
         let (signature, bare) = apart(&it.key.sign(&mira.assertion(true))?)?;
         it.refuses(holding(&mira.response(&bare, false), &signature)?, "does not refer")?;
-        // A signed refusal, with an assertion that somebody has put into what the signature leaves out.
+        // A signed response without an assertion, with an assertion inserted into the part that the signature does not
+        // cover.
         let refusal = it.key.sign(&mira.response("", true))?;
         it.refuses(edited(&refusal, END, &format!("<ds:Object>{bare}</ds:Object>{END}"))?, "one Assertion")?;
         let rebound = edited(&it.response(&mira)?, "<a:NameID", r#"<a:NameID xmlns:a="urn:other""#)?;

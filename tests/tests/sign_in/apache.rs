@@ -13,15 +13,15 @@ use woad_tests::{Authority, Client, Foreign, eventually, free_address, not_exerc
 
 use crate::world::World;
 
-/// Where Debian has Apache's modules.
+/// The directory of Apache's modules on Debian.
 const MODULES: &str = "/usr/lib/apache2/modules";
 const LOADED: [&str; 9] =
     ["mpm_prefork", "authn_core", "authz_core", "authz_user", "dir", "mime", "ssl", "include", "auth_openidc"];
 const PROGRAM: &str = "/usr/sbin/apache2";
-/// A start takes a fraction of a second; a visit two or three.
+/// Startup takes a fraction of a second, and a visit two or three seconds.
 const PATIENCE: Duration = Duration::from_secs(40);
 
-/// Apache with one protected page, which says who is there.
+/// Apache with one protected page, which shows the signed-in user.
 struct Apache {
     address: SocketAddr,
     log: PathBuf,
@@ -77,7 +77,7 @@ impl Apache {
         )
     }
 
-    /// Starts it as one process that goes with this test.
+    /// Starts Apache as a single process that is killed when the test ends.
     async fn start(&mut self, world: &World, client: &Client, authority: &Authority) -> Result<()> {
         let folder = world.folder.path();
         authority.issue(&["localhost", "127.0.0.1"], folder)?;
@@ -108,7 +108,7 @@ async fn apaches_mod_auth_openidc_lets_a_person_in_and_out() -> Result<()> {
         return not_exercised("Apache with mod_auth_openidc is not installed");
     }
     let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with Beautiful Soup") };
-    // Nodes trust Apache's authority from their start on.
+    // The nodes trust Apache's CA from startup.
     let (authority, trusted) = (Authority::named("Authority of Apache")?, NamedTempFile::new()?);
     fs::write(&trusted, authority.pem())?;
     let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());

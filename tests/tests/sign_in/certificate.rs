@@ -1,4 +1,4 @@
-//! Signing in with a certificate: curl and Chromium present those of `tests/voms`.
+//! Tests sign-in with a client certificate. curl and Chromium present the certificates in `tests/voms`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,25 +12,25 @@ use woad_tests::{node_modules, not_exercised, unescaped};
 
 use crate::chromium::program;
 
-/// Five pages, each looked at three times.
+/// The time limit for five pages, each inspected three times.
 const PATIENCE: Duration = Duration::from_secs(110);
-/// A request takes far less.
+/// The time limit for one request, which normally takes far less.
 const REQUEST: Duration = Duration::from_secs(20);
 
-/// Whom Alice's certificate names.
+/// The subject of Alice's certificate.
 const SUBJECT: &str = "/C=IT/O=Test Grid/CN=Alice Example";
 
 fn pki() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("voms/pki")
 }
 
-/// A node that asks for certificates at a port of its own, and Alice, to whose account none is linked.
+/// A node that requests client certificates on a separate port, and Alice, whose account has no certificate linked yet.
 struct World {
     cluster: Cluster,
     gate: Gate,
     realm: Realm,
     alice: Person,
-    /// Where certificates are asked for.
+    /// The host and port at which client certificates are requested.
     certificates: String,
     folder: TempDir,
 }
@@ -50,7 +50,7 @@ impl World {
         let admin = &cluster.nodes[0].admin;
         let realm = Realm::create(admin, "main", &[gate.authority()], json!({})).await?;
 
-        // The realm was there before: whoever asks learns that it lacks the port, and how to add it.
+        // For an existing realm, the node's status reports that the realm lacks this port, and how to add it.
         let without = async || Ok::<_, anyhow::Error>(cluster.nodes[0].status().await?["without_certificates"].clone());
         let remedy = without().await?[0]["remedy"].to_string();
         ensure!(remedy.contains(&format!("--host {} --host {certificates}", gate.authority())), "{remedy}");
@@ -64,14 +64,15 @@ impl World {
         Ok(Self { cluster, gate, realm, alice, certificates, folder })
     }
 
-    /// Links Alice's certificate as an administrator does.
+    /// Links Alice's certificate to her account through the admin API.
     async fn link(&self) -> Result<()> {
         let body = json!({ "pem": fs::read_to_string(pki().join("user.cert.pem"))? });
         let path = format!("/v1/realms/{}/users/{}/certificates", self.realm.id, self.alice.id);
         self.cluster.nodes[0].admin.post(&path, &body).await?.expect(200).map(drop)
     }
 
-    /// A service that has Alice's certificate gets a token at the endpoint that discovery names for it.
+    /// Checks that a service with Alice's certificate gets a token at the mTLS endpoint listed in the discovery
+    /// document.
     async fn serves_programs(&self) -> Result<()> {
         let admin = &self.cluster.nodes[0].admin;
         let settings = json!({"settings": {"certificate_host": self.certificates}}).to_string();
@@ -93,7 +94,7 @@ impl World {
         self.gives_tokens(endpoint).await
     }
 
-    /// Alice's own program gets a token about her for her certificate.
+    /// Checks that Alice's own client can exchange her certificate for a token with her as the subject.
     async fn gives_tokens(&self, endpoint: &str) -> Result<()> {
         let exchange = "urn:ietf:params:oauth:grant-type:token-exchange";
         let body = json!({"client_id": "cli", "client": {
@@ -118,7 +119,7 @@ impl World {
         Ok(())
     }
 
-    /// What curl gets with this certificate and the cookies of a file: status, address it is sent to, body.
+    /// Runs curl with the certificate of `who` and a cookie jar. Returns the status, the redirect URL and the body.
     async fn curl(&self, who: &str, url: &str, form: &[(String, String)]) -> Result<(String, String, String)> {
         let jar = self.folder.path().join("cookies");
         let mut curl = Foreign::new(Path::new("curl"))
@@ -166,7 +167,7 @@ async fn curl_signs_in_with_a_linked_certificate_and_reads_why_not_with_others()
     let form = forms(&body).into_iter().next().context("no form")?;
     let (status, location, body) = world.curl("user", &there, &form.fields).await?;
     ensure!((status.as_str(), &location) == ("303", &format!("{}/home", world.realm.issuer)), "{status} {body}");
-    // Without the certificate, at the port of the other pages.
+    // The session also works without the certificate, on the port of the other pages.
     let (status, _, body) = world.curl("", &format!("{}/account", world.realm.issuer), &[]).await?;
     ensure!(status == "200" && body.contains("alice@example.org"), "{status} {body}");
     world.serves_programs().await?;

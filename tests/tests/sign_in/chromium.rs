@@ -9,22 +9,22 @@ use woad_tests::{CHALLENGE, Foreign, artifacts, free_address, node_modules, not_
 
 use crate::world::World;
 
-/// Where distributions have it.
+/// The paths at which distributions install Chromium.
 const PROGRAMS: [&str; 3] = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/lib/chromium/chromium"];
-/// Ten pages, each looked at three times; about half a minute.
+/// The time limit for ten pages, each inspected three times, which takes about half a minute.
 const PATIENCE: Duration = Duration::from_secs(110);
 const PASSWORD: &str = "first light over the river 9";
 const TEMPORARY: &str = "replace this at once";
 
-/// The picture of the demo's realm.
+/// The logo of the demo's realm.
 const LOGO: &[u8] = include_bytes!("../../../cluster-tools/src/demo/logo.png");
 
-/// How a realm is called here.
+/// Returns the display name and logo that these tests give a realm.
 pub(crate) fn described() -> Value {
     json!({"display_name": "Blue River Collaboration", "logo_png": BASE64_STANDARD.encode(LOGO)})
 }
 
-/// Chromium, if it is installed.
+/// Returns the path of Chromium, if it is installed.
 pub(crate) fn program() -> Option<&'static str> {
     PROGRAMS.into_iter().find(|path| Path::new(path).exists())
 }

@@ -1,4 +1,4 @@
-//! An administrator who has a keyboard alone works at three nodes, and the leader is killed meanwhile.
+//! An administrator works in the console on three nodes using only the keyboard, while the leader is killed.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use woad_tests::{
 use crate::chromium::{described, program};
 use crate::organisation::{Organisation, SSH_KEY, order};
 
-/// In full, some two hundred pages.
+/// At full size, the test visits about two hundred pages.
 const PATIENCE: Duration = Duration::from_secs(400);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -43,7 +43,7 @@ async fn an_administrator_works_by_keyboard_with_chromium_while_the_leader_is_ki
         "artifacts": artifacts("console")?,
     });
     let conversation = Foreign::node(&modules, "console.mjs").converse(&asked, &gate, PATIENCE);
-    // As soon as the administrator has made a group; there is much to do after that.
+    // Kill the leader as soon as the administrator has created a group, when much of the work is still ahead.
     let accident = async {
         let group = format!("{at}/groups/name:reactor");
         let there = async || order(&admin, "GET", &group, &Value::Null).await.ok();

@@ -1,4 +1,4 @@
-//! `woad dev`, as somebody uses it who writes an application.
+//! Tests `woad dev` as an application developer uses it.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -17,14 +17,14 @@ use woad_tests::{
 
 use crate::chromium;
 
-/// A start takes a second, on a busy machine a few.
+/// Startup takes a second, or a few on a busy machine.
 const STARTS: Duration = Duration::from_secs(30);
-/// Chromium takes some seconds.
+/// Chromium takes a few seconds.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// Where the application is sent back to; nobody listens there.
+/// The application's redirect URI. Nothing listens there.
 const REDIRECT: &str = "http://localhost:3000/callback";
 
-/// A running `woad dev`, whose temporary folder lies in a folder of the test's.
+/// A running `woad dev`, whose temporary directory is inside the test's directory.
 struct Dev {
     folder: TempDir,
     process: Child,
@@ -35,7 +35,7 @@ impl Dev {
         let folder = TempDir::with_prefix("woad-dev-test-")?;
         let mut command = Command::new(program("woad")?);
         command.args(["dev", "--port", "0", "--env-file", "app.env"]).args(options).current_dir(folder.path());
-        // What a shell may hold in which a demo is tried: none of it is for this node.
+        // A shell in which a demo was tried may still have this variable set. It must not affect this node.
         command.env("WOAD_OPERATIONS_SOCKET", "/nowhere/woad.sock").env("TMPDIR", folder.path());
         let process = command.stdin(Stdio::null()).stdout(Stdio::null()).kill_on_drop(true).spawn()?;
         let this = Self { folder, process };
@@ -48,13 +48,13 @@ impl Dev {
         self.folder.path().join("app.env")
     }
 
-    /// What a command prints in a fresh shell that has read the variables.
+    /// Runs a command in a fresh shell that has sourced the environment file, and returns its output.
     async fn shell(&self, command: &str) -> Result<String> {
         let script = format!(". '{}'\n{command}", self.env_file().display());
         Foreign::new(Path::new("sh")).args(["-euc", &script]).output(PATIENCE).await
     }
 
-    /// Ctrl-C, after which nothing may be left.
+    /// Sends Ctrl-C and asserts that nothing is left behind.
     async fn finish(mut self) -> Result<()> {
         let pid = self.process.id().and_then(|pid| Pid::from_raw(i32::try_from(pid).ok()?)).context("it has ended")?;
         kill_process(pid, Signal::INT)?;
@@ -66,7 +66,7 @@ impl Dev {
     }
 }
 
-/// Plain HTTP, as a browser speaks it to localhost.
+/// A plain HTTP transport, as a browser uses for localhost.
 struct Plain {
     issuer: String,
     client: reqwest::Client,
@@ -105,7 +105,7 @@ async fn somebody_signs_in_to_an_application_that_woad_dev_serves() -> Result<()
     let variables: Vec<&str> = variables.lines().collect();
     let [issuer, id, secret, password] = variables.as_slice() else { anyhow::bail!("{variables:?}") };
 
-    // Refused only when a test of the same process has installed it. Nothing here is encrypted.
+    // This fails only if another test in the same process has installed the provider. Nothing here is encrypted.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     let client = reqwest::Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).build()?;
     let mut browser = Browser::over(Plain { issuer: (*issuer).to_owned(), client: client.clone() }, issuer);
@@ -170,7 +170,8 @@ async fn a_kept_folder_goes_on_and_a_members_is_refused() -> Result<()> {
     }
     ensure!(seen[0] == seen[1], "{seen:?}");
 
-    // To a node its mark makes it no server's; without it, it is the folder of a member of a cluster.
+    // A regular node rejects a directory that has the dev marker. Without the marker, `woad dev` rejects it as a
+    // cluster member's directory.
     let woad = || Command::new(program("woad").unwrap_or_default());
     let server = [("WOAD_NODE_DATA_DIR", data), ("WOAD_HTTPS_PLAIN", "true"), ("WOAD_HTTPS_LISTEN", "127.0.0.1:1")];
     let refused = woad().env_clear().envs(server).env("WOAD_PEER_LISTEN", "127.0.0.1:2").output().await?;

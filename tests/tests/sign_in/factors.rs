@@ -1,4 +1,4 @@
-//! Second factors with Chromium, and what tokens and `woadctl` make of them.
+//! Tests second factors with Chromium, and how they appear in tokens and in `woadctl`.
 
 use std::time::Duration;
 
@@ -44,7 +44,7 @@ async fn an_app_and_a_passkey_are_added_used_and_lost_with_chromium() -> Result<
         world.cluster.secret(secret);
     }
 
-    // A code that was used stays used under another leader.
+    // A used recovery code stays used after a leader change.
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     world.cluster.node_mut(leader)?.kill().await?;
     let others: Vec<usize> = (0..3).filter(|place| *place != leader).collect();

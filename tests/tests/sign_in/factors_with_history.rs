@@ -1,4 +1,5 @@
-//! Users whose password was set by link or changed, who were suspended, or who were restored from a backup add second factors.
+//! Tests that users can add second factors after their password was set by link or changed, after a suspension, and
+//! after a restore from backup.
 
 use std::fs;
 use std::io::Write as _;

@@ -1,4 +1,4 @@
-//! Pictures of all pages, for whoever changes them.
+//! Takes screenshots of all pages, for developers who change them.
 
 use std::collections::BTreeMap;
 use std::slice;
@@ -14,11 +14,11 @@ use crate::chromium::{described, program};
 use crate::links::walk;
 use crate::organisation::{Organisation, SSH_KEY, order};
 
-/// Some hundred pages, each looked at three times.
+/// The time limit for about a hundred pages, each inspected three times.
 const PATIENCE: Duration = Duration::from_secs(900);
 /// Links that lead to a file, which a browser saves instead of showing it.
 const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
-/// Pages that look another way with a parameter, or have none without.
+/// Pages that look different with a query parameter, or that need one.
 const WITH_PARAMETERS: [&str; 7] = [
     "/search?search=a",
     "/people?choose=true",
@@ -29,7 +29,7 @@ const WITH_PARAMETERS: [&str; 7] = [
     "/applications/*/change?part=proof",
 ];
 
-/// An application, as the script asks for it.
+/// Registers a client and returns its description in the form that the script expects.
 async fn client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str, more: Value) -> Result<Value> {
     let redirect_uri = if id == "native" { "http://127.0.0.1/callback" } else { "https://portal.example/callback" };
     let mut fields = json!({
@@ -42,7 +42,7 @@ async fn client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str, more: V
     Ok(json!({"id": id, "redirect_uri": redirect_uri, "scope": scope}))
 }
 
-/// Gives somebody groups, another login, a certificate and a key.
+/// Gives a user groups, a linked identity, a certificate and an SSH key.
 async fn furnish(cluster: &Cluster, realm: &Realm, person: &Person) -> Result<()> {
     let admin = &cluster.nodes[0].admin;
     let user = format!("/v1/realms/{}/users/{}", realm.id, person.id);
@@ -66,7 +66,7 @@ async fn furnish(cluster: &Cluster, realm: &Realm, person: &Person) -> Result<()
     Ok(())
 }
 
-/// An address for each of the console's pages, by a name for its pictures.
+/// Returns a URL for each console page, keyed by the name of its screenshots.
 async fn console(cluster: &Cluster, realm: &Realm, administrator: &Person) -> Result<BTreeMap<String, String>> {
     let all = walk(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
     let is_page = |page: &str| !DOWNLOADS.contains(&page) && (!page.contains('?') || WITH_PARAMETERS.contains(&page));

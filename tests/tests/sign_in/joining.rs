@@ -1,4 +1,4 @@
-//! Somebody joins an organisation, works, and leaves, at three nodes, while the leader is killed and time passes.
+//! A user joins an organisation, works and leaves, on three nodes, while the leader is killed and time passes.
 
 use std::path::Path;
 use std::time::Duration;
@@ -13,9 +13,9 @@ use woad_tests::{
 use crate::chromium;
 use crate::organisation::mailed;
 
-/// Chromium, with a dozen pages.
+/// The time limit for Chromium to visit a dozen pages.
 const PATIENCE: Duration = Duration::from_secs(110);
-/// Whose end has come is looked for once a minute.
+/// The time limit for an email. Expired accounts are checked only once a minute.
 const LIMIT: Duration = Duration::from_secs(90);
 const PASSWORD: &str = "first light over the river 9";
 const ADDRESS: &str = "mira@example.org";
@@ -38,7 +38,7 @@ impl World {
         Ok(Self { cluster, gate, realm, sink })
     }
 
-    /// Sends a request to the administration API of the node at that place, below the realm's path.
+    /// Sends an admin API request to the node with this index. The path is relative to the realm.
     async fn order(&self, place: usize, method: &str, path: &str, body: &Value) -> Result<Value> {
         let (admin, path) = (&self.cluster.node(place)?.admin, format!("/v1/realms/{}{path}", self.realm.id));
         let body = if body.is_null() { String::new() } else { body.to_string() };
@@ -47,7 +47,7 @@ impl World {
         Ok(serde_json::from_str(&answer.body).unwrap_or_default())
     }
 
-    /// The newest mail to somebody whose subject says this.
+    /// Waits for an email to this recipient whose subject contains the given text, and returns the newest.
     async fn mail(&self, to: &str, subject: &str) -> Result<ReceivedMail> {
         let newest = async || {
             let mut mails = self.sink.mails().into_iter().rev();
@@ -56,7 +56,7 @@ impl World {
         Ok(eventually(&format!("a mail to {to}: {subject}"), LIMIT, newest).await?.0)
     }
 
-    /// One act of the people's story, in Chromium.
+    /// Runs one step of the scenario in Chromium.
     async fn act(&self, modules: &Path, act: &str, more: Value) -> Result<Value> {
         let mut asked = json!({
             "act": act,
@@ -71,7 +71,7 @@ impl World {
         Foreign::node(modules, "joining.mjs").converse(&asked, &self.gate, PATIENCE).await
     }
 
-    /// All nodes stop, and start so many days later; says no without libfaketime.
+    /// Stops all nodes and restarts them with their clocks `days` days ahead. Returns false if libfaketime is missing.
     async fn later(&mut self, days: i64) -> Result<bool> {
         for node in &mut self.cluster.nodes {
             if !node.site.behind_false_clock(&FalseClock::By(days * DAY)) {
@@ -132,7 +132,8 @@ async fn somebody_applies_is_approved_signs_the_rules_works_and_leaves() -> Resu
         .await?;
     let choose = mailed(&world.sink, ADDRESS, "/link/").await?;
 
-    // The manager has not signed the rules either, and was led to them. The new member signed with the application.
+    // The group manager had not signed the AUP either and was redirected to it. The new member signed it with her
+    // registration request.
     let application = Application::of(client, redirect_uri, Kind::Confidential);
     let start = application.authorize("openid offline_access", &[]);
     let back =
@@ -149,7 +150,8 @@ async fn somebody_applies_is_approved_signs_the_rules_works_and_leaves() -> Resu
     world.cluster.finish().await
 }
 
-/// Her end date passes: a mail warns her, and she works on for the days of grace. Then her programs stop.
+/// Her end date passes: an email warns her, and she keeps working during the grace period. After that, her tokens stop
+/// working.
 async fn leaves(world: &mut World, application: &Application, tokens: &Tokens, mira: &str) -> Result<()> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?;
     let end = u64::try_from(now.as_millis())? + 2 * 86_400_000;

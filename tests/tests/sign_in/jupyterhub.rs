@@ -10,7 +10,7 @@ use woad_tests::{Foreign, eventually, free_address, not_exercised, python};
 
 use crate::world::World;
 
-/// A start takes five seconds, on a busy machine many more; a visit two or three.
+/// Startup takes five seconds, or many more on a busy machine. A visit takes two or three.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

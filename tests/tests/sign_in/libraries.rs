@@ -27,12 +27,12 @@ async fn a_person_signs_in_refreshes_and_leaves(world: &World, client: &Client, 
     Ok(())
 }
 
-/// A private key in PEM.
+/// Encodes a private key as PEM.
 fn private_key(pkcs8: &[u8]) -> String {
     format!("-----BEGIN PRIVATE KEY-----\n{}\n-----END PRIVATE KEY-----\n", BASE64_STANDARD.encode(pkcs8))
 }
 
-/// An application of which everything is required that the FAPI 2.0 security profile asks for.
+/// Runs a client that must meet every requirement of the FAPI 2.0 security profile.
 async fn nothing_can_be_forged_or_copied(world: &World, script: Foreign) -> Result<()> {
     let client = world.application_by("none", "vault", REDIRECT, GOODBYE).await?;
     let required = json!({
@@ -75,8 +75,8 @@ async fn services_hold_keys(world: &World, script: Foreign) -> Result<()> {
     Ok(())
 }
 
-/// Runs the example of `docs/applications.md` in a language, as the file `name`: it must take the one token that is for this API
-/// and has the scope.
+/// Runs the example from `docs/applications.md` in the given language, saved as the file `name`. It must accept only
+/// the one token that is meant for this API and has the scope.
 async fn an_api_checks_tokens(world: &World, language: &str, name: &str, script: Foreign) -> Result<()> {
     const API: &str = "https://api.example.org";
     let section = block::section(&page("docs/applications.md")?, "## Your API checks a token")?;
@@ -120,7 +120,7 @@ async fn openid_client_signs_a_person_in_refreshes_and_logs_out() -> Result<()> 
         a_person_signs_in_refreshes_and_leaves(&world, &client, Foreign::node(&modules, script)).await?;
     }
     nothing_can_be_forged_or_copied(&world, Foreign::node(&modules, "high_security.mjs")).await?;
-    // The example finds its package as in any folder of an application.
+    // The example resolves its package as it would in any application's directory.
     symlink(&modules, world.folder.path().join("node_modules"))?;
     an_api_checks_tokens(&world, "js", "api.mjs", Foreign::node(&modules, "checked_tokens.mjs")).await?;
     world.finish().await
@@ -131,7 +131,7 @@ async fn authlib_signs_a_person_in_refreshes_and_logs_out() -> Result<()> {
     let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with Authlib") };
     let world = World::new().await?;
     let confidential = world.application("application", REDIRECT, GOODBYE).await?;
-    // Authlib shows its secret by Basic; this one has none, so that an empty one is sent.
+    // Authlib sends its secret with HTTP Basic. This client has none, so an empty secret is sent.
     let public = world.application_by("none", "desktop", REDIRECT, GOODBYE).await?;
     for client in [confidential, public] {
         let script = Foreign::python(&python, "authlib_client.py");
@@ -142,7 +142,7 @@ async fn authlib_signs_a_person_in_refreshes_and_logs_out() -> Result<()> {
     world.finish().await
 }
 
-/// It builds the application first, which has packages of its own (`tests/openidconnect`).
+/// Builds the application (`tests/openidconnect`) first, which has its own dependencies.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "compiles what nothing else needs; CONTRIBUTING.md has its command"]
 async fn rusts_openidconnect_signs_a_person_in_refreshes_and_logs_out() -> Result<()> {

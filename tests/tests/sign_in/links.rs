@@ -1,5 +1,5 @@
-//! Every link of every page works for whoever sees it, no page needs a script, and no two controls of a page that do different
-//! things are called alike.
+//! Checks that every link on every page works for the user who sees it, that no page needs JavaScript, and that
+//! controls on a page that do different things have different names.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -15,10 +15,10 @@ use woad_tests::{Answer, Browser, Cluster, MailSink, Page, Person, Realm, Setup,
 
 use crate::organisation::Organisation;
 
-/// Heaviest page, in bytes.
+/// The maximum size of a page, in bytes.
 const HEAVIEST: usize = 100 * 1024;
 
-/// Pages to which links lead whoever has this role; there are more.
+/// Pages that a user with this role must be able to reach by links. The lists are not exhaustive.
 const ADMINISTRATOR: &str = "
     /people/* /people/*/profile /people/new /groups/* /groups/*/add /groups/*/move /applications/* /applications/*/change
     /applications/new /access/rules/* /access/scopes/* /access/exchange/* /access/why /history /overview /requests/*
@@ -40,16 +40,16 @@ static SEARCHES: LazyLock<Regex> = LazyLock::new(|| pattern(r#"<form method="get
 static BUTTONS: LazyLock<Regex> = LazyLock::new(|| pattern(r"<button\b[^>]*>"));
 static IDS: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([0-9a-f]{8}-[0-9a-f-]{27}|\d+)$"));
 
-/// The addresses to which a page leads, and whether each is a file to keep.
+/// Returns the URLs that a page links to, and whether each is a download.
 fn links(page: &str) -> Vec<(String, bool)> {
     let each = |pattern: &'static Regex| pattern.captures_iter(page).map(|found| found.extract::<1>());
     let followed = each(&LINKS).map(|(tag, [href])| (unescaped(href), tag.contains(" download")));
-    // What a search without a script asks for.
+    // The request that a search form sends without JavaScript.
     let searched = each(&SEARCHES).map(|(_, [action])| (format!("{}?search=a", unescaped(action)), false));
     followed.chain(searched).collect()
 }
 
-/// An address without what differs between two things of a kind: such addresses show the same page.
+/// Replaces the IDs and names in a URL with wildcards. URLs with the same pattern show the same kind of page.
 fn shape(url: &Url) -> String {
     let mut path: Vec<&str> = Vec::new();
     for part in url.path().split('/') {
@@ -66,7 +66,7 @@ fn shape(url: &Url) -> String {
     if query.is_empty() { path } else { format!("{path}?{}", query.join("&")) }
 }
 
-/// What is wrong with an answer to somebody who followed a link.
+/// Returns the problem with the response to a followed link, if there is one.
 fn fault(answer: &Answer) -> Option<String> {
     let Answer { status, body, .. } = answer;
     let needs_script =
@@ -82,7 +82,7 @@ fn fault(answer: &Answer) -> Option<String> {
     }
 }
 
-/// Follows all links from the start page, one of each shape; the address that was followed, by shape.
+/// Follows all links from the start page, one for each URL pattern. Returns the followed URL for each pattern.
 pub(crate) async fn walk(mut browser: Browser, realm: &Realm, person: &Person) -> Result<BTreeMap<String, String>> {
     let page = browser.open("/login").await?;
     browser.log_in(page, &person.user_name, &person.password).await?;

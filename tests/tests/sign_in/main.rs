@@ -1,5 +1,5 @@
-//! People sign in at foreign applications, through the login page, with three nodes behind one name: each request may
-//! meet another node.
+//! Tests users signing in to third-party applications through the login page. Three nodes share one host name, so each
+//! request may reach a different node.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

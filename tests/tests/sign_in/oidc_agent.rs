@@ -15,10 +15,10 @@ use crate::world::World;
 
 const AGENT: &str = "/usr/bin/oidc-agent";
 const SCOPE: &str = "openid profile offline_access storage.read:/ wlcg.groups";
-/// It polls every five seconds, and reads the discovery document before each poll.
+/// The agent polls every five seconds, and reads the discovery document before each poll.
 const PATIENCE: Duration = Duration::from_secs(40);
 
-/// `oidc-agent`, as people run it, with its files in a folder of the test.
+/// `oidc-agent` as users run it, with its files in the test's directory.
 struct Agent {
     folder: PathBuf,
     _process: Child,
@@ -44,7 +44,7 @@ impl Agent {
         command
     }
 
-    /// A new account: the agent shows a code, and the person allows it access.
+    /// Adds an account with the device flow: the agent shows a code, and the user allows access.
     async fn connects(&self, world: &World, account: &str, options: &[String]) -> Result<()> {
         let path = self.folder.join(format!("{account}.said"));
         let output = File::create(&path)?;
@@ -67,7 +67,7 @@ impl Agent {
         Ok(())
     }
 
-    /// Removes an account, and the client that was registered for it.
+    /// Removes an account and the client that was registered for it.
     async fn removes(&self, account: &str) -> Result<()> {
         let mut command = Self::command("oidc-gen", &self.folder);
         let said = command.args(["--delete", account, "--pw-env=PASSWORD", "--confirm-yes"]).output().await?;
@@ -75,7 +75,7 @@ impl Agent {
         Ok(())
     }
 
-    /// The claims of an access token, which the agent gets by a refresh.
+    /// Has the agent get an access token by a refresh, and returns the token's claims.
     async fn token(&self, account: &str, options: &[&str]) -> Result<Value> {
         let said = Self::command("oidc-token", &self.folder).arg(account).args(options).output().await?;
         let token = String::from_utf8(said.stdout)?;
@@ -85,8 +85,8 @@ impl Agent {
     }
 }
 
-/// A program that gives up at any error that it does not know, at three nodes behind one name: with a client that an
-/// operator made, and with one that it registers itself.
+/// Runs the agent, which gives up at any error that it does not know, against three nodes behind one host name. It uses
+/// one client created by an operator and one that it registers itself.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn oidc_agent_registers_connects_by_a_code_refreshes_and_narrows() -> Result<()> {
     if !Path::new(AGENT).exists() {

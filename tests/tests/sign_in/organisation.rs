@@ -1,4 +1,4 @@
-//! An organisation that has something to show on every page.
+//! Creates an organisation with data to show on every page.
 
 use std::time::Duration;
 
@@ -8,27 +8,27 @@ use serde_json::{Value, json};
 use woad_tests::{Admin, Application, Browser, Cluster, Kind, MailSink, Person, Realm, eventually};
 
 const MAIL: Duration = Duration::from_secs(20);
-/// A form that is filled in faster is taken for a program's.
+/// A form that is submitted faster than this is treated as coming from a bot.
 const TYPING: Duration = Duration::from_millis(3_200);
 const CALLBACK: &str = "https://portal.example/callback";
 pub(crate) const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
-/// Somebody with each role, all of whom can sign in.
+/// One user for each role, all of whom can sign in.
 pub(crate) struct Organisation {
     pub(crate) administrator: Person,
     pub(crate) reader: Person,
     pub(crate) auditor: Person,
-    /// The people's administrator.
+    /// Has the role `people-administrator`.
     pub(crate) of_people: Person,
-    /// The clients' administrator.
+    /// Has the role `client-administrator`.
     pub(crate) of_clients: Person,
-    /// Looks after the group `river`.
+    /// The manager of the group `river`.
     pub(crate) manager: Person,
     /// Has no role.
     pub(crate) member: Person,
 }
 
-/// Sends a request to the administration API.
+/// Sends a request to the admin API and asserts that it succeeds.
 pub(crate) async fn order(admin: &Admin, method: &str, path: &str, body: &Value) -> Result<Value> {
     let sent = if body.is_null() { String::new() } else { body.to_string() };
     let answer = admin.send(method, path, "application/json", sent.into()).await?;
@@ -36,7 +36,7 @@ pub(crate) async fn order(admin: &Admin, method: &str, path: &str, body: &Value)
     Ok(answer.json().unwrap_or_default())
 }
 
-/// The newest link to this path that somebody got by mail, without the issuer.
+/// Waits for an email to `to` with a link to this path, and returns the newest such link without the issuer.
 pub(crate) async fn mailed(sink: &MailSink, to: &str, path: &str) -> Result<String> {
     let link = Regex::new(&format!("https://[^/]+({path}[A-Za-z0-9_-]+)"))?;
     let newest = async || {
@@ -50,7 +50,7 @@ pub(crate) async fn mailed(sink: &MailSink, to: &str, path: &str) -> Result<Stri
     Ok(eventually(&format!("a mail to {to} with a link to {path}"), MAIL, newest).await?.0)
 }
 
-/// Somebody applies for an account, and shows that the address is theirs.
+/// Submits a registration request and confirms the email address.
 async fn applies(mut browser: Browser, given: &str, sink: &MailSink) -> Result<()> {
     let user_name = given.to_lowercase();
     let email = &format!("{user_name}@example.org");
@@ -67,7 +67,7 @@ async fn applies(mut browser: Browser, given: &str, sink: &MailSink) -> Result<(
 }
 
 impl Organisation {
-    /// Furnishes a realm of a cluster whose mails go to this sink.
+    /// Populates a realm of a cluster whose emails go to this sink.
     pub(crate) async fn new(cluster: &Cluster, realm: &Realm, sink: &MailSink) -> Result<Self> {
         let (admin, at) = (&cluster.node(0)?.admin, format!("/v1/realms/{}", realm.id));
         let make = async |path: &str, body: Value| order(admin, "POST", &format!("{at}/{path}"), &body).await;
@@ -124,7 +124,7 @@ impl Organisation {
         Ok(organisation)
     }
 
-    /// A member uses an application, makes one, and asks to join two groups.
+    /// Has the member use an application, register one, and request to join two groups.
     async fn member_works(&self, portal: &Application, mut browser: Browser) -> Result<()> {
         portal.code(&mut browser, &self.member, "openid profile").await?;
         let form = browser.open("/account/applications/new").await?.form("lines-back")?;

@@ -1,5 +1,5 @@
-//! Apache's `mod_auth_mellon` and Shibboleth's service provider sign people in by SAML, and out, with Chromium. They are at
-//! `127.0.0.1` and we are at `localhost`: two sites.
+//! Apache's `mod_auth_mellon` and Shibboleth's service provider sign users in and out by SAML, with Chromium. They are
+//! at `127.0.0.1` and Woad is at `localhost`, which are different sites.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -28,7 +28,7 @@ const NEEDED: [&str; 5] = [
 const CONFIGURATIONS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/saml/applications");
 const PATIENCE: Duration = Duration::from_secs(140);
 
-/// Starts a program that goes with this test, and writes to `applications.log`.
+/// Starts a program that writes to `applications.log` and is killed when the test ends.
 fn start(folder: &Path, program: &str, words: &str) -> Result<Child> {
     let output = File::options().create(true).append(true).open(folder.join("applications.log"))?;
     let mut command = Command::new(program);
@@ -36,7 +36,7 @@ fn start(folder: &Path, program: &str, words: &str) -> Result<Child> {
     Ok(command.stdout(output.try_clone()?).stderr(output).kill_on_drop(true).spawn()?)
 }
 
-/// Starts Apache with one of the modules. Returns it, its origin, and its metadata.
+/// Starts Apache with one of the modules. Returns the process, its origin and its metadata.
 async fn apache(
     world: &World,
     authority: &Authority,
@@ -64,7 +64,7 @@ fn woadctl(world: &World, words: &[&str]) -> Result<String> {
     tools::run(&program("woadctl")?.to_string_lossy(), &[&["--socket", &*socket.to_string_lossy()], words].concat())
 }
 
-/// Writes what both modules read: keys, our metadata, and the page that says who is there.
+/// Writes the files that both modules read: keys, Woad's metadata, and the page that shows the signed-in user.
 async fn prepare(world: &World, authority: &Authority) -> Result<()> {
     let (folder, key) = (world.folder.path(), SamlKey::new()?);
     authority.issue(&["127.0.0.1"], folder)?;
@@ -110,7 +110,7 @@ async fn visit(world: &World, authority: &Authority, modules: &Path) -> Result<(
     });
     let saw: Value = Foreign::node(modules, "saml_applications.mjs").converse(&asked, &world.gate, PATIENCE).await?;
 
-    // Without addresses for SOAP, the browser carries each logout.
+    // Without SOAP endpoints, each logout goes through the browser.
     for client in ["archive", saw["wiki"].as_str().context("no id")?] {
         woadctl(world, &["client", "update", "main", client, "--backchannel-logout-uri", ""])?;
     }

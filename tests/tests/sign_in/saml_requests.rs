@@ -1,4 +1,4 @@
-//! What a SAML application may ask, and what whoever changes its requests on their way does not get.
+//! Tests what a SAML service provider may request, and that tampering with its requests in transit gains nothing.
 
 use anyhow::{Context as _, Result, ensure};
 use base64::Engine as _;
@@ -52,7 +52,7 @@ fn asking(attributes: &str, content: &str) -> Form {
     form("sso", &message("AuthnRequest", "wiki", attributes, content))
 }
 
-/// The response that a page posts.
+/// Decodes the SAML response that a page posts.
 fn response(page: &Page) -> Result<String> {
     Ok(String::from_utf8(BASE64_STANDARD.decode(page.form("SAMLResponse")?.value("SAMLResponse"))?)?)
 }
@@ -63,14 +63,15 @@ fn refused_as(page: &Page, status: &str) -> Result<()> {
     Ok(())
 }
 
-/// Where one request leads.
+/// Sends one request and returns its redirect location.
 async fn redirect(browser: &mut Browser, path: &str, form: Option<&Form>) -> Result<String> {
     let answer =
         browser.fetch(form.map_or(Method::GET, |_| Method::POST), path, form.map(|form| &form.fields[..])).await?;
     Ok(answer.expect(303)?.header("location").to_owned())
 }
 
-/// With the applications `wiki` and `shop`, and a browser that has signed in to the first, and its response.
+/// Registers the service providers `wiki` and `shop` and signs in to the first. Returns the fixture, the browser and
+/// the SAML response.
 async fn scene(keys: [&SamlKey; 2]) -> Result<(World, Browser, String)> {
     let world = World::new().await?;
     for ((name, signs), key) in [("wiki", false), ("shop", true)].into_iter().zip(keys) {
@@ -113,7 +114,7 @@ async fn a_changed_request_gains_neither_another_address_nor_a_weaker_sign_in() 
         "InvalidNameIDPolicy",
     )?;
 
-    // The code between our own pages is good once, in its browser.
+    // The code passed between Woad's own pages is valid once, and only in its browser.
     let address = redirect(&mut browser, "/saml/idp/start/shop", None).await?;
     let answer = redirect(&mut browser, &address, None).await?;
     let mut thief = Browser::new(&world.cluster.endpoints(), &world.realm.issuer);
@@ -140,7 +141,7 @@ async fn an_application_that_asks_for_a_second_factor_gets_one() -> Result<()> {
     let page = browser.submit(&asking("", MFA)).await?;
     let app = App::of_page(&page.answer()?.body).context("no app is offered")?;
     browser.submit(&page.form("code")?.with("code", &app.code_in(0))).await?;
-    // One that asks for a password is told of that.
+    // A service provider that requests password authentication gets that class in the response.
     let password = MFA.replace("https://refeds.org/profile/mfa", "urn:oasis:names:tc:SAML:2.0:ac:classes:Password");
     for (asked, class) in [(MFA, "/mfa"), ("", "/mfa"), (&password, ":Password")] {
         let told = response(&browser.submit(&asking("", asked)).await?)?;
@@ -171,7 +172,7 @@ async fn only_an_application_that_was_told_of_a_session_ends_it() -> Result<()> 
             format!("{signature}<saml:NameID>{name}</saml:NameID><samlp:SessionIndex>{index}</samlp:SessionIndex>");
         let request = message("LogoutRequest", from, &destination, &content);
         let request = key.map_or_else(|| Ok(request.clone()), |key| key.sign(&request))?;
-        // Posted from another site, it comes without cookies.
+        // A request posted from another site arrives without cookies.
         let page =
             Browser::new(&world.cluster.endpoints(), &world.realm.issuer).submit(&form("logout", &request)).await?;
         ensure!(browser.open("/account").await?.answer()?.body.contains("Sign out") != ends, "{from} {name}: {page:?}");

@@ -1,4 +1,5 @@
-//! Three nodes behind one name, a person, and an application that signs people in.
+//! Test fixture: three nodes behind one host name, a user, and helpers to register the applications that the user signs
+//! in to.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -22,7 +23,7 @@ impl World {
         Self::configured("").await
     }
 
-    /// The same, with further sections in each node's configuration.
+    /// Starts the fixture with additional sections in each node's configuration.
     pub(crate) async fn configured(sections: &str) -> Result<Self> {
         let cluster = Cluster::configured(Setup::default(), sections).await?;
         let gate = cluster.gate().await?;
@@ -30,25 +31,25 @@ impl World {
         let person = Person::create(&cluster.nodes[1].admin, &realm, "alice").await?;
         cluster.secret(&person.password);
         let folder = TempDir::with_prefix("woad-applications-")?;
-        // Apache leaves root's rights behind and reads its pages as somebody else.
+        // Apache drops root privileges and reads its pages as another user.
         fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755))?;
         fs::write(folder.path().join("authority.pem"), cluster.authority.pem())?;
         Ok(Self { cluster, gate, realm, person, folder })
     }
 
-    /// The file with the certificate of the authority that foreign programs trust.
+    /// Returns the path of the CA certificate that the third-party programs trust.
     pub(crate) fn authority(&self) -> PathBuf {
         self.folder.path().join("authority.pem")
     }
 
-    /// An application's client.
+    /// Registers a confidential client.
     pub(crate) async fn application(&self, id: &str, redirect_uri: &str, goodbye: &str) -> Result<Client> {
         let client = self.application_by("client_secret_basic", id, redirect_uri, goodbye).await?;
         self.cluster.secret(&client.secret);
         Ok(client)
     }
 
-    /// One that authenticates in this way.
+    /// Registers a client with the given authentication method.
     pub(crate) async fn application_by(
         &self,
         method: &str,
@@ -69,14 +70,14 @@ impl World {
         self.realm.client_of(&self.cluster.nodes[1].admin, &body).await
     }
 
-    /// Changes these fields of a client.
+    /// Updates these fields of a client.
     pub(crate) async fn change(&self, client: &Client, fields: &Value) -> Result<()> {
         let path = format!("/v1/realms/{}/clients/{}", self.realm.id, client.id);
         let admin = &self.cluster.nodes[1].admin;
         admin.send("PATCH", &path, "application/json", fields.to_string().into()).await?.expect(200).map(drop)
     }
 
-    /// What a script has to know to sign the person in at that application.
+    /// Returns the input that a script needs to sign the user in with this client.
     pub(crate) fn asked(&self, client: &Client, redirect_uri: &str, goodbye: &str) -> Value {
         json!({
             "authority": self.authority(),
@@ -91,7 +92,7 @@ impl World {
         })
     }
 
-    /// Checks that claims are the person's.
+    /// Asserts that the claims describe the fixture's user.
     pub(crate) fn is_the_person(&self, claims: &Value) -> Result<()> {
         let sub = claims.get("sub").and_then(Value::as_str).context("no sub")?;
         ensure!(sub == self.person.id, "another person: {claims}");
@@ -100,7 +101,7 @@ impl World {
         Ok(())
     }
 
-    /// Ends a test in which every node must have had a part.
+    /// Finishes the test, asserting that every node handled part of it.
     pub(crate) async fn finish(self) -> Result<()> {
         let carried = self.gate.carried();
         ensure!(carried.iter().all(|count| *count > 0), "a node had no part: {carried:?}");

@@ -13,14 +13,14 @@ use woad_tests::{Client, Foreign, eventually, free_address, not_exercised};
 use crate::world::World;
 
 const PROGRAM: &str = "/usr/bin/xrootd";
-/// The authorities that libcurl trusts: the plugin that checks tokens can't be told of others.
+/// The CA bundle that libcurl trusts. The token plugin cannot be configured with another.
 const TRUSTED: &str = "/etc/ssl/certs/ca-certificates.crt";
-/// It refuses to run as root: Debian's `nobody`.
+/// The user ID of Debian's `nobody`, because XRootD does not run as root.
 const SOMEBODY: u32 = 65534;
-/// A start takes a second.
+/// Startup takes a second.
 const PATIENCE: Duration = Duration::from_secs(40);
 
-/// A storage server as sites run it: files under `/grid`, which the realm's tokens open.
+/// A storage server as grid sites run it: files under `/grid`, accessible with the realm's tokens.
 struct Storage {
     address: SocketAddr,
     authority: PathBuf,
@@ -29,7 +29,7 @@ struct Storage {
 }
 
 impl Storage {
-    /// Whether it is installed, and may run where only it trusts the test's authority.
+    /// Returns whether XRootD is installed and can run in a mount namespace in which only it trusts the test's CA.
     async fn available() -> bool {
         let own_mounts = Command::new("unshare").args(["--mount", "true"]).stderr(Stdio::null()).status();
         Path::new(PROGRAM).exists() && own_mounts.await.is_ok_and(|status| status.success())
@@ -42,7 +42,7 @@ impl Storage {
              [Issuer woad]\nissuer = {issuer}\nbase_path = /grid\nmap_subject = False\ndefault_user = nobody\n"
         );
         fs::write(folder.join("tokens.conf"), plugin)?;
-        // Nobody may do anything without a token.
+        // An empty authorization database denies every request without a token.
         fs::write(folder.join("rights"), "")?;
         let server = format!(
             "all.role server\nxrd.port {port}\nall.adminpath {shown}/admin\nall.pidpath {shown}/admin\n\
@@ -92,7 +92,7 @@ impl Storage {
         format!("XRootD said: {}", fs::read_to_string(&self.log).unwrap_or_default())
     }
 
-    /// What it answers to somebody with that token. It wants the names of headers in the case in which curl writes them.
+    /// Sends a request with this token and returns the status. XRootD needs header names in the case that curl uses.
     async fn answers(&self, method: &str, path: &str, token: &str) -> Result<String> {
         let curl = Foreign::new(Path::new("curl")).args(["--silent", "--path-as-is", "--output", "/dev/null"]);
         let curl = curl.args(["--write-out", "%{http_code}", "--request", method, "--cacert"]).arg(&self.authority);
@@ -107,7 +107,7 @@ async fn token(world: &World, client: &Client, scope: &str) -> Result<String> {
     answer["access_token"].as_str().map(str::to_owned).context("no token")
 }
 
-/// XRootD with the plugin for tokens reads keys and issuer by itself.
+/// XRootD's token plugin fetches the issuer's metadata and keys by itself.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn xrootd_lets_a_token_read_within_its_path_alone() -> Result<()> {
     if !Storage::available().await {

@@ -7,7 +7,7 @@ use woad_tests::{Cluster, Node, Person, Scim, eventually, program};
 
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The names of the events that `woadctl audit list` finds at a node, the oldest first, and where the next page begins.
+/// Runs `woadctl audit list` on a node. Returns the event names, oldest first, and the cursor of the next page.
 fn listed(node: &Node, words: &[&str]) -> Result<(Vec<String>, Option<u64>)> {
     let mut command = Command::new(program("woadctl")?);
     command.arg("--socket").arg(node.data().join("woad.sock"));
@@ -19,7 +19,7 @@ fn listed(node: &Node, words: &[&str]) -> Result<(Vec<String>, Option<u64>)> {
     Ok((names.collect(), answer.get("next").and_then(Value::as_u64)))
 }
 
-/// The lines of all nodes' audit logs.
+/// Returns the audit lines in the logs of all nodes.
 fn lines(cluster: &Cluster) -> Vec<Value> {
     let log = cluster.nodes.iter().map(Node::log).collect::<String>();
     let lines = log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());

@@ -1,4 +1,4 @@
-//! The schedule of backups on real nodes: where it may write, and what operators see of it.
+//! Tests the backup schedule on real nodes: where it may write, and what operators see of it.
 
 use std::fs;
 use std::path::Path;
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use woad_tests::{Cluster, Node, eventually};
 
 const SETTINGS: &str = "/v1/cluster/settings";
-/// Longer than the time between two looks of a node at the schedule, or at what the others say of it.
+/// Longer than the interval at which a node checks the schedule, or the other nodes' reports about it.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 async fn set(node: &Node, schedule: Value) -> Result<(u16, Value)> {
@@ -32,7 +32,7 @@ async fn a_schedule_writes_to_the_place_that_all_nodes_see_and_to_no_other() -> 
     let cluster = Cluster::three().await?;
     let all = [cluster.node(0)?, cluster.node(1)?, cluster.node(2)?];
     for node in all {
-        // By its process's own folder, each node has another one under the same path.
+        // Under `/proc/self/cwd`, the same path is a different directory on each node.
         fs::create_dir(node.config().with_file_name("own"))?;
     }
     let (status, refused) = set(all[1], json!({ "to": "/proc/self/cwd/own" })).await?;
@@ -46,7 +46,7 @@ async fn a_schedule_writes_to_the_place_that_all_nodes_see_and_to_no_other() -> 
     fs::create_dir(&place)?;
     let (status, set) = set(all[1], json!({ "to": place, "every_seconds": 3600, "ship_log_seconds": 1 })).await?;
     ensure!(status == 200, "{status}: {set}");
-    // Every node tells the same, whoever makes the backups.
+    // Every node reports the same status, whichever one creates the backups.
     let mut saved = 0;
     for node in all {
         let told = eventually("a verified backup and log behind it", PATIENCE, async || {
@@ -65,7 +65,7 @@ async fn a_schedule_writes_to_the_place_that_all_nodes_see_and_to_no_other() -> 
     eventually("the metric shows the verified backup", PATIENCE, verified).await?;
     ensure!(all[0].admin.show(SETTINGS).await?["settings"]["backup"]["mark"] != "", "the place is not known again");
 
-    // A disk that is not mounted leaves an empty folder.
+    // An unmounted disk leaves an empty directory.
     fs::rename(&place, &away)?;
     fs::create_dir(&place)?;
     for node in all {

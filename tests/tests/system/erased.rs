@@ -1,4 +1,4 @@
-//! Of a person who was erased, nothing stays in a data folder once log and tables are compacted.
+//! Checks that no trace of an erased user remains in a data directory once the log and the tables are compacted.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
@@ -15,13 +15,13 @@ use woad_tests::{Answer, Browser, Cluster, Endpoint, Node, Person, Realm, Setup,
 use crate::secrets_at_rest::files;
 
 const PATIENCE: Duration = Duration::from_secs(30);
-/// Where the person is, and with what they browse.
+/// The user's IP address and user agent.
 const HOME: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 9);
 const RARE: &str = "Zeppelin/7.3";
-/// Bytes of log after which a snapshot is built. The log behind it is kept for a quarter of them.
+/// The log size, in bytes, after which a snapshot is built. A quarter of that size is retained behind the snapshot.
 const SNAPSHOT: u64 = 64 * 1024;
 
-/// A browser that says what it is.
+/// A transport that sends a `User-Agent` header.
 struct Named(Endpoint, &'static str);
 
 impl Transport for Named {
@@ -43,7 +43,7 @@ impl Transport for Named {
     }
 }
 
-/// Signs somebody in, who then looks at what is held of them.
+/// Signs a user in and downloads their data export.
 async fn visit(
     cluster: &Cluster,
     realm: &Realm,
@@ -59,7 +59,7 @@ async fn visit(
     browser.fetch(Method::GET, "/account/data", None).await?.expect(200)?.json()
 }
 
-/// Writes until a snapshot is newer than everything that is there now, and the log before it is gone.
+/// Writes until a snapshot covers everything that exists now and the log before it is purged.
 async fn write_on(node: &Node, realm: &Realm, round: &str) -> Result<()> {
     let applied = node.figure("applied").await?;
     let write = async |number: u32| {
@@ -83,7 +83,8 @@ async fn write_on(node: &Node, realm: &Realm, round: &str) -> Result<()> {
     Ok(())
 }
 
-/// Does at once what RocksDB does within 30 days, and leaves the tables in plain, so that a search finds all.
+/// Compacts immediately, as RocksDB does within 30 days, and leaves the tables uncompressed so that a search finds
+/// everything.
 fn compact(folder: &Path) -> Result<()> {
     let mut options = Options::default();
     options.set_track_and_verify_wals_in_manifest(true);
@@ -102,7 +103,7 @@ fn compact(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// What a folder holds of these.
+/// Returns which of these traces occur in which files of a directory.
 fn found<'a>(folder: &Path, traces: &[(&'a str, Vec<u8>)]) -> Result<BTreeSet<(&'a str, PathBuf)>> {
     let mut all = Vec::new();
     files(folder, &mut all)?;
@@ -153,7 +154,7 @@ async fn a_data_folder_holds_nothing_of_somebody_erased_once_it_is_compacted() -
     ensure!(!found(&data, &traces)?.is_empty(), "this search finds nothing");
     compact(&data.join("db"))?;
 
-    // The next snapshot is made of the compacted tables.
+    // The next snapshot is built from the compacted tables.
     cluster.node_mut(0)?.start(None)?;
     cluster.node_mut(0)?.ready().await?;
     write_on(cluster.node(0)?, &realm, "two").await?;

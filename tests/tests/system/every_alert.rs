@@ -1,4 +1,4 @@
-//! The alerts that the gate has no time for, each caused on real nodes.
+//! Triggers, on real nodes, the alerts that take too long for the gate.
 
 use std::fs;
 use std::path::PathBuf;
@@ -17,7 +17,7 @@ use woad_tests::{
 use crate::monitoring::save_in;
 use crate::prometheus::{PATIENCE, Prometheus, Waits};
 
-/// The alerts that are caused here.
+/// The alerts that this test triggers.
 pub(crate) const CAUSED: [&str; 18] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
@@ -39,11 +39,12 @@ pub(crate) const CAUSED: [&str; 18] = [
     "WoadSignInsRefused",
 ];
 const DAY: i64 = 24 * 3600;
-/// So far back are all clocks at first: then certificates that nobody renews, and backups, are old as soon as they are right.
+/// How far all clocks are set back at first. As soon as they are corrected, the backups and any certificate that was
+/// not renewed are old.
 const BACK: i64 = 70 * DAY;
-/// Requests that a node answers at once.
+/// The number of requests that a node handles concurrently.
 const REQUESTS: usize = 32;
-/// A member has to be silent for a minute, and 10,000 writes take as long.
+/// A member has to be unresponsive for a minute, and 10,000 writes take as long.
 const LONG: Duration = Duration::from_secs(150);
 
 struct World {
@@ -57,7 +58,8 @@ struct World {
 }
 
 impl World {
-    /// Three nodes with clocks that are back; the last one has a small disk. `None`: not on this machine.
+    /// Starts three nodes with their clocks set back; the last one has a small disk. Returns `None` if this machine
+    /// cannot run the test.
     async fn new() -> Result<Option<Self>> {
         let folder = TempDir::with_prefix("woad-alerts-")?;
         let Some(disk) = SmallDisk::over(&folder.path().join("disk"), "512M")? else { return Ok(None) };
@@ -94,7 +96,7 @@ impl World {
         self.cluster.node_mut(place)?.start(None)
     }
 
-    /// More people than may be suspended without a question, who have a day left.
+    /// Creates more users than may be suspended without confirmation, each with one day left.
     async fn end_many(&self) -> Result<()> {
         let (admin, realm) = (&self.cluster.node(0)?.admin, &self.realm.id);
         let roles = format!("/v1/realms/{realm}/application-roles");
@@ -105,7 +107,7 @@ impl World {
             let grant = json!({ "role": "leaver", "user": format!("leaver-{number}") });
             admin.post(&format!("{roles}/assignments"), &grant).await?.expect(200)?;
         }
-        // Nobody answers this review of their role, which has ended when the clocks are set right.
+        // This access review of their role stays unanswered, and has expired once the clocks are corrected.
         let now_ms = self.cluster.node(0)?.figure("clock_ms").await?;
         let review = json!({ "name": "leavers", "ends_ms": now_ms + 86_400_000, "withdraw_unanswered": true });
         admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect(201)?;
@@ -117,7 +119,7 @@ impl World {
         eventually("all are warned", 2 * PATIENCE, warned).await.map(drop)
     }
 
-    /// More users have to sign a new policy than the outbox takes reminders, and there is no mail server.
+    /// Requires more users to sign a new AUP than the outbox accepts reminders for, while there is no mail server.
     async fn remind_many(&self) -> Result<()> {
         let admin = &self.cluster.node(0)?.admin;
         let at = format!("/v1/realms/{}", self.cluster.other_realm(0).await?.id);
@@ -136,7 +138,7 @@ impl World {
         self.prometheus.fires(&["WoadJobHeld"], LONG).await
     }
 
-    /// Somebody guesses passwords until it is noticed.
+    /// Guesses passwords until the alert fires.
     async fn guess(&self) -> Result<()> {
         let guesses = async {
             let mut browser = Browser::at(&self.cluster.node(0)?.https, &self.realm.issuer);
@@ -152,7 +154,7 @@ impl World {
         }
     }
 
-    /// More requests than a node answers at once, whose last byte never comes.
+    /// Sends more requests than a node handles concurrently, each without its last byte.
     async fn flood(&self) -> Result<()> {
         let (to, authority) = (self.cluster.node(0)?.https_address, self.cluster.authority.pem());
         let mut held = Vec::new();
@@ -165,8 +167,8 @@ impl World {
         Ok(())
     }
 
-    /// A node without its key, whose peer certificate nobody can renew; a server certificate of two weeks; wrong clocks; old
-    /// backups; too many requests; a disk that fills.
+    /// Causes the problems of a neglected cluster: a node without its key, whose peer certificate cannot be renewed; a
+    /// server certificate valid for two weeks; wrong clocks; old backups; too many requests; and a disk that fills up.
     async fn neglect(&mut self) -> Result<()> {
         self.end_many().await?;
         let (managers, keyless) =
@@ -229,7 +231,7 @@ impl World {
             .await
     }
 
-    /// The leader is lost while much is written.
+    /// Kills the leader under a heavy write load.
     async fn lose_the_leader(&mut self, leader: usize) -> Result<()> {
         self.cluster.node_mut(leader)?.kill().await?;
         let others: Vec<usize> = (0..3).filter(|place| *place != leader).collect();
@@ -260,7 +262,7 @@ async fn every_other_alert_fires_for_what_it_is_named_after() -> Result<()> {
     world.neglect().await?;
     world.remind_many().await?;
 
-    // A folder that is put back to what it was before the others went on.
+    // Roll a data directory back to its state from before the other nodes moved on.
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let damaged = usize::from(leader == 0);
     let data = world.cluster.node(damaged)?.data();

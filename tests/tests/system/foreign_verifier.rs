@@ -8,7 +8,7 @@ use tokio::process::Command;
 use woad_tests::{Client, Cluster, Endpoint, HOST, OTHER_HOST, Realm, not_exercised, python};
 
 const AUDIENCE: &str = "https://storage.test";
-/// What the WLCG profile wants in every token, beside what OAuth wants.
+/// The version claim that the WLCG profile requires in every token, in addition to the OAuth claims.
 const WLCG_VERSION: &str = "1.0";
 
 async fn verified(python: &Path, asked: &Value) -> Result<Vec<Value>> {
@@ -47,7 +47,7 @@ async fn an_independent_library_verifies_tokens_of_each_algorithm_against_anothe
         for place in [0, 1] {
             tokens.push(json!({"token": token(&at(place), &client).await?, "audience": AUDIENCE}));
         }
-        // Services that ask now one node and now another must not take that for a change.
+        // All nodes must serve identical documents, so that services that alternate between nodes do not see a change.
         for path in ["/jwk", "/.well-known/openid-configuration"] {
             let first = at(0).get(path).await?.expect(200)?.body;
             for place in [1, 2] {

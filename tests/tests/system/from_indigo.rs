@@ -1,4 +1,4 @@
-//! INDIGO IAM's documented environment becomes a cluster.
+//! Tests converting INDIGO IAM's documented environment variables into a working cluster.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tokio::process::Command;
 use woad_tests::{Admin, Authority, Client, Endpoint, Realm, eventually, free_address, program};
 
-/// The example for a first installation, with a keystore that is there.
+/// INDIGO IAM's example for a first installation, with a keystore that exists.
 const ENVIRONMENT: &str = "\
 IAM_JAVA_OPTS=-Dspring.profiles.active=prod,registration -Djava.security.egd=file:/dev/./urandom
 IAM_HOST=iam.local.io
@@ -28,13 +28,13 @@ IAM_MAIL_HOST=smtp.mail.example
 ";
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// Two keys, the first of them under the name that INDIGO IAM gives it.
+/// Returns a keystore with two keys, the first under the key ID that INDIGO IAM gives it.
 fn keystore() -> Result<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../api/domain/identity/testdata/keystore.jwks");
     Ok(fs::read_to_string(path)?.replace("\"old\"", "\"rsa1\""))
 }
 
-/// Runs a program to its end, which must be a good one; what it printed.
+/// Runs a program, which must succeed, and returns its standard output.
 async fn run(command: &mut Command) -> Result<String> {
     let Output { status, stdout, stderr } = command.stdin(Stdio::null()).output().await?;
     let (said, complained) = (String::from_utf8(stdout)?, String::from_utf8_lossy(&stderr).into_owned());
@@ -42,7 +42,8 @@ async fn run(command: &mut Command) -> Result<String> {
     Ok(said)
 }
 
-/// A program without what this test was started with, in that folder, at that socket.
+/// Builds a command that runs in this directory and uses its socket, without the `WOAD_` variables that the test
+/// inherited.
 fn command(name: impl AsRef<std::ffi::OsStr>, folder: &Path) -> Command {
     let mut command = Command::new(name);
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("WOAD_")) {
@@ -62,7 +63,7 @@ async fn the_documented_environment_of_indigo_iam_becomes_a_cluster() -> Result<
     let (woad, woadctl): (PathBuf, PathBuf) = (program("woad")?, program("woadctl")?);
     let script = run(command(&woadctl, place).args(["config", "from-indigo", "iam.env", "--out", "woad.toml"])).await?;
 
-    // The machine's own: addresses, and where certificate and key are.
+    // Machine-specific settings: addresses, and the paths of the certificate and key.
     let authority = Authority::new()?;
     authority.issue(&["iam.test", "iam.local.io"], place)?;
     let (https, peer) = (free_address()?, free_address()?);

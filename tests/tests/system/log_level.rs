@@ -12,7 +12,7 @@ async fn set(node: &Node, wanted: Value) -> Result<(u16, Value)> {
     Ok((answer.status, answer.json()?))
 }
 
-/// The level of each node.
+/// Returns the log level of each node.
 fn levels(answer: &Value) -> Result<Vec<&str>> {
     let nodes = answer.get("nodes").and_then(Value::as_array).context("no nodes")?;
     nodes.iter().map(|node| node.get("level").and_then(Value::as_str).context("no level")).collect()

@@ -1,4 +1,5 @@
-//! The cluster as others see it: a library that verifies its tokens, a scraper, somebody who reads its disks.
+//! Tests the cluster from the outside: as seen by a library that verifies its tokens, a metrics scraper, and someone
+//! who reads its disks.
 
 mod audit;
 mod backups;

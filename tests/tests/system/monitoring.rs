@@ -1,4 +1,4 @@
-//! What `deploy` has for Prometheus and Grafana, at a Prometheus that looks at three nodes.
+//! Tests the Prometheus and Grafana files in `deploy`, with a Prometheus that scrapes three nodes.
 
 use std::fs;
 use std::path::Path;
@@ -14,13 +14,13 @@ use woad_tests::{Browser, Cluster, Person, Site, eventually, free_address, not_e
 use crate::every_alert;
 use crate::prometheus::{PATIENCE, Prometheus, Waits, deployed};
 
-/// What is only counted once it has happened.
+/// The title of the panel whose series exists only after its event has occurred.
 const RARE: &str = "Refused";
-/// The alerts that fire here; the others need more time or more of the machine ([`every_alert`]).
+/// The alerts that this test triggers. The others need more time or more resources ([`every_alert`]).
 const CAUSED: [&str; 6] =
     ["WoadBackupFails", "WoadBackupNotProven", "WoadErrors", "WoadNoBackup", "WoadNoQuorum", "WoadSilent"];
 
-/// Three nodes that Prometheus can reach, and where.
+/// Starts three nodes that Prometheus can scrape, and returns their scrape targets.
 async fn watched(folder: &Path) -> Result<(Cluster, Vec<String>)> {
     let (mut sites, mut targets) = (Vec::new(), Vec::new());
     for _ in 0..3 {
@@ -34,7 +34,7 @@ async fn watched(folder: &Path) -> Result<(Cluster, Vec<String>)> {
     Ok((cluster, targets))
 }
 
-/// Has the cluster save all it writes in a folder.
+/// Schedules backups and log shipping to a directory.
 pub(crate) async fn save_in(cluster: &Cluster, place: &Path) -> Result<()> {
     fs::create_dir(place)?;
     let schedule = json!({"backup": {"to": place, "every_seconds": 3600, "ship_log_seconds": 1}});
@@ -43,7 +43,7 @@ pub(crate) async fn save_in(cluster: &Cluster, place: &Path) -> Result<()> {
     set.await?.expect(200).map(drop)
 }
 
-/// Has the cluster make restore drills this often.
+/// Schedules restore drills at this interval.
 async fn drill_every(cluster: &Cluster, seconds: u64) -> Result<()> {
     let schedule = json!({"backup": {"drill_every_seconds": seconds}});
     let admin = &cluster.node(0)?.admin;
@@ -51,7 +51,7 @@ async fn drill_every(cluster: &Cluster, seconds: u64) -> Result<()> {
     set.await?.expect(200).map(drop)
 }
 
-/// Every alert is in the runbook, is seen to fire by a test, and rests on metrics that there are.
+/// Asserts that every alert is in the runbook, is triggered by a test, and uses only metrics that exist.
 async fn are_explained(prometheus: &Prometheus) -> Result<()> {
     let runbook = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("docs").join("runbook.md");
     let (runbook, rules) = (fs::read_to_string(runbook)?, fs::read_to_string(deployed("alerts.yml"))?);
@@ -66,7 +66,7 @@ async fn are_explained(prometheus: &Prometheus) -> Result<()> {
     Ok(())
 }
 
-/// Every panel of the dashboard has something to show.
+/// Asserts that every panel of the dashboard has data.
 async fn are_drawn(prometheus: &Prometheus) -> Result<()> {
     let dashboard: Value = serde_json::from_str(&fs::read_to_string(deployed("dashboard.json"))?)?;
     for panel in dashboard.get("panels").and_then(Value::as_array).context("no panels")? {
@@ -85,7 +85,7 @@ async fn are_drawn(prometheus: &Prometheus) -> Result<()> {
     Ok(())
 }
 
-/// An alert that fires goes on while the node that found it out restarts, and another one takes its place.
+/// Asserts that an alert keeps firing while the node that detected the problem restarts and another one takes over.
 async fn outlives_a_restart(cluster: &mut Cluster, prometheus: &Prometheus) -> Result<()> {
     let since = "ALERTS_FOR_STATE{alertname='WoadBackupFails', what='log'}";
     let before = prometheus.query(since).await?;
@@ -114,7 +114,7 @@ async fn alerts_are_silent_while_all_is_well_and_fire_for_lost_backups_and_nodes
     prometheus.fires(&["WoadNoBackup"], PATIENCE).await?;
     let (place, away) = (folder.path().join("backups"), folder.path().join("away"));
     save_in(&cluster, &place).await?;
-    // The first one comes at once, and the panel that shows it has something to show.
+    // The first drill runs immediately, so its panel has data.
     drill_every(&cluster, 3600).await?;
     let realm = cluster.realm(1, json!({})).await?;
     let person = Person::create(&cluster.node(0)?.admin, &realm, "alice").await?;
@@ -168,7 +168,7 @@ async fn alerts_are_silent_while_all_is_well_and_fire_for_lost_backups_and_nodes
 }
 
 /// Waits until the rules have been evaluated with samples of all three nodes taken after this call, each with a backup.
-/// Prometheus scrapes nothing in its first five seconds, and until then no alert can be about a node.
+/// Prometheus scrapes nothing in its first five seconds, and until then no alert can refer to a node.
 async fn all_are_evaluated(prometheus: &Prometheus) -> Result<()> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs_f64();
     let metric = "woad_backup_verified_timestamp_seconds";
@@ -192,7 +192,7 @@ async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
 
     let mut upgrade = Command::new(program("woadctl")?);
     upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data().join("woad.sock"));
-    // With the default of five minutes, the test would be terminated before the command says why it waits.
+    // With the default of five minutes, the test would be terminated before the command reports why it is waiting.
     let done = upgrade.args(["upgrade", "run", "--all", "--yes", "--patience", "60s"]).output().await?;
     let said = String::from_utf8_lossy(&done.stderr);
     ensure!(done.status.success() && said.matches("is back").count() == 3, "{}: {said}", done.status);
@@ -204,7 +204,7 @@ async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
     cluster.finish().await
 }
 
-/// They have what only minutes, hours and days can show.
+/// These rule tests cover conditions that take minutes, hours or days to appear.
 #[tokio::test]
 async fn promtool_accepts_the_alerts_and_their_tests() -> Result<()> {
     for words in [["check", "alerts.yml"], ["test", "alerts_test.yml"], ["test", "alerts_days_test.yml"]] {

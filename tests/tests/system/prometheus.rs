@@ -1,4 +1,4 @@
-//! A Prometheus that looks at nodes with the rules of `deploy/alerts.yml`.
+//! Runs a Prometheus that scrapes nodes and evaluates the rules in `deploy/alerts.yml`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,19 +13,20 @@ use tempfile::TempDir;
 use tokio::process::{Child, Command};
 use woad_tests::{eventually, free_address};
 
-/// What a healthy or broken cluster shows within seconds; a busy machine gets more.
+/// A healthy or broken cluster shows its state within seconds; the rest is margin for a busy machine.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
 pub(crate) fn deployed(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("deploy").join(name)
 }
 
-/// How long the rules wait.
+/// The durations that the alert rules use.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Waits {
-    /// As they are shipped.
+    /// The durations as shipped.
     Shipped,
-    /// For seconds: each `for: 10m` is `for: 2s`, and each window `[5m]` is `[10s]`. Conditions and thresholds are as shipped.
+    /// Durations of seconds: each `for: 10m` becomes `for: 2s`, and each window `[5m]` becomes `[10s]`. Conditions and
+    /// thresholds stay as shipped.
     Seconds,
 }
 
@@ -47,7 +48,7 @@ pub(crate) struct Prometheus {
 }
 
 impl Prometheus {
-    /// Looks at these every second. `None`: it is not on this machine.
+    /// Starts Prometheus, scraping the targets every second. Returns `None` if it is not installed.
     pub(crate) async fn start(targets: &[String], waits: Waits) -> Result<Option<Self>> {
         let (folder, address) = (tempfile::tempdir()?, free_address()?);
         let rules = folder.path().join("alerts.yml");
@@ -57,7 +58,7 @@ impl Prometheus {
             "rule_files": [rules],
             "scrape_configs": [{"job_name": "woad", "static_configs": [{"targets": targets}]}],
         });
-        // JSON is YAML.
+        // JSON is valid YAML.
         let path = folder.path().join("prometheus.yml");
         fs::write(&path, configuration.to_string())?;
         let mut command = Command::new("prometheus");
@@ -80,7 +81,7 @@ impl Prometheus {
         answer.get_mut("data").map(Value::take).context("no data")
     }
 
-    /// The values that an expression has now, one for each series.
+    /// Returns the current values of an expression, one for each series.
     pub(crate) async fn query(&self, expression: &str) -> Result<Vec<String>> {
         let data = self.get("query", &[("query", expression)]).await?;
         let series = data.get("result").and_then(Value::as_array).context("no result")?;
@@ -88,7 +89,7 @@ impl Prometheus {
         series.iter().map(|series| value(series).context("no value")).collect()
     }
 
-    /// The alerts that are in none of these states.
+    /// Returns the alerts that are in none of these states.
     async fn beyond(&self, states: &[&str]) -> Result<BTreeSet<String>> {
         let data = self.get("rules", &[]).await?;
         let rules = data.pointer("/groups/0/rules").and_then(Value::as_array).context("no rules")?;
@@ -99,7 +100,8 @@ impl Prometheus {
         Ok(found.map(|rule| text(rule, "name")).collect())
     }
 
-    /// Waits for an evaluation of all rules that begins after this call: the first one to end may have begun before.
+    /// Waits for an evaluation of all rules that starts after this call. The first one to finish may have started
+    /// earlier.
     pub(crate) async fn evaluates(&self) -> Result<()> {
         let mut seen = BTreeSet::new();
         let twice = eventually("the rules are evaluated", PATIENCE, async || {

@@ -1,5 +1,5 @@
-//! Signing keys are replaced while tokens are issued, and the clocks of all nodes go through five weeks: services that read
-//! the key set once in 24 hours, as FTS does, refuse no token.
+//! Rotates the signing keys while tokens are issued and the clocks of all nodes advance through five weeks. Services
+//! that fetch the key set once every 24 hours, as FTS does, must reject no token.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,19 +15,19 @@ use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use woad_tests::{Admin, Client, Cluster, Endpoint, FalseClock, Realm, Setup, eventually, not_exercised};
 
-/// How long services keep the set.
+/// How long services cache the key set, in hours.
 const READ_EVERY: u64 = 24;
-/// Hours through which the clocks go, one by one around the time at which the next key signs. It is published for 48 hours
-/// before that, and the one before it for 31 days after that.
+/// The hours that the clocks step through, most closely spaced around the time at which the next key starts signing.
+/// That key is published 48 hours earlier, and the previous key stays published for 31 more days.
 const HOURS: [u64; 15] = [0, 6, 12, 24, 36, 47, 50, 51, 60, 72, 96, 120, 144, 168, 192];
 const LAST_HOUR: u64 = 35 * 24;
-/// When the next one signs.
+/// The hour at which the next key starts signing.
 const SIGNS_AT: u64 = 48;
-/// Tokens that each node issues in every step.
+/// The number of tokens that each node issues in every step.
 const TOKENS: usize = 100;
-/// The longest that a token may live: it has to be good until its end.
+/// The maximum token lifetime, in hours. A token must verify until it expires.
 const MONTH: u64 = 30 * 24;
-/// A step takes a second; the leader looks every two seconds for what is due.
+/// A step takes a second, and the leader checks for due work every two seconds.
 const PATIENCE: Duration = Duration::from_secs(40);
 
 fn decoded(part: Option<&str>) -> Result<Vec<u8>> {
@@ -39,7 +39,7 @@ fn kid(token: &str) -> Result<String> {
     Ok(header.get("kid").and_then(Value::as_str).context("no kid")?.to_owned())
 }
 
-/// The keys that a node publishes, by their names.
+/// The keys that a node publishes, by key ID.
 type Keys = BTreeMap<String, Vec<u8>>;
 
 async fn published(node: &Endpoint) -> Result<Keys> {
@@ -49,7 +49,7 @@ async fn published(node: &Endpoint) -> Result<Keys> {
     keys.map(|key| Ok((key["kid"].as_str().context("no kid")?.to_owned(), point(key)?))).collect()
 }
 
-/// A service that checks tokens with the keys that it read last.
+/// A service that verifies tokens with the keys that it fetched last.
 struct Service {
     read_at: u64,
     keys: Keys,
@@ -67,7 +67,7 @@ impl Service {
     }
 }
 
-/// A node, the service that reads its keys, and what it has issued.
+/// A node, the service that fetches its keys, and the number of tokens that it has issued.
 struct Place {
     node: Endpoint,
     service: Mutex<Service>,
@@ -81,7 +81,7 @@ impl Place {
     }
 }
 
-/// A client at each node, which never pauses; each service checks every token.
+/// One client on each node that requests tokens without pause. Every service verifies every token.
 struct Load {
     places: [Place; 3],
     client: Client,
@@ -104,7 +104,7 @@ impl Load {
         Ok(())
     }
 
-    /// Until each node has issued its part of a step.
+    /// Waits until each node has issued its tokens for one step.
     async fn goes_on(&self) -> Result<()> {
         let before = self.places.each_ref().map(|place| place.issued.load(Ordering::Relaxed));
         let enough = |(place, before): (&Place, usize)| place.issued.load(Ordering::Relaxed) >= before + TOKENS;
@@ -112,7 +112,7 @@ impl Load {
         eventually("tokens are issued", PATIENCE, look).await.map(drop)
     }
 
-    /// Services whose time it is read the keys again.
+    /// Refetches the keys of each service whose cache has expired.
     async fn read_keys(&self, hour: u64) -> Result<()> {
         for Place { node, service, .. } in &self.places {
             if service.lock().await.read_at + READ_EVERY <= hour {
@@ -123,7 +123,7 @@ impl Load {
         Ok(())
     }
 
-    /// Five weeks.
+    /// Starts a rotation and steps the clocks through five weeks.
     async fn weeks(&self, clock: &Path, admin: &Admin, realm: &Realm) -> Result<()> {
         let [one, two, three] = &self.places;
         let rotate = format!("/v1/realms/{}/keys", realm.id);
@@ -151,7 +151,7 @@ impl Load {
     }
 }
 
-/// Shows another hour to all nodes at once.
+/// Sets the clocks of all nodes to this hour at the same time.
 fn set_clock(file: &Path, hour: u64) -> Result<()> {
     let next = file.with_extension("next");
     fs::write(&next, format!("+{}\n", hour * 3600))?;

@@ -28,7 +28,7 @@ async fn promtool_accepts_the_metrics_of_leader_and_followers() -> Result<()> {
             ensure!(text.contains(sample), "node {} has no {sample:?}", node.place + 1);
         }
         ensure!(!text.contains("/nowhere"), "a path became a label");
-        // A leader's last answer from a quorum is some time ago; for others the value is -1.
+        // On a leader, the last quorum acknowledgement is always some time ago; on other nodes the value is -1.
         ensure!(!text.contains("woad_raft_quorum_ack_age_seconds 0\n"), "the age of the quorum's answer is not set");
         texts.push(text);
     }

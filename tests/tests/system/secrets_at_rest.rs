@@ -8,7 +8,7 @@ use regex::bytes::{Regex, RegexBuilder};
 use serde_json::{Value, json};
 use woad_tests::{Application, Browser, Cluster, Kind, Person, Realm, Setup, Tokens, eventually};
 
-/// Every file below a folder, with its content.
+/// Collects every file under a directory, with its content.
 pub(crate) fn files(folder: &Path, all: &mut Vec<(PathBuf, Vec<u8>)>) -> Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
@@ -23,22 +23,22 @@ pub(crate) fn files(folder: &Path, all: &mut Vec<(PathBuf, Vec<u8>)>) -> Result<
     Ok(())
 }
 
-/// What opens every PKCS #8 private key of these kinds (RFC 5208, RFC 5480, RFC 8017): algorithm identifiers, and the
-/// beginning of the key itself. Public keys have the identifiers without it.
+/// The prefixes of every PKCS #8 private key of these types (RFC 5208, RFC 5480, RFC 8017): the algorithm identifier,
+/// followed by the start of the key itself. Public keys have only the identifier.
 const PRIVATE_KEYS: [&[u8]; 3] = [
     b"\x2a\x86\x48\xce\x3d\x03\x01\x07\x04\x6d\x30\x6b\x02\x01\x01\x04\x20",
     b"\x2a\x86\x48\x86\xf7\x0d\x01\x01\x01\x05\x00\x04\x82",
     b"PRIVATE KEY-----",
 ];
 
-/// Finds any of these byte strings.
+/// Builds a regular expression that matches any of these byte strings.
 fn finder<'a>(markers: impl IntoIterator<Item = &'a [u8]>) -> Result<Regex> {
     let hex = |marker: &[u8]| marker.iter().map(|byte| format!("\\x{byte:02x}")).collect::<Vec<_>>().concat();
     let any: Vec<String> = markers.into_iter().map(hex).collect();
     Ok(RegexBuilder::new(&format!("(?-u){}", any.join("|"))).size_limit(64 << 20).build()?)
 }
 
-/// A secret as it could be written.
+/// Returns the encodings in which a secret could be stored.
 fn spellings(secret: &str) -> Vec<Vec<u8>> {
     let mut all = vec![secret.as_bytes().to_vec()];
     all.extend([STANDARD.encode(secret), URL_SAFE_NO_PAD.encode(secret)].map(String::into_bytes));
@@ -46,8 +46,8 @@ fn spellings(secret: &str) -> Vec<Vec<u8>> {
     all
 }
 
-/// Signs people in; their passwords, sessions, codes and refresh tokens become secrets of the test. The tokens that are
-/// signed.
+/// Signs users in and registers their passwords, sessions, codes and refresh tokens as secrets of the test. Returns the
+/// signed tokens.
 async fn signed_in(cluster: &Cluster, realm: &Realm) -> Result<Vec<String>> {
     let mut signed = Vec::new();
     for (number, kind) in [Kind::Confidential, Kind::Public].into_iter().enumerate() {
@@ -64,7 +64,7 @@ async fn signed_in(cluster: &Cluster, realm: &Realm) -> Result<Vec<String>> {
             [person.password.as_str(), &application.client.secret, session, &code, &first.refresh, &second.refresh];
         for secret in secrets {
             cluster.secret(secret);
-            // The last part of a token is the secret one; those before it say which it is.
+            // The last part of a token is the secret; the parts before it only identify the token.
             cluster.secret(secret.rsplit('.').next().unwrap_or_default());
         }
         signed.extend([first.access, first.id, second.access, second.id].into_iter().filter(|token| !token.is_empty()));
@@ -118,7 +118,7 @@ async fn no_secret_password_token_session_or_signing_key_stands_in_a_data_folder
                 }
             }
         }
-        // What must be there shows that the search finds what is there.
+        // Finding what must be there proves that the search works.
         for expected in [("secret", "cluster.key"), ("key", "peer"), ("id", "db")] {
             let there = found.iter().any(|(kind, place)| (*kind, place.as_str()) == expected);
             ensure!(there, "node {number}: no {expected:?}; this search finds nothing");

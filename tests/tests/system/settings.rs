@@ -1,4 +1,4 @@
-//! Settings of the whole cluster, changed at one node and read at another.
+//! Tests cluster-wide settings that are changed on one node and read on another.
 
 use std::process::Output;
 use std::time::Duration;
@@ -31,7 +31,7 @@ async fn settings_count_at_every_node_and_hold_no_secret() -> Result<()> {
     let place = tempfile::tempdir()?;
     let to = format!("backup.to={}", place.path().display());
     answer(first, &["set", &to, "backup.every=12h"]).await?;
-    // The node that runs the schedule notes by what it knows the place again.
+    // The node that runs the schedule stores the marker by which it recognises the backup target.
     let is_marked = async || {
         let now = answer(first, &["show"]).await.ok()?;
         (now["settings"]["backup"]["mark"] != "").then_some(now)
@@ -39,7 +39,7 @@ async fn settings_count_at_every_node_and_hold_no_secret() -> Result<()> {
     let (made, _) = eventually("the place has a mark", Duration::from_secs(30), is_marked).await?;
     ensure!(answer(second, &["show"]).await? == made, "{made}");
 
-    // Two operators at once change different fields: both succeed.
+    // Two operators change different fields concurrently, and both succeed.
     let both = tokio::try_join!(
         answer(second, &["set", "backup.keep=14"]),
         answer(third, &["set", "backup.log_cap=1GiB", "backup.keep_for=30d"]),

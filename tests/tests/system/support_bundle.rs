@@ -1,4 +1,5 @@
-//! A support bundle of a cluster with a silent node: all that is known, but no secret and nobody's name.
+//! Tests the support bundle of a cluster with an unresponsive node: it holds all available diagnostics, but no secrets
+//! and no user's name.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,7 +13,7 @@ use woad_tests::{Application, Browser, Cluster, Kind, Person, Tokens, program};
 
 const PEOPLE: [&str; 5] = ["zaphodina", "Quintessa", "Featherstonehaugh", "quintessa.f@mail.example", "helpdesk-of-q"];
 
-/// Every file of a bundle, by its name.
+/// Unpacks a bundle and returns the name and content of every file.
 async fn files(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>> {
     fs::create_dir(to)?;
     let unpacked = Command::new("tar").arg("-xzf").arg(bundle).arg("-C").arg(to).status().await?;
@@ -24,7 +25,7 @@ async fn files(bundle: &Path, to: &Path) -> Result<Vec<(String, String)>> {
             if path.is_dir() {
                 folders.push(path);
             } else {
-                // Below the one folder that everything is in.
+                // Make the name relative to the archive's single top-level directory.
                 let name = path.strip_prefix(to)?.components().skip(1).collect::<std::path::PathBuf>();
                 all.push((name.display().to_string(), fs::read_to_string(&path)?));
             }
@@ -39,7 +40,7 @@ async fn bundle(socket: &Path, out: &Path, log: &Path) -> Result<std::process::O
     Ok(command.arg("--out").arg(out).arg("--log").arg(log).stdin(Stdio::null()).output().await?)
 }
 
-/// Checks that none of these texts is in a bundle.
+/// Asserts that none of these strings occurs in a bundle.
 fn names_nobody(files: &[(String, String)], markers: &[String]) -> Result<()> {
     for marker in markers {
         let found =
@@ -61,7 +62,7 @@ async fn a_support_bundle_holds_what_is_known_but_no_secret_and_nobody() -> Resu
         json!({ "name": { "given": given, "family": family }, "emails": [{ "value": mail, "primary": true }] });
     admin.send("PATCH", &path, "application/json", change.to_string().into()).await?.expect(200)?;
 
-    // What people and programs do, and do wrong.
+    // Generate successful and failed requests from users and clients.
     let application = Application::register(&admin, &realm, "wiki", Kind::Confidential).await?;
     let mut browser = Browser::at(&cluster.node(0)?.https, &realm.issuer);
     let code = application.code(&mut browser, &person, "openid profile email offline_access").await?;
@@ -106,7 +107,7 @@ async fn a_support_bundle_holds_what_is_known_but_no_secret_and_nobody() -> Resu
     let markers: Vec<String> = all.filter(|marker| !marker.is_empty()).collect();
     names_nobody(&files, &markers)?;
 
-    // No quorum: what any node knows by itself.
+    // Without a quorum, the bundle has what a node knows locally.
     cluster.node_mut(1)?.kill().await?;
     let out = place.path().join("without-quorum.tar.gz");
     let made = bundle(&socket, &out, &place.path().join("log")).await?;
@@ -115,7 +116,7 @@ async fn a_support_bundle_holds_what_is_known_but_no_secret_and_nobody() -> Resu
     names_nobody(&files, &markers)?;
     ensure!(["status.json", "nodes/1/woad.toml"].iter().all(|name| files.iter().any(|(known, _)| known == name)));
 
-    // No node at all: what this machine tells is still there.
+    // Without any node, the bundle still has the information about this machine.
     let out = place.path().join("alone.tar.gz");
     let made = bundle(&place.path().join("none.sock"), &out, &place.path().join("log")).await?;
     ensure!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));

@@ -8,7 +8,7 @@ use tokio::process::Command;
 use woad_tests::{Cluster, eventually, program};
 
 const PATIENCE: Duration = Duration::from_secs(30);
-/// How a terminal is told to show the screen that programs have for themselves, and the other one again.
+/// The escape sequences that switch a terminal to the alternate screen and back.
 const OWN_SCREEN: &str = "\u{1b}[?1049h";
 const SHELL_SCREEN: &str = "\u{1b}[?1049l";
 
@@ -42,7 +42,7 @@ async fn top_shows_what_all_nodes_do_and_leaves_the_terminal_as_it_was() -> Resu
         }
         ensure!(line("client_credentials")?.get(1).is_some_and(|rate| *rate != "0"), "{text}");
 
-        // In a terminal of its own.
+        // Run it interactively, in its own terminal.
         let command = format!("stty rows 30 cols 130; {woadctl} --socket {socket} top --every 1s");
         let mut terminal = Command::new("script")
             .args(["--quiet", "--return", "--command", &command, "/dev/null"])

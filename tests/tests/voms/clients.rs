@@ -1,4 +1,4 @@
-//! Debian's unmodified clients.
+//! Tests with Debian's unmodified VOMS clients.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,10 +12,10 @@ use woad_tests::{TestVo, eventually, not_exercised, sized};
 
 use crate::world::World;
 
-/// What the clients do when they may speak TLS 1.2 alone.
+/// An OpenSSL configuration that limits the clients to TLS 1.2.
 const TLS_12: &str =
     "openssl_conf = all\n[all]\nssl_conf = ssl\n[ssl]\nsystem_default = tls\n[tls]\nMaxProtocol = TLSv1.2\n";
-/// The folder of authorities is looked at every five seconds.
+/// The CA directory is checked every five seconds.
 const REFRESHED: Duration = Duration::from_secs(20);
 
 fn installed() -> bool {
@@ -27,10 +27,10 @@ fn printed(output: &std::process::Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 
-/// What the acceptance script runs.
+/// The set of checks that the acceptance script runs.
 #[derive(Clone, Copy)]
 enum Checks {
-    /// All of C++'s clients, and of Java's what no other client shows.
+    /// All checks with the C++ clients, and with the Java clients only those that no other client covers.
     Few,
     All,
 }
@@ -52,7 +52,7 @@ async fn accept(port: u16, checks: Checks, variables: &[(&str, &str)], how: &str
     Ok(())
 }
 
-/// What `voms-proxy-init2` says to this person.
+/// Runs `voms-proxy-init2` with this user's certificate and returns its output.
 async fn proxy(port: u16, who: &str) -> Result<String> {
     let (folder, vectors) = (TempDir::with_prefix("woad-proxy-")?, TestVo::vectors());
     let (pki, key) = (vectors.join("pki"), folder.path().join("key"));
@@ -76,7 +76,7 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
     let mut world = World::new().await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let followers: Vec<u16> = (0..3).filter(|place| *place != leader).map(|place| world.ports[place]).collect();
-    // Each client in Java is a process that ends before an optimising compiler pays.
+    // Each Java client process exits before the optimising compiler pays off.
     let short_lived = [("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")];
     accept(followers[0], sized(Checks::Few, Checks::All), &short_lived, "at a follower").await?;
     if sized(false, true) {
@@ -98,7 +98,7 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
         world.cluster.nodes[leader].ready().await?;
     }
 
-    // The script has seen that Bob is unknown. Now his authority revokes him, while the nodes go on.
+    // The script has checked that Bob is unknown. Now his CA revokes his certificate while the nodes keep running.
     fs::copy(TestVo::vectors().join("pki/crl-revokes-user2.pem"), world.vo.authorities().join("4cfec168.r0"))?;
     eventually("Bob reads that his certificate is revoked", REFRESHED, async || {
         proxy(followers[1], "user2").await.ok().filter(|said| said.contains("revoked")).map(drop)

@@ -1,5 +1,5 @@
-//! VOMS at three nodes, asked by the clients that people at grid sites have; and each way in at a node, for somebody whom another one
-//! has suspended.
+//! Tests VOMS on three nodes with the clients used at grid sites. Also tests every access method on one node, for a
+//! user who was suspended on another.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 

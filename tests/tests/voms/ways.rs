@@ -1,4 +1,5 @@
-//! Each way in, and each use of what people have got, at node 3, for a user who was just suspended or left their identity source.
+//! Tests every access method, both for signing in and for using existing credentials, on node 3, for a user who was
+//! just suspended or has left their identity source.
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr};
@@ -12,14 +13,14 @@ use woad_tests::{Authority, Hook, Tokens, eventually, free_address};
 
 use crate::world::World;
 
-/// Every way, as the domain names them: one of its tests writes the list.
+/// Every access method, as the domain crate names them. One of that crate's tests writes this list.
 const WAYS: &str = include_str!("../../../api/domain/identity/golden/ways.txt");
 const SCOPE: &str = "openid profile offline_access";
 const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
-/// The authorities are read a moment after the start.
+/// The trusted CAs are loaded shortly after startup.
 const READS: std::time::Duration = std::time::Duration::from_secs(20);
 
-/// What somebody has before they are suspended, as far as a way needs it.
+/// The credential that a user holds before the suspension, if the access method needs one.
 enum Held {
     Nothing,
     Browser(Browser),
@@ -32,23 +33,23 @@ enum Held {
 
 struct Ways {
     world: World,
-    /// At which people sign in.
+    /// The application that users sign in to.
     portal: Application,
-    /// A program that takes passwords and certificates, and exchanges tokens.
+    /// A client that may use the password grant, certificates and token exchange.
     tool: Client,
-    /// Reads the VO's members.
+    /// A client that reads the VO's members.
     site: Client,
-    /// Alice's certificate with its key.
+    /// Alice's certificate and its key.
     identity: String,
 }
 
-/// Whether this was a proper answer to somebody who gets through, or to somebody who doesn't.
+/// Returns whether the response grants access. Fails if it is neither a proper success nor a proper denial.
 fn answered(answer: &Answer) -> Result<bool> {
     ensure!([200, 204, 400, 401, 403, 409, 410].contains(&answer.status), "{} {}", answer.status, answer.body);
     Ok(answer.status < 300)
 }
 
-/// Sends the first form of a page, with the answer of a passkey.
+/// Submits the first form of a page with the passkey's response.
 async fn answer_with(browser: &mut Browser, page: &Page, passkey: &mut Passkey) -> Result<Page> {
     let answer = passkey.answer(&page.answer()?.body);
     browser.submit(&answer.iter().fold(page.form("csrf")?, |form, (name, value)| form.with(name, value))).await
@@ -58,7 +59,7 @@ impl Ways {
     async fn new() -> Result<Self> {
         let world = World::new().await?;
         let (admin, realm) = (&world.cluster.nodes[0].admin, &world.realm);
-        // Browsers are asked for certificates at ports that are names of the realm, too.
+        // The ports that request client certificates must be hosts of the realm too.
         let path = format!("/v1/realms/{}", realm.id);
         let mut hosts = admin.show(&path).await?["hosts"].as_array().context("no hosts")?.clone();
         hosts.extend(world.certificates.iter().map(|at| json!(format!("{}:{}", realm.host(), at.port()))));
@@ -81,12 +82,12 @@ impl Ways {
         Ok(Self { world, portal, tool, site, identity: certificate? + &key? })
     }
 
-    /// The https listener of node 3.
+    /// Returns the HTTPS endpoint of node 3.
     fn there(&self) -> &Endpoint {
         &self.world.cluster.nodes[2].https
     }
 
-    /// Node 3 where it asks for certificates, as somebody who has Alice's.
+    /// Returns the endpoint of node 3 that requests client certificates, presenting Alice's.
     fn with_certificate(&self) -> Result<Endpoint> {
         let (here, authority) = (IpAddr::V4(Ipv4Addr::LOCALHOST), self.world.cluster.authority.pem());
         Endpoint::called_from(here, self.world.certificates[2], authority, Some(&self.identity))
@@ -104,7 +105,7 @@ impl Ways {
         self.portal.sign_in(&mut self.browser(), self.there(), person, SCOPE).await
     }
 
-    /// Node 3 under the issuer's name, at which alone passkeys work.
+    /// Returns a browser that reaches node 3 under the issuer's host name, the only one at which passkeys work.
     fn browser_at_issuer(&self) -> Result<Browser> {
         let (cluster, issuer) = (&self.world.cluster, &self.world.realm.issuer);
         Ok(Browser::at(
@@ -113,7 +114,7 @@ impl Ways {
         ))
     }
 
-    /// Gives somebody a passkey in place of any that they have.
+    /// Replaces a user's second factors with a new passkey.
     async fn passkey(&self, person: &Person) -> Result<Passkey> {
         let admin = &self.world.cluster.nodes[1].admin;
         admin.send("DELETE", &self.user(person, "/factors"), "application/json", Bytes::new()).await?;
@@ -125,7 +126,7 @@ impl Ways {
         Ok(passkey)
     }
 
-    /// Gives somebody what they need for a way.
+    /// Gives a user the credential that an access method needs.
     async fn prepare(&self, way: &str, person: &Person) -> Result<Held> {
         let admin = &self.world.cluster.nodes[1].admin;
         Ok(match way {
@@ -167,7 +168,7 @@ impl Ways {
         })
     }
 
-    /// Whether somebody gets through at node 3.
+    /// Returns whether a user gets access on node 3 by this method.
     async fn gets_through(&self, way: &str, person: &Person, held: Held) -> Result<bool> {
         let at = self.there();
         match (way, held) {
@@ -242,7 +243,7 @@ impl Ways {
         }
     }
 
-    /// Whether the VO's listener gives Alice an attribute certificate.
+    /// Returns whether the VOMS listener issues Alice an attribute certificate.
     async fn proxy(&self) -> Result<bool> {
         let authority = fs::read(TestVo::vectors().join("pki/ca.cert.pem"))?;
         let client = reqwest::Client::builder()
@@ -269,9 +270,9 @@ async fn whom_one_node_suspends_gets_nowhere_at_another() -> Result<()> {
     let alice = ways.world.alice.clone();
     let reads = async || ways.gets_through("certificate", &alice, Held::Nothing).await.ok().filter(|in_| *in_);
     eventually("the authorities are read", READS, reads).await?;
-    // That one needs another server: see tests/tests/identity_managers.
+    // That method needs another server: see tests/tests/identity_sources.
     for (number, way) in WAYS.lines().filter(|way| *way != "provider").enumerate() {
-        // She alone has a certificate.
+        // Only Alice has a certificate.
         let person = if way.starts_with("certificate") || way.starts_with("vo") {
             alice.clone()
         } else {
@@ -315,9 +316,9 @@ async fn a_user_whom_the_identity_source_no_longer_lists_gets_nowhere() -> Resul
         .expect(204)?;
     let job = ways.tokens(&alice).await?;
 
-    // These need a provider or a local password: see tests/tests/identity_managers.
+    // These need a provider or a local password: see tests/tests/identity_sources.
     let elsewhere = ["provider", "pending-sign-in", "one-time-link", "password-change"];
-    // The passkey comes last, because the other ways would then ask for it.
+    // The passkey comes last, because the other methods would then ask for it.
     for way in WAYS.lines().filter(|way| !elsewhere.contains(way) && *way != "passkey").chain(["passkey"]) {
         endpoint.respond_with(200, &record);
         if way == "vo-members" {
@@ -327,14 +328,14 @@ async fn a_user_whom_the_identity_source_no_longer_lists_gets_nowhere() -> Resul
         ensure!(ways.gets_through(way, &alice, held).await.context(way)?, "nobody gets through by {way}");
         let held = ways.prepare(way, &alice).await.with_context(|| format!("preparing {way} again"))?;
         endpoint.respond_with(404, &json!({}));
-        // These issue nothing and query no source. They stop after a lookup at any node.
+        // These issue nothing and query no source. They stop working after a lookup on any node.
         if ["access-token", "vo-members"].contains(&way) {
             ways.portal.refresh(&first_node.https, &job.refresh).await?.expect(400)?;
         }
         ensure!(!ways.gets_through(way, &alice, held).await.context(way)?, "a user who left gets through by {way}");
     }
 
-    // A source that is switched off counts as down.
+    // A disabled source is treated as down.
     endpoint.respond_with(200, &record);
     let held = ways.prepare("passkey", &alice).await?;
     let path = format!("/v1/realms/{}/identity-managers/hr", ways.world.realm.id);

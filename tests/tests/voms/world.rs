@@ -1,4 +1,4 @@
-//! Three nodes that serve a VO.
+//! Test fixture: three nodes that serve a VO.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -9,17 +9,17 @@ use tempfile::TempDir;
 use tokio::net::TcpStream;
 use woad_tests::{Cluster, Person, Realm, Site, TestVo, eventually, free_address};
 
-/// Nodes look for new VOs twice a second.
+/// Nodes check for new VOs twice a second.
 const OPENS: Duration = Duration::from_secs(10);
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
-    /// Where each node serves the VO.
+    /// The port on which each node serves the VO.
     pub(crate) ports: Vec<u16>,
-    /// Where each node asks browsers for certificates.
+    /// The address at which each node requests client certificates from browsers.
     pub(crate) certificates: Vec<SocketAddr>,
     pub(crate) realm: Realm,
-    /// A member of the VO, who has a certificate.
+    /// A member of the VO who has a certificate.
     pub(crate) alice: Person,
     pub(crate) vo: TestVo,
     _folder: TempDir,

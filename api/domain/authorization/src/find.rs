@@ -1,4 +1,4 @@
-//! People, groups and clients that a request names, and the rights that every function asks for.
+//! Resolves the users, groups and clients that a request refers to, and checks the caller's permissions.
 
 use raft_store_core::{Abort, Level, Read, Stored};
 use woad_identity::access::{self, Allowed, Right};
@@ -10,7 +10,7 @@ use woad_identity::{Caller, ClientId, GroupId, RealmId, UserId, domain};
 
 use crate::refused::{Done, Refused};
 
-/// Characters of what was asked for that an error repeats.
+/// Maximum number of characters of request input that an error repeats.
 const QUOTED: usize = 100;
 
 /// Shortens caller-supplied text to one line, for use in an error message.
@@ -19,18 +19,18 @@ pub fn quoted(text: &str) -> String {
     one_line(text, QUOTED)
 }
 
-/// Requires a right, and a cluster that has these tables.
+/// Checks that the caller has a permission, and that the cluster level supports this crate's tables.
 pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Done<Allowed<'a>> {
     let allowed = access::may(read, realm, caller, right)?;
     if read.level() < Level::PEOPLE { Refused::TooEarly.stop() } else { Ok(allowed) }
 }
 
-/// Whether the caller has a right that is not one over a person.
+/// Returns whether the caller has a permission. Not for permissions over a specific user.
 pub fn has(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<bool, Abort> {
     Ok(access::which(read, realm, caller, &[right])? == [true])
 }
 
-/// By id or user name.
+/// Finds a user by ID or user name.
 pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Users>> {
     let found = match UserId::parse(trimmed(text)) {
         Ok(id) => domain::user::get(read, realm, id)?,
@@ -39,7 +39,7 @@ pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored
     Ok(found.ok_or_else(|| Refused::NoUser(quoted(text)))?)
 }
 
-/// By id or full name.
+/// Finds a group by ID or full name.
 pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> Done<GroupId> {
     let found = match GroupId::parse(trimmed(text)) {
         Ok(id) => domain::group::get(read, realm, id)?,
@@ -54,17 +54,17 @@ pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Clie
     Ok(found.flatten().ok_or_else(|| Refused::NoClient(quoted(text)))?)
 }
 
-/// The person or the group that a request names, by id or by name. For whoever may see the realm.
+/// Resolves the user or group that a request specifies by ID or name. Requires permission to read the realm.
 pub fn holder(read: &impl Read, realm: &RealmId, named: (Option<&str>, Option<&str>), caller: &Caller) -> Done<Holder> {
     access::may(read, realm, caller, Right::ReadRealm)?;
     match named {
         (Some(text), None) => Ok(Holder::Person(user(read, realm, text)?.key.1)),
         (None, Some(text)) => Ok(Holder::Group(group(read, realm, text)?)),
-        _ => Refused::field("user", "name a user or a group, and not both").stop(),
+        _ => Refused::field("user", "specify either a user or a group").stop(),
     }
 }
 
-/// A person's user name or a group's full name; `None`: they are gone.
+/// Returns a user's user name or a group's full name, or `None` if the holder no longer exists.
 pub(crate) fn name_of(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<Option<String>, Abort> {
     match holder {
         Holder::Person(id) => Ok(domain::user::get(read, realm, id)?.map(|person| person.row.user_name)),
@@ -72,7 +72,7 @@ pub(crate) fn name_of(read: &impl Read, realm: &RealmId, holder: Holder) -> Resu
     }
 }
 
-/// `user` or `group`.
+/// Returns `user` or `group`.
 pub(crate) const fn kind_of(holder: Holder) -> &'static str {
     match holder {
         Holder::Person(_) => "user",
@@ -80,7 +80,7 @@ pub(crate) const fn kind_of(holder: Holder) -> &'static str {
     }
 }
 
-/// An id as records keep it.
+/// Converts the bytes of an ID in a stored record to an array.
 #[must_use]
 pub fn id(bytes: &[u8]) -> Option<[u8; 16]> {
     bytes.try_into().ok()

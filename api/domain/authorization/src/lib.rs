@@ -1,10 +1,12 @@
-//! Who may do what in applications: roles, policy decisions, events for other systems, reports and reviews, organisations.
+//! Authorization for applications: roles, policy decisions, events for other systems, reports, access reviews and
+//! organisations.
 //!
-//! More of the domain, on top of `woad-identity`, which has the records: synchronous functions over a transaction or a view. Each is
-//! told who calls, and checks their right. It fails with an [`Abort`](raft_store_core::Abort) when they may not or storage fails, and
-//! else with a [`Refused`], before it has written anything.
+//! This crate extends the domain on top of `woad-identity`, which owns the records. It consists of synchronous
+//! functions over a transaction or a view. Each takes the caller and checks their permission. A function fails with an
+//! [`Abort`](raft_store_core::Abort) if the caller lacks the permission or storage fails, and otherwise with
+//! [`Refused`], before it has written anything.
 
-#![expect(clippy::missing_errors_doc, reason = "said once, above")]
+#![expect(clippy::missing_errors_doc, reason = "errors are documented once, in the crate documentation")]
 
 // `testing.rs` is shared with `woad-events`, and names this crate in both.
 #[cfg(test)]

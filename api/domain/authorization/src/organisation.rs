@@ -1,4 +1,5 @@
-//! Organisations: a group that also has mail domains, a look and an identity manager. Its members, managers and roles are the group's.
+//! Organisations: groups that also have email domains, branding and an identity source. An organisation's members,
+//! managers and roles are those of its group.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -19,21 +20,22 @@ const MAX_ORGANISATIONS: usize = 1_000;
 const MAX_DOMAINS: usize = 50;
 const MAX_NAME: usize = 100;
 
-/// What a group has as an organisation.
+/// The settings of an organisation.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct OrganisationFields {
-    /// What the sign-in page calls it.
+    /// The name shown on the sign-in page.
     pub name: String,
-    /// Its mail domains: who types an address of one gets its sign-in page.
+    /// The organisation's email domains. A user who enters an email address in one of them gets the organisation's
+    /// sign-in page.
     pub domains: Vec<String>,
-    /// The identity manager of its people. Accounts that it makes join the group.
+    /// The identity source of the organisation's users. Accounts that the source creates join the group.
     pub identity_manager: Option<String>,
-    /// A PNG picture in Base64; empty: none. Without it the stored one stays.
+    /// A PNG image in Base64, or an empty string for no logo. If omitted, the stored logo is kept.
     pub logo: Option<String>,
 }
 
-/// Makes a group an organisation, or replaces what it has as one.
+/// Turns a group into an organisation, or replaces the organisation's settings.
 pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &OrganisationFields, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let group = find::group(tx, realm, group)?;
@@ -42,12 +44,12 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &OrganisationF
         return Refused::Limit(MAX_ORGANISATIONS, "organisations").stop();
     }
     if fields.domains.len() > MAX_DOMAINS {
-        return Refused::Limit(MAX_DOMAINS, "domains of an organisation").stop();
+        return Refused::Limit(MAX_DOMAINS, "domains in an organisation").stop();
     }
     let mut row = Organisation { name: text::trimmed(&fields.name).to_owned(), ..Organisation::default() };
     text::check(&row.name, 1, MAX_NAME).map_err(|fault| Refused::field("name", fault))?;
     for given in &fields.domains {
-        let wrong = || Refused::field("domains", format!("{:?} is no domain such as example.org", find::quoted(given)));
+        let wrong = || Refused::field("domains", format!("{:?} is not a domain name such as example.org", find::quoted(given)));
         let domain = organisation::domain(given).ok_or_else(wrong)?;
         if organisation::by_domain(tx, realm, &domain)?.is_some_and(|other| other.key.1 != group) {
             return Refused::Taken(domain).stop();
@@ -61,7 +63,7 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &OrganisationF
         row.manager = found.flatten().ok_or_else(|| Refused::NoManager(find::quoted(named)))?.key.1.to_string();
     }
     row.logo = match &fields.logo {
-        Some(text) => BASE64_STANDARD.decode(text).map_err(|_| Refused::field("logo", "it is not in Base64"))?,
+        Some(text) => BASE64_STANDARD.decode(text).map_err(|_| Refused::field("logo", "must be in Base64"))?,
         None => old.as_ref().map(|old| old.logo.clone()).unwrap_or_default(),
     };
     if !row.logo.is_empty() {
@@ -71,14 +73,14 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, group: &str, fields: &OrganisationF
         return Ok(());
     }
     let (changes, manager) = (json!({ "domains": row.domains, "identity_manager": row.manager }), row.manager.clone());
-    // The domains were found free above.
+    // The domains were checked above, so only the identity source can conflict.
     tx.put::<Organisations>((realm.clone(), group), row)?
-        .map_err(|_| Refused::Taken(format!("the identity manager {manager}")))?;
+        .map_err(|_| Refused::Taken(format!("the identity source {manager}")))?;
     Ok(domain::record(tx, &allowed, "organisation.set", &group.to_string(), changes)?)
 }
 
-/// Ends an organisation, and switches its identity manager off unless that is to be kept. The group and every account stay; the report
-/// `stranded` says beforehand who could not sign in any more.
+/// Deletes an organisation, and disables its identity source unless `keep_manager` is set. The group and all accounts
+/// are kept. The `stranded` report shows in advance which users could no longer sign in.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, group: &str, keep_manager: bool, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let old = organisation::get(tx, realm, find::group(tx, realm, group)?)?.ok_or(Refused::NoOrganisation)?;
@@ -96,21 +98,21 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, group: &str, keep_manager: bool,
 /// An organisation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct OrganisationView {
-    /// Its group's id.
+    /// The ID of the organisation's group.
     pub id: String,
-    /// Its group's full name.
+    /// The full name of the organisation's group.
     pub group: String,
-    /// What the sign-in page calls it.
+    /// The name shown on the sign-in page.
     pub name: String,
-    /// Its mail domains.
+    /// The organisation's email domains.
     pub domains: Vec<String>,
-    /// The identity manager of its people.
+    /// The identity source of the organisation's users.
     pub identity_manager: Option<String>,
-    /// Whether it has a logo.
+    /// Whether the organisation has a logo.
     pub has_logo: bool,
 }
 
-/// A realm's organisations, by name.
+/// Lists a realm's organisations, ordered by name.
 pub fn list(read: &impl Read, realm: &RealmId, caller: &Caller) -> Done<Vec<OrganisationView>> {
     find::may(read, realm, caller, Right::ReadRealm)?;
     let mut all = Vec::new();

@@ -1,4 +1,4 @@
-//! Why something is not done.
+//! The error and result types of this crate.
 
 use woad_identity::app_role::InvalidRoleName;
 use woad_identity::policy_set::KEPT_VERSIONS;
@@ -6,105 +6,108 @@ use woad_identity::references::Referrers;
 use woad_identity::step::NoStep;
 use woad_identity::{Class, Refusal};
 
-/// A result, or why there is none.
+/// The result of an operation of this crate.
 pub type Done<T> = Result<T, NoStep>;
 
-/// See the module's documentation.
+/// The reason why an operation on roles, policies, subscriptions, reports, access reviews or organisations is rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// Text that names no role.
+    /// The text is not a valid role name.
     #[error(transparent)]
     RoleName(#[from] InvalidRoleName),
-    /// There is no such person.
+    /// The user does not exist.
     #[error("there is no user {0:?}")]
     NoUser(String),
-    /// There is no such group.
+    /// The group does not exist.
     #[error("there is no group {0:?}")]
     NoGroup(String),
-    /// There is no such client.
+    /// The client does not exist.
     #[error("there is no client {0:?}")]
     NoClient(String),
-    /// There is no such identity manager.
-    #[error("there is no identity manager {0:?}")]
+    /// The identity source does not exist.
+    #[error("there is no identity source {0:?}")]
     NoManager(String),
-    /// There is no such role.
+    /// The role does not exist.
     #[error("there is no role {0:?}; woadctl app-role list shows all")]
     NoRole(String),
-    /// There is no such receiver.
-    #[error("there is no receiver {0:?}")]
+    /// The event subscription does not exist.
+    #[error("there is no subscription {0:?}")]
     NoReceiver(String),
-    /// There is no such campaign, or no such item in it.
-    #[error("there is no such campaign, or this access is not in it")]
+    /// The access review does not exist, or does not contain the item.
+    #[error("there is no such access review, or it does not include this access")]
     NoReview,
-    /// The group is no organisation.
-    #[error("the group is no organisation")]
+    /// The group is not an organisation.
+    #[error("the group is not an organisation")]
     NoOrganisation,
-    /// The version is not kept.
+    /// The policy version is not stored.
     #[error("there is no version {0} of these policies; the last {KEPT_VERSIONS} are kept")]
     NoVersion(u64),
-    /// There is no such report.
+    /// The report does not exist.
     #[error("there is no report {0:?}")]
     NoReport(String),
-    /// The role was not given to them.
-    #[error("the role was not given to them; they may have it by a group or another role")]
+    /// The role is not assigned directly to the holder.
+    #[error("the role is not assigned directly; it may be held through a group or another role")]
     NotAssigned,
-    /// Nothing waits for approval.
-    #[error("no such proposal waits; it may have lapsed")]
+    /// No such proposal awaits approval.
+    #[error("there is no such pending proposal; it may have expired")]
     NoProposal,
     /// Policies refer to the role.
     #[error("the role is used by {0}: remove it there first")]
     RoleInUse(Referrers),
-    /// A field, and what is wrong with it.
+    /// A field is invalid. Holds the field's name and the reason.
     #[error("{0}: {1}")]
     Field(&'static str, String),
-    /// A limit, and of what.
+    /// A limit is exceeded. Holds the limit and a description of what it limits.
     #[error("there can be at most {0} {1}")]
     Limit(usize, &'static str),
     /// A role would include itself.
-    #[error("{0} includes this role, or is it")]
+    #[error("{0} is this role or includes it, which would create a cycle")]
     Cycle(String),
-    /// A role that needs approval would be had by joining a group.
-    #[error("a role that needs approval is given to people one by one, never to a group")]
+    /// A role that needs approval could be obtained by joining a group.
+    #[error("a role that needs approval can be granted only to individual users, never to a group")]
     ApprovalByGroup,
-    /// A role that needs approval would be had by one that needs none.
+    /// A role that needs approval could be obtained through a role that needs none.
     #[error("{0} needs approval, so {1}, which includes it, has to need approval too")]
     ApprovalByRole(String, String),
-    /// One administrator would undo what takes two.
-    #[error("only an operator may delete a role that needs approval, lift that need, or add it to a role that exists")]
+    /// A single administrator would undo what requires two.
+    #[error("only an operator may delete a role that needs approval, remove that requirement, or include the role in \
+        an existing role")]
     ApprovalByOperator,
-    /// Proposal and approval are not by two people.
-    #[error("one administrator proposes this role and another approves, each in person, and nobody approves their own")]
+    /// The proposal and the approval do not come from two different users.
+    #[error("this role must be proposed by one administrator and approved by another, each signed in as a user; \
+        administrators cannot approve their own role")]
     TwoPeople,
-    /// A file of a policy set, and what is wrong with it.
+    /// A file of a policy set is invalid. Holds the file's name and the reason.
     #[error("{0}: {1}")]
     Policies(String, String),
-    /// Somebody else has saved policies meanwhile.
-    #[error("the policies are at version {0} by now: read them again")]
+    /// The policies were saved concurrently. Holds the current version.
+    #[error("the policies are now at version {0}: read them again")]
     Changed(u64),
-    /// The campaign takes no answers.
+    /// The access review does not accept answers.
     #[error(
-        "the campaign takes no answers: its list is not complete yet, it is closed, or its end has passed. If it is held, extend it to accept answers again"
+        "the access review does not accept answers: its list is not complete yet, it is closed, or its end has \
+         passed. If it is held, extend it to accept answers again"
     )]
     ReviewNotOpen,
-    /// The campaign can no longer be changed.
-    #[error("the campaign is closed; begin a new one")]
+    /// The access review can no longer be changed.
+    #[error("the access review is closed; create a new one")]
     ReviewClosed,
-    /// The campaign does not wait for approval.
-    #[error("the campaign is not held, so there is nothing to approve")]
+    /// The access review is not awaiting approval.
+    #[error("the access review is not held, so there is nothing to approve")]
     ReviewNotHeld,
     /// The grant would extend the caller's own roles.
     #[error(
         "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
     )]
     OwnRole,
-    /// Somebody answers for themselves.
-    #[error("nobody confirms their own access")]
+    /// The caller would confirm their own access.
+    #[error("you cannot confirm your own access")]
     OwnAccess,
-    /// Another organisation has this domain or identity manager.
+    /// Another organisation has this domain or identity source.
     #[error("another organisation has {0}")]
     Taken(String),
-    /// Nodes of the release before would not know of it.
-    #[error("this is there once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    /// The cluster's upgrade is not finalised, and nodes of the previous release do not support the feature.
+    #[error("this is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     TooEarly,
 }
 
@@ -114,7 +117,7 @@ impl Refused {
         Self::Field(name, why.to_string())
     }
 
-    /// Ends a function with it.
+    /// Returns this error as a failed result.
     pub fn stop<T>(self) -> Done<T> {
         Err(self.into())
     }

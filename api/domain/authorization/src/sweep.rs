@@ -1,6 +1,7 @@
-//! Removing records that count no more: assignments of deleted roles, files of no kept version, people of deleted receivers.
+//! Removes obsolete records: assignments of deleted roles, policy files that no stored version uses, and provisioned
+//! users of deleted subscriptions.
 //!
-//! There may be 10⁵ of them, too many for the transaction that ends them.
+//! There can be 10⁵ of them, too many for the transaction that makes them obsolete.
 
 use raft_store_core::{Abort, Evaluated, Key as _, Level, Read as _, Stored, Table, Tx, TxDecision};
 use woad_identity::RealmId;
@@ -10,14 +11,14 @@ use woad_identity::receiver::{ReceiversOfRealm, SentPeople};
 
 use woad_identity::receiver::ledger;
 
-/// How far a sweep of a realm has come.
+/// The position of a sweep through a realm's records.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sweep {
     table: u8,
     after: Option<Vec<u8>>,
 }
 
-/// Looks at the next `limit` records, and removes those that do not count. Answers with the last key, unless that was all.
+/// Examines the next `limit` records and removes the obsolete ones. Returns the last key, unless the table is finished.
 fn page<T: Table>(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -49,7 +50,7 @@ fn is_named(
 }
 
 impl Sweep {
-    /// Takes the next step; `None`: that was all.
+    /// Runs the next step. Returns `None` when the sweep is finished.
     pub fn step(&self, tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<Option<Self>>, Abort> {
         let after = self.after.as_deref();
         let last = match self.table {

@@ -1,4 +1,4 @@
-//! A realm in memory with two administrators, a help desk, two other people and two applications.
+//! An in-memory realm with two administrators, a help desk user, two ordinary users and two clients.
 
 use std::ops::Deref;
 
@@ -21,12 +21,12 @@ use woad_authorization::role::{self, RoleFields, RoleName};
 /// Administrators.
 pub(crate) const ADA: UserId = UserId([0xa1; 16]);
 pub(crate) const OLAF: UserId = UserId([0xa2; 16]);
-/// Administers people.
+/// The user administrator (help desk).
 pub(crate) const HELEN: UserId = UserId([0xa3; 16]);
 pub(crate) const MIRA: UserId = UserId([0xb1; 16]);
 pub(crate) const BEN: UserId = UserId([0xb2; 16]);
 pub(crate) const FOR_EVER: Span = Span { starts_ms: 0, ends_ms: 0 };
-/// What [`World::run`] says when the caller may not.
+/// The error that [`World::run`] returns when the caller lacks the permission.
 pub(crate) const DENIED: &str = "denied";
 pub(crate) const HOUR_MS: u64 = 3_600_000;
 
@@ -52,12 +52,12 @@ pub(crate) const fn gid(number: u8) -> GroupId {
     GroupId([number; 16])
 }
 
-/// So many hours after the realm was made.
+/// Returns the timestamp `hours` hours after the realm was created.
 pub(crate) const fn hour(hours: u64) -> u64 {
     NOW_MS + hours * HOUR_MS
 }
 
-/// A refusal as its code and its words.
+/// Converts a domain error to a string with its code and message.
 fn said<T>(done: Done<T>) -> Result<T, String> {
     match done {
         Ok(value) => Ok(value),
@@ -67,14 +67,14 @@ fn said<T>(done: Done<T>) -> Result<T, String> {
     }
 }
 
-/// Requires a refusal that has these words.
+/// Asserts that the operation failed with an error that contains `words`.
 #[track_caller]
 pub(crate) fn refused<T: std::fmt::Debug>(done: Result<T, String>, words: &str) {
     let why = done.unwrap_err();
     assert!(why.contains(words), "{why}");
 }
 
-/// The cells of these columns, each row as one text, sorted.
+/// Returns the cells of the given columns, with each row joined into one string, sorted.
 pub(crate) fn cells(table: &Table, columns: &[&str]) -> Vec<String> {
     let cell = |row: &[Value], name: &str| match &row[table.columns.iter().position(|one| *one == name).unwrap()] {
         Value::String(text) => text.clone(),
@@ -102,12 +102,12 @@ impl World {
         world
     }
 
-    /// The state as it is now, which does not change while this world goes on.
+    /// Returns a copy of the current state that later changes to this fixture do not affect.
     pub(crate) fn restore_point(&self) -> Self {
         Self(TestRealm { memory: self.memory.fork(Revision(self.revision().0 + 1)) })
     }
 
-    /// Restores this state, with `last` as the last one known.
+    /// Restores this state, with `last` as the last known state.
     pub(crate) fn restore(&self, last: &Self) -> Self {
         let new = Self(TestRealm { memory: self.memory.fork(Revision(1 << 44)) });
         let run = |past: &View<'_>, last: &View<'_>| {
@@ -141,7 +141,7 @@ impl World {
         self.client("vo", &NewClient { id: ClientId::parse(id).unwrap(), fields, dynamically_registered: false });
     }
 
-    /// So many more people, called `p0`, `p1` and so on.
+    /// Creates `count` more users, named `p0`, `p1` and so on.
     pub(crate) fn crowd(&self, count: u8) -> Vec<UserId> {
         let make = |number| {
             let id = UserId([[7; 8], [number; 8]].concat().try_into().unwrap());
@@ -151,13 +151,13 @@ impl World {
         (0..count).map(make).collect()
     }
 
-    /// Somebody who has signed in.
+    /// Signs the user in and returns them as a caller.
     pub(crate) fn caller(&self, user_name: &str) -> Caller {
         let hash = self.session_of(user_name).hash();
         Caller::session(&self.memory.look(|view| session::live(view, &vo(), &hash)).unwrap().unwrap(), None, "r1")
     }
 
-    /// Commits, unless it is refused.
+    /// Runs `change` in a transaction and commits it unless it fails.
     pub(crate) fn run<T>(&self, mut change: impl FnMut(&mut Tx<'_>) -> Done<T>) -> Result<T, String> {
         said(
             self.memory
@@ -213,7 +213,7 @@ impl World {
         self.run(|tx| role::grant(tx, &vo(), (&named(role), holder), FOR_EVER, &root())).unwrap();
     }
 
-    /// Runs a report until it has `most` rows.
+    /// Runs a report until it is complete or has `most` rows.
     pub(crate) fn fill(&self, mut report: Report, most: usize) -> Table {
         while self.look(|view| report.step(view, most)).unwrap() {}
         report.into_table()
@@ -227,7 +227,7 @@ impl World {
         self.fill(self.begin(name, asked, &root()).unwrap(), usize::MAX)
     }
 
-    /// The roles of applications that somebody has now.
+    /// Returns the client roles that a user currently holds.
     pub(crate) fn roles_of(&self, user_name: &str) -> Vec<String> {
         let all = cells(&self.report("access", &[("user", user_name)]), &["kind", "access"]);
         let mut roles: Vec<String> =

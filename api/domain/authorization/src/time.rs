@@ -1,4 +1,4 @@
-//! Times as reports and events write them.
+//! Time formatting for reports and events.
 
 use ::time::OffsetDateTime;
 use ::time::macros::format_description;
@@ -6,7 +6,7 @@ use serde_json::Value;
 
 pub(crate) const DAY_MS: u64 = 86_400_000;
 
-/// A moment in RFC 3339's form, to the second, in UTC; null for zero.
+/// Formats a timestamp as RFC 3339 in UTC, to the second. Returns null for zero.
 #[must_use]
 pub fn moment(ms: u64) -> Value {
     let at = i64::try_from(ms / 1000)
@@ -16,7 +16,7 @@ pub fn moment(ms: u64) -> Value {
     at.and_then(|at| at.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok()).into()
 }
 
-/// A day by its number, as `2027-01-31`.
+/// Formats a day number as a date such as `2027-01-31`.
 pub(crate) fn day(number: u32) -> Value {
     moment(u64::from(number) * DAY_MS).as_str().and_then(|at| at.split('T').next()).into()
 }

@@ -1,4 +1,5 @@
-//! Tells those who may decide that somebody waits for them: at once for the first, then once an hour at most, however many come.
+//! Notifies approvers of pending requests: immediately for the first request, then at most once an hour, however many
+//! arrive.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -22,23 +23,23 @@ use crate::letter::{Letter, Mailing, To, address, send};
 use crate::offered_groups;
 use crate::receivers::receivers;
 
-/// Between two mails to one address.
+/// The minimum interval between two digests to the same address.
 pub const PAUSE: Duration = Duration::from_secs(3600);
-/// After this long, those who still wait are named once more.
+/// After this time, requests that are still pending are reported again.
 const AGAIN: Duration = Duration::from_secs(30 * 86_400);
-/// People whom a mail names.
+/// The maximum number of users that one email lists.
 const NAMED: usize = 10;
 
-/// A mail to somebody who may decide.
+/// A digest email to an approver.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Digest {
     to: To,
     registrations: usize,
     group_requests: usize,
-    /// Since when each waits, cluster time in ms, and who it is.
+    /// For each pending request, the time since which it has been pending (cluster time in ms) and its requester.
     waiting: Vec<(u64, String)>,
-    /// Since when the newest waits that was not there in a backup from which the cluster is restored: a copy for a trial tells nobody
-    /// of the others.
+    /// The time of the newest pending request that was not in the backup from which the cluster was restored. A trial
+    /// restore therefore notifies no one of the older requests.
     newest: u64,
 }
 
@@ -46,7 +47,7 @@ fn mark(address: &str) -> String {
     format!("requests/{}", fold::email(address))
 }
 
-/// The mails that are to be written now.
+/// Returns the digests that are due now.
 ///
 /// # Errors
 /// When storage fails.
@@ -67,14 +68,15 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Digest>, Abort
             add(to, (request.row.changed_ms, request.revision), request.row.full_name(), true);
         }
     }
-    // Realms of before have members who ask, and perhaps no mail server. Who takes applications needs one anyway.
+    // Realms from earlier releases have members who request groups, but may have no mail server. A realm that accepts
+    // registrations needs one anyway.
     let asked = if is_offered(&realm.row) { requests::pending(view, &realm.key)? } else { Vec::new() };
     for request in asked {
         let person = user::get(view, &realm.key, request.row.person()?)?;
         let group = domain::group::full_name(view, &realm.key, request.row.group()?)?;
         let (Some(person), Some(group)) = (person, group) else { continue };
         let people = deciders(view, &realm.key, &request.row)?;
-        // Nobody: there is nothing to decide any more.
+        // No approvers means that there is nothing left to decide.
         for to in if people.is_empty() { Vec::new() } else { receivers(realm, &people) } {
             add(to, (request.row.created_ms, request.revision), format!("{}: {group}", called(&person.row)), false);
         }
@@ -91,7 +93,8 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Digest>, Abort
     Ok(due)
 }
 
-/// Who is asked about an application: the managers of the group to which it leads, if they may decide, else the administrators.
+/// Returns the approvers of a registration request: the managers of the requested group if they are allowed to decide,
+/// and otherwise the administrators.
 fn of_registration(
     view: &View<'_>,
     realm: &Stored<Realms>,
@@ -106,7 +109,8 @@ fn of_registration(
     user::active_administrators(view, &realm.key)
 }
 
-/// Writes a mail that is due, unless another node has meanwhile. `false`: the outbox is full, and it has to wait.
+/// Queues a due digest, unless another node has already done so. Returns `false` if the outbox is full and the digest
+/// has to wait.
 ///
 /// # Errors
 /// When storage fails.
@@ -163,7 +167,7 @@ mod tests {
         world
     }
 
-    /// Somebody has proved their address, and waits for an account.
+    /// Adds the registration request of an applicant who has confirmed their email address.
     fn applies(world: &TestRealm, number: u8) {
         world.commit(|tx| {
             let row = RegistrationRequest {
@@ -192,7 +196,7 @@ mod tests {
         due.len()
     }
 
-    /// The mails that wait, with what they say.
+    /// Returns the queued emails with their text.
     fn waiting(world: &TestRealm) -> Vec<(Message, String)> {
         let read = world.memory.look(|view| {
             let found = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;

@@ -1,7 +1,7 @@
-//! Memberships in groups that end soon: the members are told, and those who look after the group.
+//! Notifies members and group managers of group memberships that expire soon.
 //!
-//! This is for realms that send mails. Everybody is told once, whatever becomes of the node that writes the mails: how far it came
-//! stands in the [notice](EndNotice) of the group, in the transaction of the mails.
+//! This applies only to realms that send email. Each user is notified exactly once, even if the node that writes the
+//! emails fails, because progress is stored in the group's [notice](EndNotice) in the same transaction as the emails.
 
 mod extend;
 
@@ -24,35 +24,36 @@ use crate::several::nth;
 
 pub use extend::{Endings, ExtendError, endings, extend};
 
-/// How long before the end people are told at the latest.
+/// The minimum time between the notice and the expiry.
 pub const NOTICE: Duration = Duration::from_secs(14 * 86_400);
-/// Ends are looked for a week at a time, so that who looks after a group gets one mail a week at most.
+/// Expiries are processed one week at a time, so that a group's managers get at most one email per week.
 const WEEK_MS: u64 = 7 * 86_400_000;
-/// Groups that are read at once.
+/// The number of records that are read at a time.
 const PIECE: usize = 500;
-/// Members that one step looks at, and those whom it tells: each mail is some ten mutations of the 1024 that a transaction may hold.
+/// The maximum number of members that one batch scans, and the maximum that it notifies. Each email takes about ten of
+/// the 1024 mutations that a transaction may hold.
 const LOOKED_AT: usize = 5_000;
 const TOLD: usize = 50;
-/// People whom the mail to the group's managers names.
+/// The maximum number of users listed in the email to the group's managers.
 const NAMED: usize = 10;
-/// Managers who get one.
+/// The maximum number of managers who are notified.
 const MANAGERS: usize = 20;
 
-/// What is to be done next for a group.
+/// The next batch of expiry notices for a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
     group: GroupId,
-    /// The notice from which this follows: another node may have gone on meanwhile.
+    /// The stored notice that this batch is based on. Another node may have advanced it in the meantime.
     before: EndNotice,
-    /// Those who are told, and when their membership ends.
+    /// The members to notify, with the expiry times of their memberships.
     people: Vec<(UserId, u64)>,
-    /// The last member looked at; `None`: there are no more.
+    /// The last member scanned, or `None` if there are no more.
     after: Option<UserId>,
-    /// Until when memberships end of which people are told now.
+    /// The latest expiry time that the current round of notices covers.
     next_ms: u64,
 }
 
-/// At most `limit` groups of a realm whose members are to be told, after `after`.
+/// Lists at most `limit` groups of a realm whose members may need notices, starting after `after`.
 ///
 /// # Errors
 /// When storage fails.
@@ -68,7 +69,7 @@ pub fn groups(
     Ok(group::list(view, &realm.key, after, limit)?.into_iter().map(|group| group.key.1).collect())
 }
 
-/// What is to be done next for a group; `None`: nothing now.
+/// Returns the next batch of notices for a group, or `None` if nothing is due.
 ///
 /// # Errors
 /// When storage fails.
@@ -105,7 +106,8 @@ pub fn next(view: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Option<S
     Ok((!is_idle).then_some(Step { group, before, people, after, next_ms }))
 }
 
-/// Whether the membership in the group above has the same end: people are told of that one.
+/// Returns whether the membership in the parent group has the same expiry time. In that case the user is notified only
+/// about the parent.
 fn ends_with(
     view: &View<'_>,
     realm: &RealmId,
@@ -117,8 +119,8 @@ fn ends_with(
     Ok(above.is_some_and(|above| above.row.ends_ms == ends_ms))
 }
 
-/// Tells the people of a step and, at the end of the group's members, those who look after it, unless another node has meanwhile.
-/// `random` makes the mails' ids. `false`: the outbox is full, and it has to wait.
+/// Notifies the members in a batch and, after the group's last member, its managers, unless another node has already
+/// done so. `random` is used for the emails' IDs. Returns `false` if the outbox is full and the batch has to wait.
 ///
 /// # Errors
 /// When storage fails.

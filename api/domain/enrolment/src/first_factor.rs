@@ -1,4 +1,4 @@
-//! The mail that somebody opens before they add their first second factor, where one is required of them.
+//! The confirmation email that a user must open before adding their first second factor, where MFA is required of them.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -8,24 +8,24 @@ use woad_identity::{Caller, Decided, pending};
 
 use crate::letter::{self, Letter, Mailing, To, may_cause_mail, send};
 
-/// Why no link was mailed.
+/// An error from sending the confirmation link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotMailed {
-    /// No sign-in waits for one.
-    #[error("no sign-in waits for a mail")]
+    /// No pending sign-in is waiting for the link.
+    #[error("no pending sign-in is waiting for an email")]
     NoPending,
-    /// Too many mails went to this address.
-    #[error("too many mails were asked for: try again in an hour")]
+    /// Too many emails were sent to this address.
+    #[error("too many emails were requested: try again in an hour")]
     TooMany,
-    /// Nothing can be sent now, or not to this address.
-    #[error("no mail can be sent now")]
+    /// No email can be sent at the moment, or not to this address.
+    #[error("no email can be sent at the moment")]
     TryLater,
 }
 
-/// Mails the link for the pending sign-in with this token.
+/// Emails the confirmation link for the pending sign-in with this token.
 ///
 /// # Errors
-/// Inner: see [`NotMailed`]; nothing is written then.
+/// Inner: see [`NotMailed`]; nothing is written in that case.
 pub fn mail(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,7 +1,7 @@
-//! Forgotten passwords: whoever says which account is theirs gets a link by mail, by which they choose a new password.
+//! Password reset: a user who identifies their account receives a link by email with which they choose a new password.
 //!
-//! The link goes to the address that the account has, whoever asks, and whatever they typed. Strangers learn nothing: unknown names
-//! and addresses get the same answer, after as much has been written.
+//! The link is always sent to the account's stored address, regardless of who asks and what they typed. Anonymous
+//! callers learn nothing: unknown names and addresses get the same response, after the same amount has been written.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -16,28 +16,28 @@ use woad_identity::{Caller, Decided, RealmId, domain, text};
 
 use crate::letter::{Fresh, Letter, Mailing, To, address, may_cause_mail, send};
 
-/// How long the link works: it is as good as the password, and lies in somebody's mailbox.
+/// The lifetime of the link. It is short because the link is as good as the password and stays in a mailbox.
 pub const LIFE: Duration = link::MAX_LIFETIME;
-/// Accounts that get a mail where several have one address.
+/// The maximum number of accounts that get an email when several share one address.
 pub const MAX_ACCOUNTS: usize = 3;
 
-/// Nothing can be sent now, to nobody.
+/// No email can be sent at the moment, to any user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("too many mails wait to be sent: try again later")]
+#[error("too many emails are waiting to be sent: try again later")]
 pub struct TryLater;
 
-/// Whether people of this realm can have a new password by mail. It has to have a language for its mails: realms of before have
-/// none, and perhaps no mail server.
+/// Returns whether users of this realm can reset their password by email. The realm must have an email language; realms
+/// from earlier releases have none, and may have no mail server.
 #[must_use]
 pub const fn is_offered(realm: &Realm) -> bool {
     !realm.mail_language.is_empty()
 }
 
-/// Mails a link to whom this user name or e-mail address belongs. `from` is the address of whoever asks. `fresh` has randomness for
-/// each account that may get a mail, so it should have [`MAX_ACCOUNTS`] entries.
+/// Emails a reset link to the users with this user name or email address. `from` is the requester's IP address. `fresh`
+/// holds randomness for each account that may get an email, so it should have [`MAX_ACCOUNTS`] entries.
 ///
 /// # Errors
-/// Inner: [`TryLater`], whoever is asked for.
+/// Inner: [`TryLater`], regardless of which account was requested.
 pub fn ask(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -53,8 +53,8 @@ pub fn ask(
         return Ok(TxDecision::NoWrite(Err(TryLater)));
     }
     let login = text::trimmed(login);
-    // By what was typed, and not by the mailbox to which it leads: once an address has had its mails the answer comes sooner, which
-    // would tell whose address it is.
+    // Rate-limit by the typed text, not by the mailbox that it resolves to. Once an address has reached its limit the
+    // response is faster, which would reveal whose address it is.
     if !may_cause_mail(tx, &realm.key, login, from)? {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
@@ -69,7 +69,7 @@ pub fn ask(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Those who have this user name, or else this address.
+/// Finds the user with this user name, or else the users with this email address.
 fn whose(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<Stored<Users>>, Abort> {
     match domain::user::by_name(read, realm, login)? {
         Some(person) => Ok(vec![person]),
@@ -77,7 +77,7 @@ fn whose(read: &impl Read, realm: &RealmId, login: &str) -> Result<Vec<Stored<Us
     }
 }
 
-/// `false`: no link would work for them, or they have no address.
+/// Emails a reset link to one user. Returns `false` if no link would work for them or they have no email address.
 fn mail(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -99,14 +99,14 @@ fn mail(
         return Ok(false);
     }
     let (kind, how) = (LinkKind::ForgottenPassword, (fresh.token.hash(), LIFE));
-    // Only the owner of the mailbox sees the link, so whoever asks needs no right.
+    // Only the owner of the mailbox sees the link, so the requester needs no permission.
     let made = link::create(tx, &realm.key, person.key.1, kind, how, &domain::entrusted(caller))?.into_inner();
     let Ok(made) = made else { return Ok(false) };
     let url = address(&realm.row, &format!("/link/{}", fresh.token.reveal()));
     let values = json!({ "user": person.row.user_name, "link": url, "minutes": LIFE.as_secs() / 60 });
     let letter = Letter::ForgottenPassword;
     let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: Some(made.expires) };
-    // An import may have brought an address that no mail can go to. Whoever asks must not learn of it.
+    // An imported address may be undeliverable. The requester must not learn that.
     let _ = send(tx, realm, &mailing, fresh.message)?;
     Ok(true)
 }
@@ -143,7 +143,7 @@ mod tests {
         });
     }
 
-    /// The mails that wait, the newest first.
+    /// Returns the queued emails, newest first.
     fn mails(world: &TestRealm) -> Vec<Mail> {
         let read = world.memory.look(|view| {
             let waiting = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
@@ -247,7 +247,7 @@ mod tests {
         assert_eq!(counted.unwrap().len(), 10, "five by name, and five by address");
     }
 
-    /// Where nothing is written the answer comes sooner.
+    /// A request that writes nothing would get a faster response.
     #[test]
     fn a_stranger_does_not_learn_which_address_belongs_to_a_name() {
         let world = world("en");
@@ -269,7 +269,7 @@ mod tests {
         assert_eq!((world.revision(), mails(&world).len()), (revision, 0));
     }
 
-    /// Somebody who has none yet, or has lost the first link.
+    /// Covers a user who has no password yet or has lost their first link.
     #[test]
     fn people_without_a_password_get_one_in_the_same_way() {
         let world = world("de");

@@ -1,9 +1,10 @@
-//! How people join an organisation, stay in it, and leave: registration, rules of use, requests to join groups, the stages of a
-//! membership's end, and the mails about all that.
+//! How users join, remain in and leave an organisation: registration, the acceptable use policy (AUP), group membership
+//! requests, the stages of account expiry, and the related emails.
 //!
-//! Pure functions over a transaction or a view, as in [`woad_identity`], on which this crate builds: it has the records
-//! (`woad_identity::joining`) and what tokens rest on, this crate has the flows that lead there. What is sent goes by the
-//! [outbox](woad_identity::outbox), in the transaction of what causes it.
+//! This crate contains pure functions over a transaction or a view, like [`woad_identity`], on which it builds. That
+//! crate defines the records (`woad_identity::joining`) and the state that tokens depend on; this crate implements the
+//! workflows that produce them. Emails are written to the [outbox](woad_identity::outbox) in the transaction that
+//! causes them.
 
 mod day;
 pub mod digest;

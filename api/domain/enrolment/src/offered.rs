@@ -1,20 +1,20 @@
-//! The groups that people can apply to together with their account.
+//! The groups that applicants can request when they register.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::GroupId;
 use woad_identity::domain::group;
 use woad_identity::realm::Realms;
 
-/// A group that can be chosen in a form.
+/// A group that can be selected in a form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OfferedGroup {
-    /// Its id.
+    /// The group's ID.
     pub id: GroupId,
-    /// Its full name, `a/b/c`.
+    /// The group's full name, `a/b/c`.
     pub full_name: String,
 }
 
-/// The groups that the realm offers, in its order. Everybody may know them.
+/// Lists the groups that the realm offers at registration, in the configured order. The list is public.
 ///
 /// # Errors
 /// When storage fails.

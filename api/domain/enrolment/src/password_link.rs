@@ -1,4 +1,4 @@
-//! Links by which people choose their password, mailed to them by whoever looks after their accounts.
+//! Links with which users choose their password, emailed to them by an administrator of their account.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 use serde_json::json;
@@ -12,19 +12,19 @@ use woad_identity::{Caller, Class, Decided, Refusal, UserId};
 use crate::forgotten_password::is_offered;
 use crate::letter::{Fresh, Letter, Mailing, To, address, send};
 
-/// Why no link was mailed.
+/// An error from emailing a password link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MailLinkError {
-    /// There is no such user, or no link would work for them.
+    /// The user does not exist, or no link would work for them.
     #[error(transparent)]
     Link(#[from] CreateLinkError),
-    /// They have no e-mail address.
-    #[error("the user has no e-mail address")]
+    /// The user has no email address.
+    #[error("the user has no email address")]
     NoAddress,
-    /// The realm sends no mails to its people.
-    #[error("the realm has no language for its mails")]
+    /// The realm sends no email to its users.
+    #[error("the realm has no email language, so it sends no email to its users")]
     NoMails,
-    /// No mail can be written now.
+    /// No email can be queued at the moment.
     #[error(transparent)]
     Mail(#[from] OutboxError),
 }
@@ -40,11 +40,11 @@ impl Refusal for MailLinkError {
     }
 }
 
-/// Mails somebody a link by which they choose a password, and answers to which address. It works for an hour, that to a first password
-/// for a week.
+/// Emails a user a link with which they choose a password, and returns the address that it was sent to. The link is
+/// valid for an hour, or for a week if it is for the first password.
 ///
 /// # Errors
-/// Inner: see [`MailLinkError`]; nothing is written then.
+/// Inner: see [`MailLinkError`]; nothing is written in that case.
 pub fn mail(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

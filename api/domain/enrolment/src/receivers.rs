@@ -1,4 +1,4 @@
-//! Where mails to those who decide go.
+//! Determines the recipients of emails to approvers.
 
 use raft_store_core::Stored;
 use woad_identity::realm::Realms;
@@ -6,7 +6,8 @@ use woad_identity::user::Users;
 
 use crate::letter::To;
 
-/// Where mails to them go. If it is the administrators' affair alone, the realm may have an office for it.
+/// Returns the recipients for these approvers. If all of them are administrators and the realm has a shared mailbox for
+/// requests, the email goes there instead.
 #[must_use]
 pub fn receivers(realm: &Stored<Realms>, people: &[Stored<Users>]) -> Vec<To> {
     let office = &realm.row.requests_mail;

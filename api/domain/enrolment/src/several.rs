@@ -1,9 +1,9 @@
-//! Several mails of one transaction.
+//! Distinct message IDs for several emails in one transaction.
 
-/// Of the randomness for a message's id, that of the mail at this place: no two messages may have one id.
+/// Derives the ID randomness for the email at this position, because no two messages may share an ID.
 #[must_use]
 pub(crate) fn nth(mut random: [u8; 10], place: usize) -> [u8; 10] {
-    // A transaction has room for some hundred mails.
+    // A transaction has room for about a hundred emails.
     let place = u16::try_from(place).unwrap_or(u16::MAX).to_le_bytes();
     random.iter_mut().rev().zip(place).for_each(|(byte, of_place)| *byte ^= of_place);
     random

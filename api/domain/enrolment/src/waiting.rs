@@ -1,4 +1,4 @@
-//! How much waits for somebody's decision.
+//! Counts the requests that await a decision.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_identity::access::Caller;
@@ -7,26 +7,26 @@ use woad_identity::registration::RequestStatus;
 
 use crate::{group_request, invitation, registration};
 
-/// What waits for the decisions of one caller.
+/// The numbers of requests that await one caller's decision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Waiting {
-    /// People who ask for an account, and have confirmed their address.
+    /// Registration requests with a confirmed email address.
     pub registrations: usize,
-    /// Requests to join groups.
+    /// Group membership requests.
     pub group_requests: usize,
-    /// Members who want to use an invitation that went to another address.
+    /// Members who want to use an invitation that was sent to another address.
     pub claims: usize,
-    /// Since when the first of the people waits who ask for an account, cluster time in ms.
+    /// The time since which the oldest registration request has been pending, in cluster time in ms.
     pub first_registration_ms: Option<u64>,
-    /// The same for requests to join groups.
+    /// The time since which the oldest group membership request has been pending, in cluster time in ms.
     pub first_group_request_ms: Option<u64>,
 }
 
 impl Waiting {
-    /// Counts what this caller may decide on.
+    /// Counts the requests that this caller may decide.
     ///
     /// # Errors
-    /// When storage fails, or what the caller presented does not count any more.
+    /// When storage fails, or the caller's credentials are no longer valid.
     pub fn of(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Self, Abort> {
         let confirmed = u32::from(RequestStatus::Confirmed.stored());
         let mut registrations = registration::waiting(view, realm, caller)?;

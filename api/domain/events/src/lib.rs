@@ -1,8 +1,8 @@
-//! Events for other systems: webhooks, Shared Signals, and people for SCIM services.
+//! Delivers events to other systems: webhooks, Shared Signals streams and SCIM targets.
 //!
-//! A realm's audit chain has every change in the order of the log, so nothing is written twice: each *receiver* has a bookmark in it.
-//! The node that leads reads on from there, sends, and then moves the bookmark. So an event arrives at least once, and never before
-//! one that came earlier has arrived.
+//! A realm's audit chain contains every change in log order, so nothing is written twice: each *subscription* has a
+//! cursor into the chain. The leader reads from the cursor, sends the events, and then advances the cursor. An event is
+//! therefore delivered at least once, and never before an earlier event has been delivered.
 
 #![expect(clippy::missing_errors_doc, reason = "functions fail as those of woad-authorization do")]
 

@@ -1,4 +1,4 @@
-//! Reading on in the chain, and the request that tells of an event.
+//! Reads the next events from the audit chain and builds the requests that deliver them.
 
 use raft_store_core::{Abort, Chain, Read as _, View};
 use serde_json::{Map, Value, json};
@@ -11,11 +11,11 @@ use super::signal;
 use super::told::{LOST, Message, RESTORED, Told};
 use woad_authorization::time::moment;
 
-/// Events that are read at once.
+/// The number of events to read at a time.
 pub const EVENTS_AT_ONCE: usize = 100;
 
 impl Target {
-    /// The next events after its bookmark.
+    /// Reads the next events after the subscription's cursor.
     pub fn events(&self, view: &View<'_>) -> Result<Vec<Told>, Abort> {
         let (chain, position) = (self.realm.key.as_str(), self.bookmark.position);
         let pruned = view.audit_base(chain)?.head.count;
@@ -43,7 +43,8 @@ impl Target {
         Ok(all)
     }
 
-    /// The `user.delete` that precedes an erasure, with the id that receivers know. The audit log has only the pseudonym.
+    /// Returns the `user.delete` event that precedes an erasure, with the user ID that subscribers know. The audit log
+    /// contains only the pseudonym.
     fn deletion_before(&self, view: &View<'_>, event: &Told) -> Result<Option<Told>, Abort> {
         let ("user.erase", Ok(pseudonym)) = (event.what.as_str(), UserId::parse(&event.object)) else {
             return Ok(None);
@@ -57,7 +58,8 @@ impl Target {
         }))
     }
 
-    /// What a webhook or a receiver of Shared Signals is sent of an event; `None`: nothing. The inner error says why nothing can be.
+    /// Builds the message that a webhook or Shared Signals stream receives for an event, or `None` if it receives
+    /// nothing. The inner error explains why no message can be built.
     pub fn message(
         &self,
         view: &View<'_>,

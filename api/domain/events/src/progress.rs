@@ -1,4 +1,4 @@
-//! Whose turn it is, and what became of an attempt.
+//! Determines which subscriptions are due, and records the result of each delivery attempt.
 
 use raft_store_core::{Abort, Level, Read, Revision, Stored, Timestamp, Tx, TxDecision, View};
 use serde_json::json;
@@ -10,40 +10,40 @@ use zeroize::Zeroizing;
 
 use super::receiver::{Kind, open};
 
-/// After failing for so long a receiver is switched off: more than a long weekend.
+/// A subscription is disabled after failing for this long, which is more than a long weekend.
 const GIVE_UP_MS: u64 = 4 * 86_400_000;
-/// The longest pause between two attempts. The first is a second, and each is twice the last.
+/// The maximum delay between two attempts. The first delay is one second, and each later one doubles.
 const LONGEST_PAUSE_MS: u64 = 3_600_000;
-/// Characters of a receiver's answer that are kept.
+/// Maximum number of characters to store from an endpoint's response.
 const MAX_ANSWER: usize = 200;
 
-/// A realm, and a receiver's id.
+/// A realm ID and a subscription ID.
 pub type Key = (RealmId, String);
 
-/// A receiver that can be sent to now.
+/// A subscription that is ready for delivery.
 pub struct Target {
-    /// How it is told.
+    /// The delivery protocol.
     pub kind: Kind,
-    /// How far it has come.
+    /// The subscription's position and delivery state.
     pub bookmark: Bookmark,
     pub(super) realm: Stored<Realms>,
     pub(super) receiver: Stored<Receivers>,
-    /// A webhook's keys, or a bearer token.
+    /// A webhook's signing keys, or a bearer token.
     pub(super) secrets: Vec<Zeroizing<Vec<u8>>>,
-    /// Of the bookmark.
+    /// The revision of the cursor record.
     revision: Revision,
 }
 
-/// A bookmark, unless its receiver is switched off or pauses. A restored cluster may be a copy for a trial, and tells nobody anything
-/// until an administrator says so.
+/// Returns a subscription's cursor, unless the subscription is disabled or backing off. A restored cluster may be a
+/// test copy, so it delivers nothing until an administrator enables the subscription again.
 fn ready(read: &impl Read, key: &Key) -> Result<Option<Stored<Bookmarks>>, Abort> {
     let Some(mark) = read.get::<Bookmarks>(key)? else { return Ok(None) };
     Ok((!mark.row.off && mark.row.next_ms <= read.now().0 && !domain::is_of_past_life(read, mark.revision)?)
         .then_some(mark))
 }
 
-/// Every receiver that is switched on: its kind, and whether events wait for it or it has a reconcile to finish. Those that pause
-/// after a failure have no kind.
+/// Lists the subscriptions, each with its kind and whether it has pending events or an unfinished reconciliation. The
+/// kind is `None` for a subscription that is disabled or backing off after a failure.
 pub fn due(view: &View<'_>) -> Result<Vec<(Key, Option<Kind>, bool)>, Abort> {
     let mut all = Vec::new();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= Level::PEOPLE) {
@@ -60,7 +60,7 @@ pub fn due(view: &View<'_>) -> Result<Vec<(Key, Option<Kind>, bool)>, Abort> {
 }
 
 impl Target {
-    /// `None`: it is gone, switched off, or pauses.
+    /// Loads a subscription for delivery. Returns `None` if it is deleted, disabled or backing off.
     pub fn open(read: &impl Read, key: &Key) -> Result<Option<Self>, Abort> {
         let (Some(mark), Some(receiver), Some(realm)) =
             (ready(read, key)?, read.get::<Receivers>(key)?, realm::get(read, &key.0)?)
@@ -84,67 +84,68 @@ impl Target {
         }))
     }
 
-    /// Whether the receiver and its position are still as they were opened: nobody has changed or deleted it, and no other leader
-    /// has sent to it.
+    /// Returns whether the subscription and its cursor are unchanged since they were loaded: it has not been edited or
+    /// deleted, and no other leader has delivered to it.
     pub fn is_current(&self, read: &impl Read) -> Result<bool, Abort> {
         let key = &self.receiver.key;
         Ok(read.get::<Bookmarks>(key)?.is_some_and(|mark| mark.revision == self.revision)
             && read.get::<Receivers>(key)?.is_some_and(|receiver| receiver.revision == self.receiver.revision))
     }
 
-    /// The id of its realm.
+    /// Returns the ID of the subscription's realm.
     #[must_use]
     pub fn realm_id(&self) -> &str {
         self.realm.key.as_str()
     }
 
-    /// Its address.
+    /// Returns the endpoint URL.
     #[must_use]
     pub fn url(&self) -> &str {
         &self.receiver.row.url
     }
 
-    /// The `Authorization` header for a receiver that has a bearer token.
+    /// Returns the `Authorization` header value, if the subscription has a bearer token.
     #[must_use]
     pub fn authorization(&self) -> Option<Zeroizing<String>> {
         let token = self.secrets.first().filter(|_| self.kind != Kind::Webhook)?;
         Some(Zeroizing::new(format!("Bearer {}", String::from_utf8_lossy(token))))
     }
 
-    /// The keys that sign a webhook.
+    /// Returns the keys that sign a webhook.
     pub fn keys(&self) -> impl Iterator<Item = &[u8]> {
         self.secrets.iter().filter(|_| self.kind == Kind::Webhook).map(|key| key.as_slice())
     }
 }
 
-/// What came of sending for a while.
+/// The result of one round of delivery.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Attempt {
-    /// The last event that the receiver is through with.
+    /// The position of the last event that was fully processed.
     pub position: u64,
-    /// Requests that it took.
+    /// The number of requests that the endpoint accepted.
     pub delivered: u64,
-    /// Why it did not take the next one.
+    /// The reason why the next request failed.
     pub failure: Option<String>,
-    /// When a full reconcile began that has ended now.
+    /// The start time of a full reconciliation that finished in this attempt.
     pub reconciled: Option<Timestamp>,
 }
 
 impl Attempt {
-    /// Before anything is sent.
+    /// Starts an attempt at the target's current position.
     #[must_use]
     pub fn at(target: &Target) -> Self {
         Self { position: target.bookmark.position, ..Self::default() }
     }
 
-    /// Whether there is nothing to write down.
+    /// Returns whether the attempt has nothing to record.
     #[must_use]
     pub fn is_idle(&self, target: &Target) -> bool {
         *self == Self::at(target)
     }
 }
 
-/// Moves the bookmark, and sets the pause after a failure. `false`: somebody else has moved it meanwhile, and that stands.
+/// Advances the cursor, and sets the backoff after a failure. Returns `false` if the cursor was changed concurrently,
+/// in which case that change is kept.
 pub fn advance(
     tx: &mut Tx<'_>,
     target: &Target,
@@ -171,7 +172,7 @@ pub fn advance(
         mark.next_ms = now + (1000_u64 << mark.failures.min(20)).min(LONGEST_PAUSE_MS);
         mark.failing_since_ms = if mark.failures == 0 { now } else { mark.failing_since_ms };
         mark.failures += 1;
-        // By 410 a receiver says that it wants nothing any more (Standard Webhooks).
+        // Status 410 means that the endpoint wants no more events (Standard Webhooks).
         mark.off =
             now - mark.failing_since_ms >= GIVE_UP_MS || (target.kind == Kind::Webhook && why.starts_with("410"));
     }
@@ -196,7 +197,7 @@ fn tell_administrators(tx: &mut Tx<'_>, target: &Target, answer: &str, mut rando
         random[0] = place;
         let mailing =
             Mailing { letter: Letter::ReceiverOff, to: &to, values: values.clone(), topic: "", valid_until: None };
-        // With a full outbox it is switched off all the same, and its page says so.
+        // If the outbox is full, the subscription is still disabled, and its page shows that.
         let _ = letter::send(tx, realm, &mailing, random)?;
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Setting up receivers, and switching them off and on.
+//! Creates, updates, deletes, disables and enables event subscriptions.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -17,31 +17,32 @@ use woad_authorization::find;
 use woad_authorization::{Done, Refused};
 
 const MAX_RECEIVERS: usize = 50;
-/// Of a receiver's events, and of its groups.
+/// Maximum number of event names, and of groups, in one subscription.
 const MAX_LISTED: usize = 100;
 const MAX_URL: usize = 2_048;
 const MAX_TOKEN: usize = 4_096;
-/// How long a webhook's former key signs as well.
+/// How long a webhook's previous key keeps signing alongside the new one.
 const FORMER_KEY_MS: u64 = 86_400_000;
-/// What a webhook's key begins with (Standard Webhooks).
+/// The prefix of a webhook key (Standard Webhooks).
 const KEY_PREFIX: &str = "whsec_";
 
-/// How a receiver is told.
+/// The delivery protocol of an event subscription.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[schemars(rename = "ReceiverKind")]
 pub enum Kind {
-    /// Each event, signed as Standard Webhooks says.
+    /// A webhook: each event is sent with a signature according to Standard Webhooks.
     #[default]
     Webhook,
-    /// Ended sessions and changed credentials, as Security Event Tokens that are pushed (Shared Signals, RFC 8935).
+    /// A Shared Signals stream: revoked sessions and changed credentials are pushed as Security Event Tokens (RFC
+    /// 8935).
     Ssf,
-    /// People as they are now (RFC 7644).
+    /// A SCIM target: users are provisioned in their current state (RFC 7644).
     Scim,
 }
 
 impl Kind {
-    /// Its name in APIs and records.
+    /// Returns the name used in APIs and stored records.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -51,34 +52,37 @@ impl Kind {
         }
     }
 
-    /// The one of that name.
+    /// Returns the kind with this name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         [Self::Webhook, Self::Ssf, Self::Scim].into_iter().find(|kind| kind.name() == name)
     }
 
     pub(super) fn of(row: &Receiver) -> Result<Self, Abort> {
-        Self::by_name(&row.kind).ok_or_else(|| Abort::corrupt("kind of a receiver"))
+        Self::by_name(&row.kind).ok_or_else(|| Abort::corrupt("kind of a subscription"))
     }
 }
 
-/// A receiver as it is set up.
+/// The settings of an event subscription.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct ReceiverFields {
-    /// How it is told.
+    /// The delivery protocol.
     pub kind: Kind,
-    /// An https address. Of a SCIM service: the one below which `/Users` is.
+    /// The HTTPS URL of the endpoint. For a SCIM target, the base URL under which `/Users` is found.
     pub url: String,
-    /// For a webhook: names of audit events, or their beginnings with the dot. None: all.
+    /// For a webhook: the names of the audit events to send, or name prefixes that end with a dot. If empty, all events
+    /// are sent.
     pub events: Vec<String>,
-    /// A client's id. Shared Signals need it as their audience; a SCIM service gets everybody who has a role there.
+    /// A client ID. A Shared Signals stream requires it as the audience; a SCIM target receives every user who has a
+    /// role in this client.
     pub application: Option<String>,
-    /// For a SCIM service: groups whose members it gets, by id or full name.
+    /// For a SCIM target: the groups whose members it receives, by ID or full name.
     pub groups: Vec<String>,
-    /// A webhook's key (`whsec_…`), or the bearer token for the others. Without it the stored one stays, or a key is made.
+    /// A webhook's signing key (`whsec_…`), or the bearer token for the other kinds. If omitted, the stored secret is
+    /// kept, or a key is generated for a new webhook.
     pub secret: Option<String>,
-    /// Make a new key for a webhook. The former one signs as well for a day.
+    /// Generate a new key for a webhook. The previous key also signs for one more day.
     pub new_key: bool,
 }
 
@@ -93,34 +97,34 @@ fn origin(url: &str) -> String {
 }
 
 impl ReceiverFields {
-    /// The record, without secrets and times.
+    /// Validates the settings and builds the record, without secrets and timestamps.
     fn checked(&self, read: &impl Read, realm: &RealmId) -> Done<Receiver> {
         let is_bare = |url: &Url| url.username().is_empty() && url.password().is_none() && url.fragment().is_none();
         let url = Url::parse(self.url.trim())
             .ok()
             .filter(|url| url.scheme() == "https" && is_bare(url) && self.url.len() <= MAX_URL);
-        let url = url.ok_or_else(|| Refused::field("url", "an https address without user and password is needed"))?;
+        let url = url.ok_or_else(|| Refused::field("url", "must be an https URL without user name, password or fragment"))?;
         let faults = [
-            (self.kind != Kind::Webhook && !self.events.is_empty(), "events", "only a webhook chooses events"),
+            (self.kind != Kind::Webhook && !self.events.is_empty(), "events", "only a webhook can filter events"),
             (self.kind != Kind::Webhook && self.new_key, "new_key", "only a webhook has a key"),
             (
                 self.kind != Kind::Scim && !self.groups.is_empty(),
                 "groups",
-                "only a SCIM service gets the members of groups",
+                "only a SCIM target receives the members of groups",
             ),
-            (self.kind == Kind::Webhook && self.application.is_some(), "application", "a webhook belongs to none"),
+            (self.kind == Kind::Webhook && self.application.is_some(), "application", "a webhook does not belong to an application"),
             (
                 self.kind == Kind::Ssf && self.application.is_none(),
                 "application",
-                "Shared Signals need a client as their audience",
+                "a Shared Signals stream needs a client as its audience",
             ),
-            (self.kind == Kind::Scim && url.query().is_some(), "url", "that of a SCIM service has no query"),
+            (self.kind == Kind::Scim && url.query().is_some(), "url", "the URL of a SCIM target must not have a query"),
         ];
         if let Some((_, field, why)) = faults.into_iter().find(|(is_so, ..)| *is_so) {
             return Refused::field(field, why).stop();
         }
         if self.events.len().max(self.groups.len()) > MAX_LISTED {
-            return Refused::Limit(MAX_LISTED, "events or groups of a receiver").stop();
+            return Refused::Limit(MAX_LISTED, "events or groups in a subscription").stop();
         }
         for name in &self.events {
             EventName::parse(name).map_err(|unknown| Refused::field("events", unknown))?;
@@ -140,21 +144,21 @@ impl ReceiverFields {
         })
     }
 
-    /// The secret that was given, as it is used.
+    /// Parses the supplied secret into the bytes that are used for delivery.
     fn secret(&self) -> Result<Option<Zeroizing<Vec<u8>>>, Refused> {
         let Some(text) = self.secret.as_deref().map(str::trim) else { return Ok(None) };
         let (bytes, why) = if self.kind == Kind::Webhook {
             let key = BASE64_STANDARD.decode(text.strip_prefix(KEY_PREFIX).unwrap_or(text)).ok();
-            (key.filter(|key| (24..=64).contains(&key.len())), "a webhook's key is whsec_ and 24 to 64 bytes in Base64")
+            (key.filter(|key| (24..=64).contains(&key.len())), "a webhook's key must be whsec_ followed by 24 to 64 bytes in Base64")
         } else {
             let is_token = text.len() <= MAX_TOKEN && text.bytes().all(|byte| byte.is_ascii_graphic());
-            (is_token.then(|| text.as_bytes().to_vec()), "a bearer token has at most 4096 visible ASCII characters")
+            (is_token.then(|| text.as_bytes().to_vec()), "a bearer token must be at most 4096 visible ASCII characters")
         };
         bytes.map(|bytes| Some(Zeroizing::new(bytes))).ok_or_else(|| Refused::field("secret", why))
     }
 }
 
-/// A secret of a receiver; empty: it has none.
+/// Decrypts a subscription's secret. The result is empty if the subscription has none.
 pub(super) fn open(read: &impl Read, at: &(RealmId, String), sealed: &[u8]) -> Result<Zeroizing<Vec<u8>>, Abort> {
     if sealed.is_empty() { Ok(Zeroizing::default()) } else { read.open::<Receivers>(at, &Sealed(sealed.to_vec())) }
 }
@@ -163,8 +167,8 @@ fn head(tx: &Tx<'_>, realm: &RealmId) -> Result<u64, Abort> {
     Ok(Evaluated::of(tx).before().audit_head(realm.as_str())?.count)
 }
 
-/// Makes a receiver, which gets what happens from now on, or replaces its settings. Answers with a webhook's key if it was made of
-/// `random`: it is not shown again.
+/// Creates a subscription, which receives events from now on, or replaces its settings. Returns a webhook's key if it
+/// was generated from `random`; the key is not shown again.
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -176,7 +180,7 @@ pub fn set(
     if RealmId::parse(id).is_err() || id == "new" {
         return Refused::field(
             "id",
-            "lower-case letters, digits and inner hyphens are needed, and another word than new",
+            "must consist of lower-case letters, digits and inner hyphens, and must not be new",
         )
         .stop();
     }
@@ -186,11 +190,12 @@ pub fn set(
         None if tx.all::<ReceiversOfRealm>(realm)?.len() >= MAX_RECEIVERS => {
             return Refused::Limit(MAX_RECEIVERS, "receivers").stop();
         }
-        // The ids that one service gave would name other people at another.
+        // The IDs that one SCIM service assigned would identify different users at another.
         Some(old) if old.kind != row.kind || (fields.kind == Kind::Scim && old.url != row.url) => {
             return Refused::field(
                 "url",
-                "a receiver keeps its kind, and a SCIM service its address: make another one",
+                "the kind of a subscription and the URL of a SCIM target cannot be changed: create another \
+                 subscription",
             )
             .stop();
         }
@@ -200,7 +205,7 @@ pub fn set(
                 && given.is_none()
                 && origin(&old.url) != origin(&row.url) =>
         {
-            return Refused::field("secret", "the token is not sent to another server: give it again").stop();
+            return Refused::field("secret", "the stored token is not sent to a different server: give it again").stop();
         }
         _ => {}
     }
@@ -220,7 +225,7 @@ pub fn set(
         return Ok(None);
     }
     let first = Bookmark { position: head(tx, realm)?, ..Bookmark::default() };
-    // What was mended is tried at once.
+    // Retry immediately, because the change may have fixed the failure.
     let bookmark = tx.get::<Bookmarks>(&at)?.map_or(Ok(first), |stored| {
         let off = stored.row.off || domain::is_of_past_life(tx, stored.revision)?;
         Ok::<_, Abort>(Bookmark { next_ms: 0, off, ..stored.row })
@@ -232,7 +237,7 @@ pub fn set(
     Ok(is_made.then(|| Zeroizing::new(format!("{KEY_PREFIX}{}", BASE64_STANDARD.encode(random)))))
 }
 
-/// Deletes a receiver. A SCIM service keeps the people that it has.
+/// Deletes a subscription. A SCIM target keeps the users that it already has.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let at = (realm.clone(), id.to_owned());
@@ -247,7 +252,7 @@ fn bookmark(tx: &Tx<'_>, realm: &RealmId, id: &str) -> Done<Stored<Bookmarks>> {
     Ok(tx.get::<Bookmarks>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| Refused::NoReceiver(find::quoted(id)))?)
 }
 
-/// Sends nothing more to a receiver. Its bookmark stays.
+/// Stops delivery to a subscription. Its cursor is kept.
 pub fn switch_off(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let Stored { key, row, .. } = bookmark(tx, realm, id)?;
@@ -256,18 +261,19 @@ pub fn switch_off(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -
     Ok(domain::record(tx, &allowed, "receiver.switch_off", id, Value::Null)?)
 }
 
-/// How a receiver goes on.
+/// Options for resuming delivery to a subscription.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "ResumeReceiver")]
 pub struct Resume {
-    /// With the event after this position, to replay or to skip. Without it: where it stopped.
+    /// Resume with the event after this position, to replay or skip events. If omitted, delivery resumes where it
+    /// stopped.
     pub after: Option<u64>,
-    /// Send a SCIM service everybody anew.
+    /// Send all users to a SCIM target again.
     pub reconcile: bool,
 }
 
-/// Goes on sending, at once.
+/// Resumes delivery immediately.
 pub fn switch_on(tx: &mut Tx<'_>, realm: &RealmId, id: &str, how: Resume, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let (Stored { key, row, revision, .. }, last) = (bookmark(tx, realm, id)?, head(tx, realm)?);
@@ -275,7 +281,7 @@ pub fn switch_on(tx: &mut Tx<'_>, realm: &RealmId, id: &str, how: Resume, caller
     if position > last {
         return Refused::field("after", format!("the last event is at position {last}")).stop();
     }
-    // After a restore the service has people as they were later.
+    // After a restore, the SCIM service has a later state of the users than the cluster.
     let reconciled_ms = if how.reconcile || domain::is_of_past_life(tx, revision)? { 0 } else { row.reconciled_ms };
     let row = Bookmark { position, off: false, failures: 0, failing_since_ms: 0, next_ms: 0, reconciled_ms, ..row };
     // Cannot fail with `Taken`: the table has no unique index.
@@ -283,40 +289,40 @@ pub fn switch_on(tx: &mut Tx<'_>, realm: &RealmId, id: &str, how: Resume, caller
     Ok(domain::record(tx, &allowed, "receiver.switch_on", id, json!({ "position": position }))?)
 }
 
-/// A receiver, and how it fares. Times are ms since 1970.
+/// An event subscription and its delivery status. Times are in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ReceiverView {
-    /// Its id.
+    /// The subscription's ID.
     pub id: String,
-    /// How it is told.
+    /// The delivery protocol.
     pub kind: Kind,
-    /// Where. Only administrators see the path, which may hold a secret.
+    /// The endpoint URL. Only administrators see the path, because it may contain a secret.
     pub url: String,
-    /// The events that a webhook gets; none: all.
+    /// The events that a webhook receives; empty for all events.
     pub events: Vec<String>,
-    /// The client that it belongs to.
+    /// The client that the subscription belongs to.
     pub application: Option<String>,
-    /// The groups whose members a SCIM service gets.
+    /// The groups whose members a SCIM target receives.
     pub groups: Vec<String>,
-    /// `on`, `failing`, `off`, or `restored`: off since the cluster was restored from a backup.
+    /// `on`, `failing`, `off`, or `restored` (disabled since the cluster was restored from a backup).
     pub state: &'static str,
-    /// The last event that it is through with.
+    /// The position of the last event that was fully processed.
     pub position: u64,
-    /// Events after that one.
+    /// The number of events after that position.
     pub behind: u64,
-    /// Requests that it has taken.
+    /// The number of requests that the endpoint has accepted.
     pub delivered: u64,
-    /// When it took the last one.
+    /// The time of the last accepted request.
     pub delivered_ms: Option<u64>,
-    /// Why the last attempt failed.
+    /// The reason why the last attempt failed.
     pub answer: Option<String>,
-    /// When the next one is made.
+    /// The time of the next attempt.
     pub next_ms: Option<u64>,
-    /// When a SCIM service was last sent everybody.
+    /// The time at which a SCIM target was last sent all users.
     pub reconciled_ms: Option<u64>,
 }
 
-/// A realm's receivers, by id.
+/// Lists a realm's subscriptions, ordered by ID.
 pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ReceiverView>> {
     find::may(view, realm, caller, Right::ReadRealm)?;
     let (administers, last) =

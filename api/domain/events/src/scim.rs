@@ -1,7 +1,8 @@
-//! What a SCIM service is to have of each person. It gets them as they are now, whatever the event was.
+//! Determines the desired state of each user at a SCIM target. The target receives a user's current state, whatever the
+//! event was.
 //!
-//! Whom it has, or may have, is noted before they are sent. So whoever leaves the selection is switched off there, and a service to
-//! which nobody was ever assigned gets no request.
+//! The users that a target has, or may have, are recorded before they are sent. A user who leaves the selection is
+//! therefore deactivated there, and a target to which no user was ever assigned receives no request.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
@@ -14,9 +15,9 @@ use woad_identity::{ClientId, UserId, domain, text};
 use super::progress::Target;
 use super::told::{LOST, Told};
 
-/// People whom one step of a pass looks at.
+/// The number of users that one step of a reconciliation examines.
 const STEP: usize = 50;
-/// Events after which anybody may have entered or left the selection.
+/// Events after which any user may have entered or left the selection.
 const WIDE: [&str; 12] = [
     LOST,
     "app_role.define",
@@ -32,43 +33,43 @@ const WIDE: [&str; 12] = [
     "user.erase",
 ];
 
-/// What the service is to have of somebody.
+/// The desired state of a user at a SCIM target.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wanted {
-    /// This resource.
+    /// The user is active, with this SCIM resource.
     Active(Value),
-    /// What it has, but not active.
+    /// The user's existing resource is kept but deactivated.
     Off,
-    /// Nothing: they were deleted.
+    /// The user was deleted, so the resource is removed.
     Gone,
 }
 
-/// Something to be done at the service.
+/// A change to make to one user at a SCIM target.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Task {
-    /// The `externalId` there.
+    /// The user's `externalId` at the target.
     pub external_id: String,
-    /// What it is to have.
+    /// The desired state.
     pub wanted: Wanted,
-    /// Their id there, empty if that is not known; `None`: they were never sent.
+    /// The user's ID at the target: empty if it is unknown, and `None` if the user was never sent.
     pub remote_id: Option<String>,
     person: UserId,
 }
 
-/// What became of a task.
+/// The outcome of a provisioning task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// A request is about to be sent. Until its outcome is noted, the service may have the user in either state.
+    /// A request is about to be sent. Until its outcome is recorded, the target may have the user in either state.
     Begun,
-    /// The service has them as wanted, under this id.
+    /// The target has the user in the desired state, under this ID.
     Taken(String),
-    /// It has nothing of them.
+    /// The target does not have the user.
     Absent,
-    /// It does not take this person, and says why. The others go on.
+    /// The target rejected this user for the given reason. Provisioning continues with the other users.
     Refused(String),
 }
 
-/// How far a pass over everybody has come: first over the realm's people, then over those whom the service has.
+/// The position of a full reconciliation, which scans first the realm's users and then the users that the target has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pass {
     among_sent: bool,
@@ -76,7 +77,7 @@ pub struct Pass {
 }
 
 impl Pass {
-    /// The same pass, once this person of its step has had their turn.
+    /// Returns the cursor that follows this user of the current step.
     #[must_use]
     pub const fn after(self, person: UserId) -> Self {
         Self { after: Some(person), ..self }
@@ -84,7 +85,7 @@ impl Pass {
 }
 
 impl Told {
-    /// The person whom it may have changed.
+    /// Returns the user that the event may have changed.
     #[must_use]
     pub fn person(&self) -> Option<UserId> {
         match self.what.as_str() {
@@ -96,7 +97,7 @@ impl Told {
         }
     }
 
-    /// Whether it takes a pass over everybody to find whom it has changed.
+    /// Returns whether all users must be scanned to find those that the event affects.
     #[must_use]
     pub fn is_wide(&self) -> bool {
         WIDE.contains(&self.what.as_str())
@@ -112,7 +113,7 @@ impl Target {
         (self.realm.key.clone(), ledger(&self.receiver), person)
     }
 
-    /// A person as the service gets them; `None`: they are not selected, or may do nothing.
+    /// Builds a user's SCIM resource. Returns `None` if the user is not selected or is blocked.
     fn resource(&self, read: &impl Read, person: &Stored<Users>, external_id: &str) -> Result<Option<Value>, Abort> {
         let ((realm, id), row, wants) = (&person.key, &person.row, &self.receiver.row);
         let is_own = |application: &str| !application.is_empty() && application == wants.application;
@@ -149,7 +150,8 @@ impl Target {
         Ok(Some(resource))
     }
 
-    /// What is to be done about somebody; `None`: the service has them as it should. `anew`: whatever it took last.
+    /// Returns the change needed for a user, or `None` if the target is up to date. With `anew`, the user is sent
+    /// regardless of what the target last accepted.
     pub fn task(&self, read: &impl Read, person: UserId, anew: bool) -> Result<Option<Task>, Abort> {
         let realm = &self.realm.key;
         let client = ClientId::parse(&self.receiver.row.application)
@@ -161,7 +163,7 @@ impl Target {
         let sent = read.get::<SentPeople>(&self.sent_key(person))?.map(|stored| stored.row);
         let wanted = match domain::user::get(read, realm, person)? {
             Some(user) => self.resource(read, &user, &external_id)?.map_or(Wanted::Off, Wanted::Active),
-            // Nobody deleted this user, so their data at the service stays.
+            // This user was lost in a restore, not deleted, so their data at the target is kept.
             None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => Wanted::Off,
             None => Wanted::Gone,
         };
@@ -174,7 +176,7 @@ impl Target {
         Ok(is_due.then(|| Task { external_id, wanted, remote_id: sent.map(|sent| sent.remote_id), person }))
     }
 
-    /// The people of a pass's next step, and where it goes on, unless that was all.
+    /// Returns the users for the next step of a reconciliation, and the next cursor unless the scan is complete.
     pub fn next_of(&self, view: &View<'_>, pass: Pass) -> Result<(Vec<UserId>, Option<Pass>), Abort> {
         let realm = &self.realm.key;
         let mut people: Vec<UserId> = if pass.among_sent {
@@ -188,7 +190,7 @@ impl Target {
             _ => (!pass.among_sent).then_some(Pass { among_sent: true, after: None }),
         };
         if pass.among_sent {
-            // The others have had their turn.
+            // Users that still exist were handled in the first phase.
             let gone =
                 |person: UserId| domain::user::get(view, realm, person).map(|found| found.is_none().then_some(person));
             people = people.into_iter().filter_map(|person| gone(person).transpose()).collect::<Result<_, _>>()?;
@@ -196,14 +198,14 @@ impl Target {
         Ok((people, next))
     }
 
-    /// Notes what the service has of somebody.
+    /// Records the state of a user at the target.
     pub fn note(&self, tx: &mut Tx<'_>, task: &Task, outcome: &Outcome) -> Result<TxDecision<()>, Abort> {
         let at = self.sent_key(task.person);
         let old = tx.get::<SentPeople>(&at)?.map(|stored| stored.row);
         let digest = if let Wanted::Active(resource) = &task.wanted { hash(resource) } else { Vec::new() };
         let kept = old.clone().unwrap_or_default();
         let new = match outcome {
-            // Without a digest the user is sent again as soon as they are wanted as active.
+            // Without a digest, the user is sent again as soon as their desired state is active.
             Outcome::Begun => {
                 Some(SentPerson { active: kept.active || !digest.is_empty(), digest: Vec::new(), ..kept })
             }

@@ -1,4 +1,5 @@
-//! Shared Signals: the events of CAEP 1.0 for ended sessions and changed credentials, as Security Event Tokens (RFC 8417).
+//! Shared Signals: CAEP 1.0 events for revoked sessions and changed credentials, sent as Security Event Tokens (RFC
+//! 8417).
 
 use raft_store_core::{Abort, Read};
 use serde_json::{Value, json};
@@ -11,7 +12,7 @@ use super::told::{Message, Told};
 const SESSION_REVOKED: &str = "https://schemas.openid.net/secevent/caep/event-type/session-revoked";
 const CREDENTIAL_CHANGE: &str = "https://schemas.openid.net/secevent/caep/event-type/credential-change";
 
-/// The type of signal that an event is, with its own claims.
+/// Returns the CAEP event type for an audit event, with the claims specific to that type.
 fn signal(event: &Told) -> Option<(&'static str, Value)> {
     let factor = match event.detail("kind") {
         "passkey" => "fido2-roaming",
@@ -44,7 +45,7 @@ pub(super) fn message(
     };
     let (realm, application) = (&target.realm, &target.receiver.row.application);
     let client = ClientId::parse(application).ok().map(|id| domain::client::get(read, &realm.key, &id)).transpose()?;
-    let Some(client) = client.flatten() else { return Ok(Err("its application is deleted")) };
+    let Some(client) = client.flatten() else { return Ok(Err("the subscription's application has been deleted")) };
     let initiator = match (event.actor.get("kind").and_then(Value::as_str), event.actor.get("id")) {
         (Some("system"), _) => "system",
         (Some("anonymous"), _) => "user",
@@ -63,12 +64,12 @@ pub(super) fn message(
         }
         _ => user,
     };
-    // It has neither `sub` nor `exp`, so that nobody takes it for another kind of token.
+    // The token has neither `sub` nor `exp`, so that it cannot be mistaken for another kind of token.
     let claims = json!({
         "iss": realm.row.issuer, "aud": application, "iat": read.now().seconds(), "jti": event.id, "txn": event.id,
         "sub_id": subject, "events": { kind: claims },
     });
     let token = receiver::security_event_token(read, &realm.row, keys, &client, &claims)?;
     let message = token.map(|body| Message { id: event.id.clone(), media: "application/secevent+jwt", body });
-    Ok(message.map(Some).ok_or("no key signs for its application"))
+    Ok(message.map(Some).ok_or("there is no signing key for the subscription's application"))
 }

@@ -1,4 +1,4 @@
-//! What receivers are told, and what follows when they fail.
+//! Tests for the events that subscriptions receive, and for the handling of delivery failures.
 
 use std::time::Duration;
 
@@ -44,7 +44,7 @@ impl World {
         self.memory.run(|tx| advance(tx, target, attempt, [1; 10], &root())).unwrap()
     }
 
-    /// The bodies of all that waits, which is then sent.
+    /// Delivers all pending events and returns their bodies.
     fn deliver(&self) -> Vec<String> {
         let target = self.target().unwrap();
         let (mut attempt, mut bodies) = (Attempt::at(&target), Vec::new());
@@ -57,7 +57,7 @@ impl World {
         bodies
     }
 
-    /// What a pass over everybody sends to a SCIM service.
+    /// Runs a full reconciliation and returns what it sends to the SCIM target.
     fn provision(&self) -> Vec<(UserId, &'static str)> {
         let (target, mut pass, mut sent) = (self.target().unwrap(), Some(Pass::default()), Vec::new());
         while let Some(at) = pass {
@@ -190,7 +190,7 @@ fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
     world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
     let target = world.target().unwrap();
     let task = world.memory.look(|view| target.task(view, MIRA, false)).unwrap().unwrap();
-    // The leader exits before it can note the outcome.
+    // The leader exits before it can record the outcome.
     world.memory.run(|tx| target.note(tx, &task, &Outcome::Begun)).unwrap();
     world.decided(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
     assert_eq!(world.provision(), [(MIRA, "active")]);
@@ -290,7 +290,7 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     join(MIRA, sub, ends_ms);
     let joined: Value = serde_json::from_str(&world.deliver()[0]).unwrap();
     assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
-    // More end times than one transaction takes. One is extended, and one is removed.
+    // More end times than fit in one transaction. One is extended, and one is removed.
     let crowd = world.crowd(60);
     for user in &crowd {
         join(*user, sub, ends_ms);

@@ -1,11 +1,11 @@
-//! What may be told of an event. Ids and the names of roles, never what people are called, and no secrets.
+//! The published form of an audit event. It contains IDs and role names, but never users' names or secrets.
 
 use raft_store_core::Timestamp;
 use raft_store_core::audit::StoredEvent;
 use serde_json::{Map, Value, json};
 use woad_identity::audit::Said;
 
-/// The details of events that are passed on.
+/// The event details that are published.
 const DETAILS: [&str; 12] = [
     "user",
     "client",
@@ -20,36 +20,38 @@ const DETAILS: [&str; 12] = [
     "kind",
     "point_ms",
 ];
-/// The name of the event that stands for those which retention has removed before they were sent.
+/// The name of the event that replaces events that were pruned before they could be delivered.
 pub(super) const LOST: &str = "events.lost";
-/// The event that says that a restore has undone the events after `point_ms`. Every webhook gets it, whichever events it has chosen.
+/// The name of the event that reports that a restore has undone the events after `point_ms`. Every webhook receives it,
+/// regardless of its event filter.
 pub(super) const RESTORED: &str = "realm.restore";
 
-/// An event of a realm's chain.
+/// An event of a realm's audit chain, as it is published to subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Told {
-    /// Its number in the chain.
+    /// The event's number in the chain.
     pub position: u64,
     /// The position of a subscription after this event is delivered. It is lower if another event follows for the same position.
     pub resume_after: u64,
-    /// The same at each attempt, and another for each event, also after a restore has given out positions again.
+    /// The event ID. It is the same for every attempt and unique to the event, even after a restore has reused
+    /// positions.
     pub(super) id: String,
     pub(super) at: Timestamp,
-    /// Empty: it was erased.
+    /// The event name; empty if the event was erased.
     pub(super) what: String,
     pub(super) object: String,
     pub(super) actor: Value,
     pub(super) details: Map<String, Value>,
 }
 
-/// A POST request.
+/// The content of a POST request that delivers an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// For `webhook-id`.
+    /// The value of the `webhook-id` header.
     pub id: String,
-    /// Its media type.
+    /// The media type of the body.
     pub media: &'static str,
-    /// Its body.
+    /// The request body.
     pub body: String,
 }
 
@@ -67,7 +69,7 @@ impl Told {
             details: Map::new(),
         };
         let Ok(Said { what, actor, object, changes, .. }) = serde_json::from_slice(&event.body) else { return bare };
-        // Operators are known by name.
+        // An operator's ID is a name, so it is not published.
         let id = matches!(&*actor.kind, "user" | "client").then_some(&actor.id);
         let details = DETAILS.iter().filter_map(|name| Some(((*name).to_owned(), changes.get(name)?.clone())));
         let actor = json!({ "kind": actor.kind, "id": id });

@@ -1,4 +1,4 @@
-//! What somebody has to see to, before people can't sign in any more.
+//! Warnings about an identity source that an administrator must resolve before users are locked out.
 
 use raft_store_core::{Abort, Read};
 use schemars::JsonSchema;
@@ -11,42 +11,42 @@ use crate::saml::institutes;
 use crate::source::Source;
 use crate::{keys, runs};
 
-/// How long before an end it is warned of.
+/// How long before an expiry the warning appears.
 const WARNING_MS: u64 = 30 * 86_400_000;
 
-/// One such thing.
+/// A condition of an identity source that needs an administrator's attention.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub enum Attention {
-    /// Our secret there ends soon, or has ended.
+    /// Woad's secret at the source expires soon or has expired.
     SecretEnds {
-        /// When, in ms.
+        /// The expiry time, in ms.
         ends_ms: u64,
     },
-    /// The same for its server's certificate, or the one that its settings name.
+    /// The server's certificate, or a certificate in the settings, expires soon or has expired.
     CertificateEnds {
-        /// When, in ms.
+        /// The expiry time, in ms.
         ends_ms: u64,
     },
-    /// The last of its SCIM keys ends soon.
+    /// The source's last SCIM key expires soon.
     KeyEnds {
-        /// When, in ms.
+        /// The expiry time, in ms.
         ends_ms: u64,
     },
-    /// It sends by SCIM and has no key.
+    /// SCIM provisioning is enabled, but the source has no key.
     NoKey,
-    /// Many are gone from the directory, and are not suspended until somebody agrees.
+    /// Many users have disappeared from the directory. They are not suspended until an administrator approves.
     Waiting {
-        /// How many.
+        /// The number of users awaiting suspension.
         people: u64,
     },
     /// The directory could not be read.
     SyncFailed,
-    /// A source of SAML metadata gave none that count; its last ones go on until they end.
+    /// A SAML metadata feed returned no valid metadata. Its previous metadata stays in use until it expires.
     MetadataFailed,
 }
 
-/// All that there is of one manager; nothing while it is not enabled.
+/// Returns all warnings for an identity source. A disabled source has none.
 ///
 /// # Errors
 /// When storage fails.

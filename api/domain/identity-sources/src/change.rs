@@ -1,4 +1,4 @@
-//! Making, changing and deleting identity managers.
+//! Creates, updates and deletes identity sources.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ use zeroize::Zeroizing;
 use crate::check::{self, InvalidSetting};
 use crate::source::Source;
 
-/// Identity managers of a realm: each sign-in page and each refresh reads all.
+/// The maximum number of identity sources per realm. Every sign-in page and every token refresh reads all of them.
 const MAX_MANAGERS: usize = 50;
 
-/// The settings that say where each secret is sent. Whoever changes one has to know the secret, or they could have it sent to
-/// themselves.
+/// The settings that determine where each secret is sent. Changing one requires the secret to be entered again;
+/// otherwise the caller could have it sent to their own server.
 const SENT_TO: [(&Setting, &[&Setting]); 4] = [
     (idm::BIND_PASSWORD, &[idm::SERVERS]),
     (idm::CLIENT_SECRET, &[idm::ISSUER, idm::AUTHORIZATION_URL, idm::TOKEN_URL]),
@@ -26,19 +26,19 @@ const SENT_TO: [(&Setting, &[&Setting]); 4] = [
     (idm::ENDPOINT_PASSWORD, &[idm::ENDPOINT]),
 ];
 
-/// What to make or to change.
+/// A request to create or update an identity source.
 #[derive(Clone, Default)]
 pub struct Change {
-    /// The preset of a new identity manager; `None`: it exists.
+    /// The preset for a new identity source, or `None` to update an existing one.
     pub preset: Option<String>,
-    /// Settings by name; `None`: its default.
+    /// New values by setting name. `None` resets a setting to its default.
     pub values: BTreeMap<String, Option<Zeroizing<String>>>,
-    /// The revision that the caller has read; `None`: any.
+    /// The revision that the caller last read, or `None` to update unconditionally.
     pub if_revision: Option<Revision>,
 }
 
 impl Change {
-    /// Whether it makes a SAML manager and brings no key, so that one has to be made first.
+    /// Returns whether this change creates a SAML source without a key, so that one must be generated first.
     #[must_use]
     pub fn lacks_key(&self) -> bool {
         let is_saml =
@@ -46,42 +46,42 @@ impl Change {
         self.preset.as_ref().is_some_and(is_saml) && self.values.get(idm::SAML_KEY.name).is_none_or(Option::is_none)
     }
 
-    /// Whether it makes a manager for a provider in an OpenID Federation.
+    /// Returns whether this change creates a source for a provider in an OpenID Federation.
     #[must_use]
     pub fn joins_federation(&self) -> bool {
         self.preset.as_ref().is_some_and(|name| name.eq_ignore_ascii_case("openid-federation"))
     }
 }
 
-/// Why an identity manager was not made, changed or deleted.
+/// An error from creating, updating or deleting an identity source.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotChanged {
-    /// There is none of this id.
-    #[error("no such identity manager")]
+    /// No identity source has this ID.
+    #[error("no such identity source")]
     NotFound,
-    /// There is one already.
-    #[error("an identity manager has this id")]
+    /// An identity source with this ID already exists.
+    #[error("an identity source with this id already exists")]
     Exists,
-    /// Somebody changed it since the revision named.
-    #[error("the identity manager was changed meanwhile")]
+    /// The source was modified after the given revision.
+    #[error("the identity source was changed in the meantime")]
     Changed,
-    /// Nodes of the release before would not know it.
-    #[error("identity managers can be added once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    /// Nodes running the previous release do not support identity sources.
+    #[error("identity sources can be added once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     TooEarly,
-    /// The realm has as many as it may.
-    #[error("a realm has at most {MAX_MANAGERS} identity managers")]
+    /// The realm has reached the maximum number of identity sources.
+    #[error("a realm can have at most {MAX_MANAGERS} identity sources")]
     TooMany,
-    /// No such preset.
+    /// The preset does not exist.
     #[error("the preset must be one of {}", PRESETS.iter().map(|preset| preset.id).collect::<Vec<_>>().join(", "))]
     Preset,
-    /// No such setting, or none of this kind.
-    #[error("this kind of identity manager has no setting {0}")]
+    /// The setting does not exist, or does not apply to this kind of source.
+    #[error("this kind of identity source has no setting {0}")]
     Unknown(String),
-    /// A setting is at fault.
+    /// A setting has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidSetting),
-    /// People belong to it.
-    #[error("people belong to it: move them (woadctl idm move) or delete them first")]
+    /// Users still belong to the source.
+    #[error("users still belong to this identity source: move them (woadctl idm move) or delete them first")]
     HasPeople,
 }
 
@@ -103,10 +103,10 @@ impl Refusal for NotChanged {
     }
 }
 
-/// The identity manager as it would be after a change, so that it can be tried first. Writes nothing.
+/// Returns the identity source as it would be after a change, so that it can be tested before saving. Writes nothing.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]. Outer: when the caller may not, or storage fails.
+/// Inner: see [`NotChanged`]. Outer: when the caller lacks permission, or storage fails.
 pub fn draft(
     view: &View<'_>,
     (realm, id): (&RealmId, &ManagerId),
@@ -117,7 +117,8 @@ pub fn draft(
     drafted(view, view, (realm, id), change)
 }
 
-/// `view` is the same state as `read`, for what can't be guarded.
+/// Applies a change in memory and validates the result. `view` is the same state as `read`, and is used for reads that
+/// cannot be guarded.
 fn drafted(
     read: &impl Read,
     view: &View<'_>,
@@ -143,12 +144,12 @@ fn drafted(
     };
     let fault = match &old {
         Some(old) => against_old(view, old, &new, change)?,
-        // Its people would join a group that somebody else has made for something else.
+        // Otherwise the source's users would join an existing group that was created for another purpose.
         None if !change.values.contains_key(idm::GROUP_PARENT.name) => {
             domain::group::by_full_name(read, realm, id.as_str())?.map(|_| {
                 InvalidSetting::new(
                     idm::GROUP_PARENT,
-                    format!("a group {id} exists: name it here to use it, or another"),
+                    format!("a group named {id} already exists: specify it here to use it, or specify another group"),
                 )
             })
         }
@@ -198,20 +199,20 @@ fn against_old(view: &View<'_>, old: &Source, new: &Source, change: &Change) -> 
         if let Some(address) =
             addresses.iter().find(|address| is_kept && differs(address) && !new.text(address).is_empty())
         {
-            return Ok(Some(InvalidSetting::new(secret, format!("give it again, since {} changes", address.name))));
+            return Ok(Some(InvalidSetting::new(secret, format!("must be entered again because {} changes", address.name))));
         }
     }
     if differs(idm::FEDERATION) {
-        return Ok(Some(InvalidSetting::new(idm::FEDERATION, "it never changes: make another identity manager")));
+        return Ok(Some(InvalidSetting::new(idm::FEDERATION, "cannot be changed: create another identity source")));
     }
     let loses_people = !old.kind.is_provider() && differs(idm::ID_FROM) && !old.people(view, None, 1)?.is_empty();
-    Ok(loses_people.then(|| InvalidSetting::new(idm::ID_FROM, "its people are known by it, so it stays as it is")))
+    Ok(loses_people.then(|| InvalidSetting::new(idm::ID_FROM, "cannot be changed because the source's users are identified by it")))
 }
 
-/// Makes or changes an identity manager.
+/// Creates or updates an identity source.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]; nothing is written then.
+/// Inner: see [`NotChanged`]; nothing is written in that case.
 pub fn save(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &ManagerId),
@@ -256,7 +257,8 @@ pub fn save(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// The settings that differ, with their new values. Of secrets, certificates and metadata it says only that they do.
+/// Returns the changed settings with their new values. For secrets, certificates and metadata it reports only whether a
+/// value is set.
 fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
     let of = |source: &Source, setting: &Setting| {
         Zeroizing::new(
@@ -277,16 +279,16 @@ fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
     changes
 }
 
-/// Deletes an identity manager to which nobody belongs. Its groups stay.
+/// Deletes an identity source that has no users. Its groups are kept.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]; nothing is written then.
+/// Inner: see [`NotChanged`]; nothing is written in that case.
 pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), caller: &Caller) -> Decided<(), NotChanged> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     if woad_identity::idm::get(tx, realm, id)?.is_none() {
         return Ok(TxDecision::NoWrite(Err(NotChanged::NotFound)));
     }
-    // Not guarded. Whoever comes in this very moment gets no session until an administrator moves them.
+    // This read is not guarded. A user who is created concurrently gets no session until an administrator moves them.
     if !domain::user::of_manager(Evaluated::of(tx).before(), realm, id, None, 1)?.is_empty() {
         return Ok(TxDecision::NoWrite(Err(NotChanged::HasPeople)));
     }

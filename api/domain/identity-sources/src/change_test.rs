@@ -1,4 +1,4 @@
-//! Settings, as people bring them.
+//! Tests for the validation and normalisation of identity source settings.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ fn defaults_and_presets_are_in_the_form_that_is_kept() {
 #[test]
 fn each_preset_names_what_is_missing_and_needs_no_more_than_it_asks_for() {
     let world = World::new();
-    // For these a node makes a key first: the tests with real nodes have them.
+    // For these presets a node generates a key first. The tests with real nodes cover them.
     let needs_key = |id: &str| {
         let change = crate::Change { preset: Some(id.to_owned()), ..crate::Change::default() };
         change.lacks_key() || change.joins_federation()

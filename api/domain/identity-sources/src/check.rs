@@ -1,4 +1,4 @@
-//! Checks of an identity manager's settings: each by itself, and all together.
+//! Validates an identity source's settings, individually and in combination.
 
 use raft_store_core::{Abort, Read};
 use time::Date;
@@ -18,22 +18,22 @@ use crate::mapping::Mapping;
 use crate::provider::TENANT;
 use crate::source::{LOCAL, Source};
 
-/// Bytes of a value: a chain of certificates, or a few hundred lines.
+/// The maximum size of a value in bytes: enough for a certificate chain or a few hundred lines.
 const MAX_VALUE: usize = 32 * 1024;
-/// Characters of one line.
+/// The maximum length of a line, in characters.
 const MAX_LINE: usize = 2048;
-/// Groups that everybody joins: many accounts are made in one transaction.
+/// The maximum number of default groups. It is low because one transaction creates many accounts.
 const MAX_DEFAULT_GROUPS: usize = 10;
-/// The longest span: ten years, in seconds.
+/// The longest duration, in seconds: ten years.
 const MAX_SPAN: u64 = 3650 * 86_400;
 
-/// A setting is at fault.
+/// A setting has an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{setting}: {why}")]
 pub struct InvalidSetting {
-    /// Its name.
+    /// The name of the setting.
     pub setting: &'static str,
-    /// What would be right.
+    /// A description of the problem or of the expected value.
     pub why: String,
 }
 
@@ -43,23 +43,23 @@ impl InvalidSetting {
     }
 }
 
-/// A value in the form in which it is kept.
+/// Validates a value and returns it in its stored form.
 pub(crate) fn value(setting: &Setting, given: &str) -> Result<Zeroizing<String>, InvalidSetting> {
     let wrong = |why: &str| InvalidSetting::new(setting, why);
     if setting.value == Type::Xml {
-        // Checked when all settings are, with the time.
+        // Metadata is validated later, with the other settings, when the current time is known.
         return Ok(Zeroizing::new(given.trim_start_matches('\u{feff}').trim().replace("\r\n", "\n")));
     }
     if given.len() > MAX_VALUE {
-        return Err(wrong("at most 32 KiB"));
+        return Err(wrong("must be at most 32 KiB"));
     }
     if setting.value == Type::Secret {
-        // Files end with a line end. Blanks may be part of a password.
+        // Strip only the line ending that files end with. Spaces may be part of a password.
         return Ok(Zeroizing::new(given.trim_end_matches(['\r', '\n']).to_owned()));
     }
     let lines: Vec<&str> = given.split(['\r', '\n']).map(text::trimmed).filter(|line| !line.is_empty()).collect();
     if lines.iter().any(|line| text::check(&line.replace('\t', " "), 0, MAX_LINE).is_err()) {
-        return Err(wrong("lines of at most 2048 characters, without control characters"));
+        return Err(wrong("must consist of lines of at most 2048 characters, without control characters"));
     }
     let whole = lines.join("\n");
     let lower = whole.to_ascii_lowercase();
@@ -71,27 +71,27 @@ pub(crate) fn value(setting: &Setting, given: &str) -> Result<Zeroizing<String>,
         Type::Lines | Type::Secret | Type::Xml => whole,
         Type::Words => whole.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "),
         Type::Pem if certificate_ends(&whole).is_some() => whole,
-        Type::Pem => return Err(wrong("certificates in PEM, from -----BEGIN CERTIFICATE----- on, and no key")),
-        _ if lines.len() > 1 => return Err(wrong("one line")),
+        Type::Pem => return Err(wrong("must be certificates in PEM format, starting at -----BEGIN CERTIFICATE-----, without a key")),
+        _ if lines.len() > 1 => return Err(wrong("must be a single line")),
         Type::Text => whole,
         Type::Url if is_https(&whole) => whole,
-        Type::Url => return Err(wrong("an https address, without user name or #")),
+        Type::Url => return Err(wrong("must be an https URL without a user name or fragment (#)")),
         Type::Switch if ["true", "yes", "on"].contains(&lower.as_str()) => "true".to_owned(),
         Type::Switch if ["false", "no", "off"].contains(&lower.as_str()) => "false".to_owned(),
-        Type::Switch => return Err(wrong("true or false")),
+        Type::Switch => return Err(wrong("must be true or false")),
         Type::Number(least, most) => match whole.parse::<u32>() {
             Ok(number) if (least..=most).contains(&number) => number.to_string(),
-            _ => return Err(wrong(&format!("a whole number from {least} to {most}"))),
+            _ => return Err(wrong(&format!("must be a whole number from {least} to {most}"))),
         },
         Type::Span => {
             let span = if lower.bytes().all(|byte| byte.is_ascii_digit()) { format!("{lower}s") } else { lower };
             let fits = humantime::parse_duration(&span).is_ok_and(|span| span.as_secs() <= MAX_SPAN);
-            if fits { span } else { return Err(wrong("a time such as 0, 90s, 5m, 1h or 30d, at most ten years")) }
+            if fits { span } else { return Err(wrong("must be a duration such as 0, 90s, 5m, 1h or 30d, and at most ten years")) }
         }
         Type::Day if day_ends(&whole).is_some() => whole,
-        Type::Day => return Err(wrong("a day such as 2027-12-31")),
+        Type::Day => return Err(wrong("must be a date such as 2027-12-31")),
         Type::Choice(words) if words.contains(&lower.as_str()) => lower,
-        Type::Choice(words) => return Err(wrong(&format!("one of {}", words.join(", ")))),
+        Type::Choice(words) => return Err(wrong(&format!("must be one of {}", words.join(", ")))),
     };
     Ok(Zeroizing::new(kept))
 }
@@ -101,20 +101,21 @@ pub(crate) fn is_https(text: &str) -> bool {
     text.is_ascii() && text.starts_with("https://") && Url::parse(text).is_ok_and(is_bare)
 }
 
-/// When a day ends, in ms.
+/// Parses a date and returns the end of that day, in ms.
 pub(crate) fn day_ends(day: &str) -> Option<u64> {
     let day = Date::parse(day, format_description!("[year]-[month]-[day]")).ok()?;
     u64::try_from(day.next_day()?.midnight().assume_utc().unix_timestamp()).ok()?.checked_mul(1000)
 }
 
-/// When the last of some certificates ends, in ms; `None`: there are none, or something else is among them.
+/// Returns the latest expiry of the certificates in `pem`, in ms, or `None` if it contains no certificates or anything
+/// else.
 pub(crate) fn certificate_ends(pem: &str) -> Option<u64> {
     let end = |pem: Pem| u64::try_from(pem.parse_x509().ok()?.validity().not_after.timestamp()).ok();
     let ends: Option<Vec<u64>> = Pem::iter_from_buffer(pem.as_bytes()).map(|pem| end(pem.ok()?)).collect();
     ends?.into_iter().max()?.checked_mul(1000)
 }
 
-/// Checks that the settings fit together, and fit those of `all` the realm's managers.
+/// Validates that the settings are consistent with each other and with `all`, the realm's identity sources.
 pub(crate) fn whole(source: &Source, all: &[Source]) -> Result<(), InvalidSetting> {
     let others = || all.iter().filter(|other| other.id != source.id);
     match source.kind {
@@ -130,7 +131,7 @@ pub(crate) fn whole(source: &Source, all: &[Source]) -> Result<(), InvalidSettin
     if source.is_on(idm::SCIM) && source.has_endpoint() {
         return Err(InvalidSetting::new(
             idm::ENDPOINT,
-            "not together with scim: both would decide on groups and attributes",
+            "cannot be combined with scim: both would control groups and attributes",
         ));
     }
     let parent = source.text(idm::GROUP_PARENT);
@@ -139,25 +140,25 @@ pub(crate) fn whole(source: &Source, all: &[Source]) -> Result<(), InvalidSettin
     {
         return Err(InvalidSetting::new(
             idm::GROUP_PARENT,
-            format!("a group's full name; a part of it {}", invalid.why),
+            format!("must be a group's full name; one of its parts {}", invalid.why),
         ));
     }
     if source.text(idm::DEFAULT_GROUPS).lines().count() > MAX_DEFAULT_GROUPS {
-        return Err(InvalidSetting::new(idm::DEFAULT_GROUPS, format!("at most {MAX_DEFAULT_GROUPS}")));
+        return Err(InvalidSetting::new(idm::DEFAULT_GROUPS, format!("must list at most {MAX_DEFAULT_GROUPS} groups")));
     }
     let from = source.text(idm::MOVE_FROM);
     if !["", LOCAL].contains(&from) && (from == source.id.as_str() || ManagerId::parse(from).is_err()) {
-        return Err(InvalidSetting::new(idm::MOVE_FROM, "the id of another identity manager, or local"));
+        return Err(InvalidSetting::new(idm::MOVE_FROM, "must be the id of another identity source, or local"));
     }
     if others().any(|other| other.id.as_str() == from && other.text(idm::MOVE_FROM) == source.id.as_str()) {
-        return Err(InvalidSetting::new(idm::MOVE_FROM, format!("{from} takes its people from here")));
+        return Err(InvalidSetting::new(idm::MOVE_FROM, format!("{from} already moves users from this identity source")));
     }
     Mapping::of(source).map(drop)
 }
 
 fn needs(source: &Source, settings: &[&Setting]) -> Result<(), InvalidSetting> {
     let missing = settings.iter().find(|setting| source.text(setting).is_empty() && source.secret(setting).is_empty());
-    missing.map_or(Ok(()), |setting| Err(InvalidSetting::new(setting, "is needed")))
+    missing.map_or(Ok(()), |setting| Err(InvalidSetting::new(setting, "is required")))
 }
 
 fn directory(source: &Source) -> Result<(), InvalidSetting> {
@@ -167,28 +168,28 @@ fn directory(source: &Source) -> Result<(), InvalidSetting> {
         matches!(url.scheme(), "ldap" | "ldaps") && url.has_host() && is_bare
     };
     if !source.words(idm::SERVERS).all(|server| Url::parse(server).is_ok_and(is_server)) {
-        return Err(InvalidSetting::new(idm::SERVERS, "addresses such as ldaps://dc1.example.org, without a path"));
+        return Err(InvalidSetting::new(idm::SERVERS, "must be URLs such as ldaps://dc1.example.org, without a path"));
     }
-    // With a name and no password, servers let anybody in as nobody (RFC 4513 §5.1.2).
+    // Servers treat a bind with a DN and no password as anonymous and accept it (RFC 4513 §5.1.2).
     if !source.text(idm::BIND_DN).is_empty() {
         needs(source, &[idm::BIND_PASSWORD])?;
     }
     for setting in [idm::FILTER, idm::GROUP_FILTER] {
         if !source.text(setting).is_empty() && !is_one_filter(source.text(setting)) {
-            return Err(InvalidSetting::new(setting, "one filter in brackets, such as (objectClass=person)"));
+            return Err(InvalidSetting::new(setting, "must be one filter in brackets, such as (objectClass=person)"));
         }
     }
     let is_attribute = |name: &str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
     for setting in [idm::LOGIN_ATTRIBUTES, idm::ID_FROM, idm::GROUP_MEMBER, idm::GROUP_NAME, idm::CHANGED_ATTRIBUTE] {
         let is_several = setting.value == Type::Text && source.words(setting).count() > 1;
         if is_several || !source.words(setting).all(is_attribute) {
-            return Err(InvalidSetting::new(setting, "the name of an attribute: letters, digits and hyphens"));
+            return Err(InvalidSetting::new(setting, "must be the name of an attribute: letters, digits and hyphens"));
         }
     }
     Ok(())
 }
 
-/// Whether the first bracket is closed by the last character, so that the filter can be a part of another.
+/// Returns whether the last character closes the first bracket, so that the filter can be embedded in another.
 fn is_one_filter(filter: &str) -> bool {
     let mut depth = 0_i32;
     let closed = filter.bytes().position(|byte| {
@@ -203,11 +204,11 @@ fn federated(source: &Source) -> Result<(), InvalidSetting> {
     if Anchor::parse_all(source.text(idm::TRUST_ANCHORS)).is_none() {
         Err(InvalidSetting::new(idm::TRUST_ANCHORS, ANCHORS_ARE))
     } else if own::client_key(source).is_none() {
-        Err(InvalidSetting::new(idm::PRIVATE_KEY, "a private key of P-256 in PEM (PKCS 8)"))
+        Err(InvalidSetting::new(idm::PRIVATE_KEY, "must be a P-256 private key in PEM format (PKCS 8)"))
     } else if source.text(idm::AUTHORIZATION_URL).is_empty() {
         Ok(())
     } else {
-        Err(InvalidSetting::new(idm::AUTHORIZATION_URL, "empty: the addresses are those of its trust chain"))
+        Err(InvalidSetting::new(idm::AUTHORIZATION_URL, "must be empty: the endpoints come from the provider's trust chain"))
     }
 }
 
@@ -215,7 +216,7 @@ fn provider(source: &Source, others: &[&Source]) -> Result<(), InvalidSetting> {
     needs(source, &[idm::ISSUER, idm::CLIENT_ID])?;
     match source.text(idm::CLIENT_AUTH) {
         "basic" | "post" => needs(source, &[idm::CLIENT_SECRET])?,
-        _ if source.kind == Kind::OAuth2 => return Err(InvalidSetting::new(idm::CLIENT_AUTH, "basic or post")),
+        _ if source.kind == Kind::OAuth2 => return Err(InvalidSetting::new(idm::CLIENT_AUTH, "must be basic or post")),
         "apple" => needs(source, &[idm::TEAM_ID, idm::KEY_ID, idm::PRIVATE_KEY])?,
         "federation" => federated(source)?,
         _ => needs(source, &[idm::PRIVATE_KEY])?,
@@ -227,14 +228,14 @@ fn provider(source: &Source, others: &[&Source]) -> Result<(), InvalidSetting> {
             needs(source, &[idm::TOKEN_URL, idm::KEYS_URL])?;
         }
         if !source.words(idm::SCOPES).any(|scope| scope == "openid") {
-            return Err(InvalidSetting::new(idm::SCOPES, "openid must be among them"));
+            return Err(InvalidSetting::new(idm::SCOPES, "must include openid"));
         }
         needs(source, &[idm::ALGORITHMS])?;
         let is_public = |name| AssertionAlg::by_name(name).is_some_and(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
         if !source.words(idm::ALGORITHMS).all(is_public) {
             return Err(InvalidSetting::new(
                 idm::ALGORITHMS,
-                "algorithms with public keys, such as RS256, PS256, ES256 or EdDSA",
+                "must be algorithms that use public keys, such as RS256, PS256, ES256 or EdDSA",
             ));
         }
     }
@@ -243,21 +244,21 @@ fn provider(source: &Source, others: &[&Source]) -> Result<(), InvalidSetting> {
     if source.text(idm::ISSUER).contains(TENANT) {
         needs(source, &[idm::TENANTS])?;
         if !source.words(idm::TENANTS).all(is_tenant) {
-            return Err(InvalidSetting::new(idm::TENANTS, "the ids of tenants (GUIDs), not their names"));
+            return Err(InvalidSetting::new(idm::TENANTS, "must be tenant ids (GUIDs), not tenant names"));
         }
     } else if !source.text(idm::TENANTS).is_empty() {
-        return Err(InvalidSetting::new(idm::TENANTS, format!("only with an issuer that has {TENANT} in it")));
+        return Err(InvalidSetting::new(idm::TENANTS, format!("requires an issuer that contains {TENANT}")));
     }
-    // Two that don't name themselves at one address could answer for each other (RFC 9207).
+    // Two providers that share a callback URL and omit `iss` could impersonate each other (RFC 9207).
     let is_nameless = |one: &Source| one.text(idm::CALLBACK) == "indigo-without-iss";
     if let Some(other) = others.iter().find(|other| is_nameless(other) && is_nameless(source)) {
-        let why = format!("{} answers there without iss already: register this one's own address", other.id);
+        let why = format!("{} already uses this callback without iss: register this source's own redirect URI instead", other.id);
         return Err(InvalidSetting::new(idm::CALLBACK, why));
     }
     Ok(())
 }
 
-/// The first setting that is new and names a group which does not exist.
+/// Returns an error for the first newly added setting line that refers to a group that does not exist.
 pub(crate) fn groups_exist(
     read: &impl Read,
     source: &Source,

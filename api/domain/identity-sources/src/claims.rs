@@ -1,28 +1,30 @@
-//! What a source says of somebody: named values, each of which may come several times.
+//! The claims or attributes that an identity source returns for a user. Each name can have several values.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-/// How deep a claim may lie in objects.
+/// The maximum nesting depth of a claim.
 const MAX_DEPTH: usize = 8;
 
-/// A provider's claims, or a directory's attributes.
+/// A provider's claims or a directory's attributes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Claims {
     values: BTreeMap<String, Vec<String>>,
-    /// Directories ignore the case of names. Providers don't: `Groups` may be a claim that people write themselves.
+    /// Directory attribute names are case-insensitive. Claim names are not: `Groups` may be a claim that users can edit
+    /// themselves.
     ignores_case: bool,
 }
 
 impl Claims {
-    /// A directory's attributes.
+    /// Creates claims from a directory's attributes.
     pub fn of_attributes(attributes: impl IntoIterator<Item = (String, Vec<String>)>) -> Self {
         let values = attributes.into_iter().map(|(name, values)| (name.to_ascii_lowercase(), values)).collect();
         Self { values, ignores_case: true }
     }
 
-    /// A provider's claims. What lies in an object is named with dots, as `address.country`; numbers and truth values are text.
+    /// Creates claims from a provider's JSON. Nested members get dotted names such as `address.country`, and numbers
+    /// and booleans become strings.
     #[must_use]
     pub fn of_json(object: &Map<String, Value>) -> Self {
         let mut claims = Self::default();
@@ -50,20 +52,20 @@ impl Claims {
         }
     }
 
-    /// All values of a name; `None`: it is absent.
+    /// Returns all values of a claim, or `None` if it is absent.
     #[must_use]
     pub fn all(&self, name: &str) -> Option<&[String]> {
         let found = if self.ignores_case { self.values.get(&name.to_ascii_lowercase()) } else { self.values.get(name) };
         found.map(Vec::as_slice)
     }
 
-    /// The first value of a name that is not blank, without blanks around it.
+    /// Returns the first non-blank value of a claim, trimmed.
     #[must_use]
     pub fn first(&self, name: &str) -> Option<&str> {
         self.all(name)?.iter().map(|value| value.trim()).find(|value| !value.is_empty())
     }
 
-    /// Everything, by name.
+    /// Returns all claims, keyed by name.
     #[must_use]
     pub const fn by_name(&self) -> &BTreeMap<String, Vec<String>> {
         &self.values

@@ -1,4 +1,4 @@
-//! The web service that tells a person's groups and attributes: what we read from one, and answer as one.
+//! The HTTP endpoint that returns a user's groups and attributes. Woad both queries such endpoints and serves one.
 
 use std::collections::BTreeMap;
 
@@ -8,38 +8,38 @@ use woad_identity::client::{AuthMethod, AuthenticatedClient};
 use woad_identity::obstacle::{self, Way};
 use woad_identity::{RealmId, UserId, domain};
 
-/// The scope that a client needs to ask us.
+/// The scope that a client needs to query Woad's endpoint.
 const SCOPE: &str = "scim:read";
 
-/// A group.
+/// A group in an endpoint response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Named {
-    /// Its name; with `/`, its way down a tree.
+    /// The group's name. A name with `/` is a path in a group tree.
     pub name: String,
 }
 
-/// The answer about one person.
+/// An endpoint's response for one user.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Told {
-    /// Their groups.
+    /// The user's groups.
     pub groups: Vec<Named>,
-    /// Their attributes.
+    /// The user's attributes.
     pub authorizations: BTreeMap<String, Vec<String>>,
 }
 
-/// Why a client is told nothing.
+/// An error from querying Woad's endpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotTold {
-    /// It may not ask.
+    /// The client is not allowed to query the endpoint.
     #[error("The client needs a secret, the grant client_credentials and the scope {SCOPE}")]
     NotAllowed,
-    /// There is no such person, or they may not work.
+    /// The user does not exist, or their access is blocked.
     #[error("There is no such active user")]
     NoSuchUser,
 }
 
-/// What we tell a client of the person with this user name or id.
+/// Returns the groups and attributes of the user with this user name or ID, for an authenticated client.
 ///
 /// # Errors
 /// Inner: see [`NotTold`]. Outer: when storage fails.

@@ -1,7 +1,8 @@
-//! An identity manager's groups, and its people in them.
+//! The groups of an identity source, and its users' memberships in them.
 //!
-//! Its groups lie below one group of the realm. It never gets a group that somebody else has made, unless an administrator has
-//! mapped one of its names to it: otherwise whoever can name a group there would get any role here.
+//! A source's groups are created below one group of the realm. A source never gets a group that it did not create,
+//! unless an administrator has mapped one of its group names to it. Otherwise anyone who can name a group at the source
+//! could obtain any role in Woad.
 
 use std::collections::BTreeSet;
 
@@ -18,24 +19,24 @@ use woad_settings::idm;
 
 use crate::source::Source;
 
-/// Groups that somebody joins or leaves in one transaction.
+/// The maximum number of groups that a user joins or leaves in one transaction.
 const STEP: usize = 40;
 
-/// Where a group of an identity manager is here.
+/// The location of an identity source's group in the realm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum GroupPath {
-    /// Below its parent group, by the names on the way down. It is made if it is not there.
+    /// A path of names below the source's parent group. The group is created if it does not exist.
     Own(Vec<String>),
-    /// It is the realm's group with this id or full name.
+    /// An existing group of the realm, by ID or full name.
     Existing(String),
 }
 
-/// A group that is there.
+/// A group that has been found or created, with its ancestors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Placed {
     id: GroupId,
     above: Vec<GroupId>,
-    /// Whether it has just been made.
+    /// Whether the group was just created.
     pub is_new: bool,
 }
 
@@ -46,8 +47,9 @@ impl Placed {
     }
 }
 
-/// The groups that a user keeps because a name that `group_map` gives them is unresolved. It may be the former name of any
-/// group that the source gave them before (`named`), unless that is the source's own or is mapped by another line.
+/// Returns the groups that a user keeps because a name that `group_map` assigns to them cannot be resolved. That name
+/// may be the former name of any group that the source assigned before (`named`), except a group that the source owns
+/// or that another line maps.
 pub(crate) fn retained(
     tx: &Tx<'_>,
     source: &Source,
@@ -72,10 +74,10 @@ pub(crate) fn retained(
     Ok(kept)
 }
 
-/// Finds a group, or makes it and those above it. `seed` is fresh randomness for their ids.
+/// Finds a group, or creates it and its ancestors. `seed` is fresh randomness for their IDs.
 ///
 /// # Errors
-/// Inner: why it can't be had, in words. Outer: when storage fails.
+/// Inner: a message that explains why the group is unavailable. Outer: when storage fails.
 pub fn place(
     tx: &mut Tx<'_>,
     source: &Source,
@@ -90,7 +92,7 @@ pub fn place(
             return Ok(found
                 .transpose()?
                 .flatten()
-                .ok_or_else(|| format!("there is no group {name}, which group_map names")));
+                .ok_or_else(|| format!("group_map refers to the group {name}, which does not exist")));
         }
     };
     let parent = source.text(idm::GROUP_PARENT);
@@ -106,7 +108,8 @@ pub fn place(
         (placed.id, placed.is_new) = match found {
             Some(there) if is_own && there.row.manager != source.id.as_str() => {
                 return Ok(Err(format!(
-                    "the group {full_name} exists and is not this manager's: group_map can name it"
+                    "the group {full_name} exists and does not belong to this identity source: add it to \
+                     group_map to use it"
                 )));
             }
             Some(there) => (there.key.1, false),
@@ -114,7 +117,7 @@ pub fn place(
                 let (id, manager) = (fresh_id(seed, &full_name), is_own.then(|| source.id.clone()));
                 let new = NewGroup { id, name: leaf.to_owned(), parent, manager, ..NewGroup::default() };
                 if let Err(refused) = group::create(tx, &source.realm, &new, &source.acting(caller))?.into_inner() {
-                    return Ok(Err(format!("the group {full_name} can't be made: {refused}")));
+                    return Ok(Err(format!("the group {full_name} cannot be created: {refused}")));
                 }
                 (id, true)
             }
@@ -123,7 +126,7 @@ pub fn place(
     Ok(Ok(placed))
 }
 
-/// The group below which the manager's groups lie, which is made if it is not there; `None`: they lie at the top.
+/// Finds or creates the parent of the source's groups. Returns `None` if they are top-level groups.
 pub(crate) fn parent(
     tx: &mut Tx<'_>,
     source: &Source,
@@ -141,7 +144,7 @@ fn fresh_id(seed: &[u8; 16], full_name: &str) -> GroupId {
     GroupId::from_random(random)
 }
 
-/// Puts somebody new into the manager's default groups. These memberships are the realm's own from then on.
+/// Adds a new user to the source's default groups. The realm, not the source, controls these memberships afterwards.
 pub(crate) fn join_defaults(tx: &mut Tx<'_>, source: &Source, user: UserId, by: &Caller) -> Result<(), Abort> {
     if let Some(organisation) = woad_identity::organisation::by_manager(tx, &source.realm, &source.id)? {
         let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, by)?;
@@ -161,8 +164,9 @@ pub(crate) struct Followed {
     pub(crate) more: bool,
 }
 
-/// Gives somebody the memberships that their manager names, and ends those that it had given and names no more. `named` are the
-/// groups that it named before. Memberships that were made here stay, but for those below a group that the manager takes away.
+/// Adds the memberships that the identity source lists for a user, and removes those that it granted earlier and no
+/// longer lists. `named` holds the groups that it listed before. Locally created memberships are kept, except in
+/// subgroups of a group that the source removes.
 pub(crate) fn follow(
     tx: &mut Tx<'_>,
     (realm, user): (&RealmId, UserId),
@@ -179,7 +183,8 @@ pub(crate) fn follow(
     let unwanted = theirs.iter().map(|one| one.key.2).filter(|id| !wanted.contains(id));
     let (mut gone, around): (Vec<GroupId>, Vec<GroupId>) = unwanted.partition(|id| named.contains(&id.0.to_vec()));
     if !around.is_empty() {
-        // They were joined only for lying above a group. A membership of the realm's own may still need them.
+        // The user joined these groups only because they are ancestors of another group. A local membership may still
+        // need them.
         let mut needed = BTreeSet::new();
         for one in local {
             let chain: Vec<GroupId> =
@@ -203,7 +208,7 @@ pub(crate) fn follow(
         match group::add_member(tx, realm, user, one.id, None, Provenance::Upstream, by)?.into_inner() {
             Ok(_) => steps += 1,
             Err(refused) => {
-                notes.push(format!("a group is not joined: {refused}"));
+                notes.push(format!("the user could not be added to a group: {refused}"));
                 if refused == group::MemberError::TooMany {
                     break;
                 }

@@ -1,4 +1,4 @@
-//! The keys of an identity manager's SCIM address. Each is shown once, and kept as its hash.
+//! The keys for an identity source's SCIM endpoint. Each key is shown once, and only its hash is stored.
 
 use std::fmt::Write as _;
 
@@ -11,24 +11,24 @@ use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, domain}
 
 use crate::source::Source;
 
-/// Keys of one manager: one in use, its successor, and some that were forgotten.
+/// The maximum number of keys per source: one in use, its successor, and a few forgotten ones.
 const MAX_KEYS: usize = 5;
-/// A use is written down when the last one that was is older than this.
+/// A key's use is recorded only if the last recorded use is older than this.
 const USE_NOTED_EVERY_MS: u64 = 3_600_000;
 
-/// Why there is no such key.
+/// An error from adding or removing a SCIM key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoKey {
-    /// There is no such identity manager.
-    #[error("no such identity manager")]
+    /// The identity source does not exist.
+    #[error("no such identity source")]
     NoSuchManager,
-    /// It does not send by SCIM.
-    #[error("this identity manager does not send by SCIM: switch on its setting scim first")]
+    /// The source does not have SCIM provisioning enabled.
+    #[error("this identity source does not provision by SCIM: enable its scim setting first")]
     ScimIsOff,
-    /// It has as many as it may.
-    #[error("an identity manager has at most {MAX_KEYS} keys: remove one first")]
+    /// The source has reached the maximum number of keys.
+    #[error("an identity source can have at most {MAX_KEYS} keys: remove one first")]
     TooMany,
-    /// It has none of this id.
+    /// The source has no key with this ID.
     #[error("no such key")]
     NotFound,
 }
@@ -44,7 +44,7 @@ impl Refusal for NoKey {
     }
 }
 
-/// What people call a key: the beginning of its hash.
+/// Returns the ID that is displayed for a key: the start of its hash.
 #[must_use]
 pub fn id_of(hash: &TokenHash) -> String {
     hash.as_bytes().iter().take(4).fold(String::new(), |mut id, byte| {
@@ -53,7 +53,7 @@ pub fn id_of(hash: &TokenHash) -> String {
     })
 }
 
-/// A manager's keys that count, the oldest first.
+/// Lists a source's valid keys, oldest first.
 pub(crate) fn list(read: &impl Read, source: &Source) -> Result<Vec<Stored<ScimKeys>>, Abort> {
     let mut keys = Vec::new();
     for key in read.all::<KeysOfManager>(&(source.realm.clone(), source.id.clone()))? {
@@ -65,10 +65,10 @@ pub(crate) fn list(read: &impl Read, source: &Source) -> Result<Vec<Stored<ScimK
     Ok(keys)
 }
 
-/// Adds a key that lasts for so many ms; zero: for ever. The others go on.
+/// Adds a key that is valid for `lasts_ms` milliseconds, or indefinitely if that is zero. Existing keys stay valid.
 ///
 /// # Errors
-/// Inner: see [`NoKey`]; nothing is written then.
+/// Inner: see [`NoKey`]; nothing is written in that case.
 pub fn add(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &ManagerId),
@@ -94,10 +94,10 @@ pub fn add(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes a key. It opens nothing at any replica once this is committed.
+/// Removes a key. Once this is committed, no replica accepts the key.
 ///
 /// # Errors
-/// Inner: see [`NoKey`]; nothing is written then.
+/// Inner: see [`NoKey`]; nothing is written in that case.
 pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), key: &str, caller: &Caller) -> Decided<(), NoKey> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     let Some(source) = Source::get(tx, realm, id)? else { return Ok(TxDecision::NoWrite(Err(NoKey::NoSuchManager))) };
@@ -109,7 +109,8 @@ pub fn remove(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), key: &str, c
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Whether a key opens the manager's address and, if so, whether its use is to be [noted](note_use).
+/// Checks a key for the source's SCIM endpoint. Returns `None` if it is invalid, and otherwise whether its use should
+/// be [recorded](note_use).
 ///
 /// # Errors
 /// When storage fails.
@@ -117,7 +118,7 @@ pub fn opens(read: &impl Read, (realm, id): (&RealmId, &ManagerId), key: &TokenH
     Ok(idm::valid_key(read, realm, id, key)?.map(|key| key.row.used_ms + USE_NOTED_EVERY_MS <= read.now().0))
 }
 
-/// Writes down that a key was used.
+/// Records that a key was used.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,10 +1,10 @@
-//! Identity managers: what their settings mean, and how what they say of people becomes accounts, groups and attributes.
+//! Identity sources: their settings, and the mapping of their user data to accounts, groups and attributes.
 //!
-//! Pure functions over a transaction or a view, as in [`woad_identity`], which has the records. Data flows in one direction: from
-//! a manager to here. `woad-connectors` asks the other servers.
+//! This crate contains pure functions over a transaction or a view, like [`woad_identity`], which defines the records.
+//! Data flows one way, from the source to Woad. The network requests are made by `woad-connectors`.
 //!
-//! What a manager says of somebody is a [`Said`]. Its [`Mapping`] makes a [`Person`] of that, [`groups::place`] finds or makes the
-//! groups, and [`take()`] writes what differs.
+//! A source returns a user's attributes as [`Said`]. Its [`Mapping`] converts them to a [`Person`], [`groups::place`]
+//! finds or creates the groups, and [`take()`] writes the differences.
 
 mod attention;
 mod change;

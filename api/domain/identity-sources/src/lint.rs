@@ -1,4 +1,5 @@
-//! Personal data in the names of groups and attributes. Tokens carry these names, and whoever writes policies reads them.
+//! Detects personal data in the names of groups and attributes. These names appear in tokens and are visible to policy
+//! authors.
 
 use std::sync::LazyLock;
 
@@ -10,15 +11,15 @@ use woad_identity::access::{self, Right};
 use woad_identity::user::Name;
 use woad_identity::{Caller, GroupId, RealmId, domain};
 
-/// Groups that one call looks at.
+/// The number of groups that one call checks.
 const PAGE: usize = 500;
-/// A group with this label is meant to be called as it is.
+/// A group with this label is exempt from the check.
 const ACCEPTED: &str = "lint.ignore";
 
 static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     let all = [
         (r"[^\s@:#]+@[^\s@]+\.[[:alpha:]]{2,}", "an e-mail address"),
-        // The United States', Italy's and the United Kingdom's.
+        // The formats of the United States, Italy and the United Kingdom.
         (
             r"(?i)(^|[^[:alnum:]])(\d{3}-\d{2}-\d{4}|[a-z]{6}\d{2}[a-z]\d{2}[a-z]\d{3}[a-z]|[a-z]{2}\d{6}[a-d])($|[^[:alnum:]])",
             "a national id",
@@ -29,31 +30,31 @@ static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
     all.into_iter().filter_map(|(pattern, like)| Some((Regex::new(pattern).ok()?, like))).collect()
 });
 
-/// What kind of personal data a name looks like.
+/// Returns the kind of personal data that a name resembles, if any.
 #[must_use]
 pub fn looks_like(name: &str) -> Option<&'static str> {
-    // Entra ID names groups by their ids, which have rows of digits.
+    // Entra ID names groups by their IDs, which contain runs of digits.
     if GroupId::parse(name).is_ok() {
         return None;
     }
     PATTERNS.iter().find(|(pattern, _)| pattern.is_match(name)).map(|(_, like)| *like)
 }
 
-/// A name that looks personal.
+/// A group or attribute name that appears to contain personal data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Finding {
     /// The group's full name.
     pub group: String,
-    /// The name of its attribute; empty: the group's own name is meant.
+    /// The name of the group's attribute; empty if the finding is about the group's own name.
     pub attribute: String,
-    /// What it looks like.
+    /// The kind of personal data that the name resembles.
     pub looks_like: &'static str,
 }
 
-/// Looks at some groups of a realm, after `after`. Returns where to go on, too.
+/// Checks one page of a realm's groups, starting after `after`. Returns the findings and the cursor for the next page.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn groups(
     view: &View<'_>,
     realm: &RealmId,
@@ -77,14 +78,14 @@ pub fn groups(
 
 fn of_somebody(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, Abort> {
     if domain::user::by_name(view, realm, name)?.is_some_and(|person| !person.row.service_account) {
-        return Ok(Some("somebody's user name"));
+        return Ok(Some("an existing user name"));
     }
     let words: Vec<&str> = name.split([' ', '.', '_', '-', ',']).filter(|word| !word.is_empty()).collect();
     for pair in words.windows(2) {
         let [given, family] = pair else { continue };
         let name = Name { given: (*given).to_owned(), family: (*family).to_owned(), ..Name::default() };
         if !domain::user::called_alike(view, realm, &name, 1)?.is_empty() {
-            return Ok(Some("somebody's name"));
+            return Ok(Some("a user's personal name"));
         }
     }
     Ok(None)

@@ -1,4 +1,4 @@
-//! From what a source says of somebody to what their account is to hold.
+//! Maps the attributes that an identity source returns to the contents of a user's account.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,56 +18,57 @@ use crate::profile::{Field, Profile};
 use crate::rule::{self, Rule};
 use crate::source::Source;
 
-/// Groups of one person that are looked at: more than anybody can be in here.
+/// The maximum number of a user's groups that are considered. It exceeds the number of groups that a user can belong to
+/// in Woad.
 const MAX_NAMED: usize = 1000;
-/// What Entra ID sends by SAML in place of more than 150 groups.
+/// The attribute that Entra ID sends by SAML instead of the groups when there are more than 150.
 const GROUPS_LINK: &str = "http://schemas.microsoft.com/claims/groups.link";
 
-/// What a source says of somebody.
+/// User attributes returned by an identity source.
 #[derive(Clone, Debug, Default)]
 pub struct Said {
-    /// Their lasting id, where it is not simply a claim.
+    /// The user's external ID, if it is not simply a claim.
     pub id: Option<String>,
-    /// Its claims or attributes.
+    /// The claims or attributes.
     pub claims: Claims,
-    /// The names of their groups where these were searched; otherwise they are in a claim, if anywhere.
+    /// The names of the user's groups, if a search found them. Otherwise the groups are in a claim, if anywhere.
     pub groups: Option<Vec<String>>,
-    /// Whether their account there is disabled or has expired.
+    /// Whether the account at the source is disabled or has expired.
     pub disabled: bool,
 }
 
-/// Somebody as their identity manager has them, in our terms. What is `None` stays as it is.
+/// A user of an identity source, mapped to Woad's data model. Fields that are `None` are left unchanged.
 #[derive(Clone, Debug, Default)]
 pub struct Person {
-    /// The manager's lasting id of them.
+    /// The user's permanent ID at the source.
     pub external_id: String,
-    /// Their user name there.
+    /// The user name at the source.
     pub login: String,
-    /// Whether they may work.
+    /// Whether the user is allowed access.
     pub active: bool,
     pub(crate) profile: Option<Profile>,
     pub(crate) attributes: Option<Vec<Attribute>>,
     pub(crate) assurance: Option<Vec<String>>,
-    /// Their groups.
+    /// The user's groups.
     pub groups: Option<Vec<GroupPath>>,
-    /// What could not be taken as it was.
+    /// Notes on values that could not be imported unchanged.
     pub notes: Vec<String>,
 }
 
 impl Person {
-    /// Somebody of whom the manager has said nothing new.
+    /// Creates an active user without updates, for when the source has returned nothing new.
     #[must_use]
     pub fn known(managed: &Managed) -> Self {
         Self { external_id: managed.external_id.clone(), login: managed.login.clone(), active: true, ..Self::default() }
     }
 
-    /// Their e-mail address, if it counts as proved.
+    /// Returns the user's email address if it is considered verified.
     #[must_use]
     pub fn proved_address(&self) -> Option<&str> {
         self.profile.as_ref().filter(|profile| profile.address_is_proved)?.value(Field::Email)
     }
 
-    /// What a form for them can begin with: their whole name, and their address, proved or not.
+    /// Returns the full name and the email address, verified or not, for prefilling a form.
     #[must_use]
     pub fn name_and_address(&self) -> (String, String) {
         let value = |field| self.profile.as_ref().and_then(|profile| profile.value(field)).unwrap_or_default();
@@ -77,14 +78,14 @@ impl Person {
     }
 }
 
-/// Why somebody gets nothing by what their source says.
+/// An error that prevents a source's attributes from being mapped to a user.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotAdmitted {
-    /// The attribute or claim of this name is absent, or no usable id.
-    #[error("there is no usable {0}, which id_from names")]
+    /// The attribute or claim with this name is absent or is not a usable ID.
+    #[error("{0}, which id_from specifies, is missing or is not a usable id")]
     NoId(String),
-    /// The provider has more groups than it puts into a token, and left all out.
-    #[error("the provider left out the claim {0}, because the person has too many groups there")]
+    /// The user has more groups than the provider puts into a token, so it omitted all of them.
+    #[error("the provider omitted the claim {0} because the user belongs to too many groups")]
     Overage(String),
 }
 
@@ -102,7 +103,7 @@ struct Mapped {
     transforms: Vec<Transform>,
 }
 
-/// An identity manager's rules for that, ready to be used on many people.
+/// An identity source's mapping settings, parsed once for use with many users.
 #[derive(Clone, Debug)]
 pub struct Mapping {
     source: Source,
@@ -121,7 +122,7 @@ fn pairs<'a>(source: &'a Source, setting: &Setting) -> Result<Vec<(&'a str, &'a 
         let pair = pair.filter(|(ours, theirs)| !theirs.is_empty() && all.iter().all(|(known, _)| known != ours));
         all.push(
             pair.ok_or_else(|| {
-                InvalidSetting::new(setting, format!("NAME=SOURCE, each name once, in place of {line}"))
+                InvalidSetting::new(setting, format!("expected NAME=SOURCE, with each name only once, but found {line}"))
             })?,
         );
     }
@@ -146,28 +147,28 @@ fn attribute_rule(source: &Source, (name, rest): (&str, &str)) -> Result<Mapped,
         ("lower", _) => Ok(Transform::Lower),
         ("upper", _) => Ok(Transform::Upper),
         (_, Some(prefix)) => Ok(Transform::Prefix(prefix.to_owned())),
-        _ => Err(wrong(format!("lower, upper or prefix:TEXT in place of {word}"))),
+        _ => Err(wrong(format!("expected lower, upper or prefix:TEXT, but found {word}"))),
     };
     Ok(Mapped { name: name.to_owned(), from, transforms: parts.map(transform).collect::<Result<_, _>>()? })
 }
 
 impl Mapping {
-    /// Reads the settings.
+    /// Parses the mapping settings of an identity source.
     ///
     /// # Errors
-    /// The first that is at fault. Those that were saved are not.
+    /// The first invalid setting. Saved settings are always valid.
     pub fn of(source: &Source) -> Result<Self, InvalidSetting> {
         let given = |setting| Some(source.text(setting)).filter(|text| !text.is_empty());
         let pattern =
             |setting| given(setting).map(rule::whole).transpose().map_err(|why| InvalidSetting::new(setting, why));
         let field = |(name, from): (&str, &str)| {
             let known = Field::ALL.map(Field::name).join(", ");
-            let wrong = || InvalidSetting::new(idm::PROFILE, format!("one of {known} in place of {name}"));
+            let wrong = || InvalidSetting::new(idm::PROFILE, format!("expected one of {known}, but found {name}"));
             Ok((Field::ALL.into_iter().find(|field| field.name() == name).ok_or_else(wrong)?, from.to_owned()))
         };
         let mut group_map: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for line in source.text(idm::GROUP_MAP).lines() {
-            let wrong = || InvalidSetting::new(idm::GROUP_MAP, format!("THEIRS=OURS in place of {line}"));
+            let wrong = || InvalidSetting::new(idm::GROUP_MAP, format!("expected THEIRS=OURS, but found {line}"));
             let (theirs, ours) = parse_group_mapping(line).ok_or_else(wrong)?;
             group_map.entry(theirs.to_owned()).or_default().push(ours.to_owned());
         }
@@ -186,13 +187,13 @@ impl Mapping {
         })
     }
 
-    /// The identity manager.
+    /// Returns the identity source.
     #[must_use]
     pub const fn source(&self) -> &Source {
         &self.source
     }
 
-    /// Every attribute or claim that it looks at.
+    /// Returns the name of every attribute or claim that the mapping reads.
     #[must_use]
     pub fn names(&self) -> BTreeSet<&str> {
         let named = [idm::ID_FROM, idm::USER_NAME_FROM, idm::GROUPS_FROM, idm::ASSURANCE_FROM, idm::LOGIN_ATTRIBUTES];
@@ -203,20 +204,20 @@ impl Mapping {
         all
     }
 
-    /// Whether the claim with groups is absent.
+    /// Returns whether the groups claim is expected but absent.
     #[must_use]
     pub fn lacks_groups(&self, said: &Said) -> bool {
         let claim = self.source.text(idm::GROUPS_FROM);
         self.decides() && !claim.is_empty() && said.groups.is_none() && said.claims.all(claim).is_none()
     }
 
-    /// Whether groups and attributes come from what the source says itself.
+    /// Returns whether groups and attributes come from the source's own claims, not from SCIM or an endpoint.
     #[must_use]
     pub fn decides(&self) -> bool {
         !self.source.is_on(idm::SCIM) && !self.source.has_endpoint()
     }
 
-    /// Somebody in our terms. Who does not meet the rule of who may come in is not active.
+    /// Maps a source's attributes to a user. A user who does not satisfy the admission rule is inactive.
     ///
     /// # Errors
     /// See [`NotAdmitted`].
@@ -266,7 +267,7 @@ impl Mapping {
         Ok(person)
     }
 
-    /// Gives somebody the groups and attributes that an endpoint tells.
+    /// Sets a user's groups and attributes from an endpoint's response.
     pub fn add(&self, person: &mut Person, told: &Told) {
         person.attributes = Some(attributes(told.authorizations.clone().into_iter(), &mut person.notes));
         let names: Vec<String> = told.groups.iter().map(|group| group.name.clone()).collect();
@@ -276,12 +277,12 @@ impl Mapping {
     fn groups(&self, names: &[String], notes: &mut Vec<String>) -> Vec<GroupPath> {
         let paths: BTreeSet<GroupPath> = names.iter().flat_map(|name| self.paths(name, notes)).collect();
         if paths.len() > MAX_NAMED {
-            notes.push(format!("of {} groups only the first {MAX_NAMED} are looked at", paths.len()));
+            notes.push(format!("the user has {} groups; only the first {MAX_NAMED} are considered", paths.len()));
         }
         paths.into_iter().take(MAX_NAMED).collect()
     }
 
-    /// The groups here that a group there stands for.
+    /// Returns the realm's groups that correspond to a group at the source.
     pub fn paths(&self, name: &str, notes: &mut Vec<String>) -> Vec<GroupPath> {
         let name = name.trim();
         if let Some(ours) = self.group_map.get(name) {
@@ -293,10 +294,10 @@ impl Mapping {
             return Vec::new();
         }
         if let Some(like) = lint::looks_like(name).filter(|_| self.source.is_on(idm::STRICT_NAMES)) {
-            notes.push(format!("a group is left out whose name looks like {like}"));
+            notes.push(format!("a group was skipped because its name looks like {like}"));
             return Vec::new();
         }
-        // A directory's names are no paths.
+        // LDAP group names are not paths.
         let path = if self.source.kind == Kind::Ldap { name.replace('/', "-") } else { name.to_owned() };
         let leaves = path.split('/').map(str::trim).filter(|leaf| !leaf.is_empty());
         match leaves
@@ -306,7 +307,7 @@ impl Mapping {
             Ok(leaves) if leaves.is_empty() => Vec::new(),
             Ok(leaves) => vec![GroupPath::Own(leaves)],
             Err(invalid) => {
-                notes.push(format!("the group {} is left out: its name {}", one_line(name, 80), invalid.why));
+                notes.push(format!("the group {} was skipped: its name {}", one_line(name, 80), invalid.why));
                 Vec::new()
             }
         }
@@ -328,8 +329,8 @@ impl Mapped {
     }
 }
 
-/// Several values stand between commas, in their alphabetical order: directories keep none. What does not fit is left out whole,
-/// since a part of a value may mean something else.
+/// Builds a user's attributes. Multiple values are sorted, because directories do not preserve order, and joined with
+/// commas. An attribute that does not fit is skipped entirely, because a truncated value may mean something else.
 fn attributes(all: impl Iterator<Item = (String, Vec<String>)>, notes: &mut Vec<String>) -> Vec<Attribute> {
     let mut fitting = Vec::new();
     for (name, mut values) in all.filter(|(_, values)| !values.is_empty()) {
@@ -340,19 +341,20 @@ fn attributes(all: impl Iterator<Item = (String, Vec<String>)>, notes: &mut Vec<
         } else {
             let name = one_line(&attribute.name, limits::ATTRIBUTE_NAME);
             notes.push(format!(
-                "the attribute {name} is left out: at most 100 with plain names and values of 256 characters"
+                "the attribute {name} was skipped: a user can have at most 100 attributes, with plain names \
+                 and values of at most 256 characters"
             ));
         }
     }
     fitting
 }
 
-/// How well somebody's identity was checked, if the settings name a claim for that.
+/// Returns the user's identity assurance values, if the settings specify a claim for them.
 fn assurance(claim: &str, claims: &Claims, notes: &mut Vec<String>) -> Option<Vec<String>> {
     let sent = claims.all(Some(claim).filter(|claim| !claim.is_empty())?).unwrap_or_default();
     let values: Vec<String> = sent.iter().cloned().collect::<BTreeSet<_>>().into_iter().collect();
     if let Err(invalid) = (UserPatch { assurance: Some(values.clone()), ..UserPatch::default() }).check() {
-        notes.push(format!("{claim} is left out: it {}", invalid.why));
+        notes.push(format!("{claim} was skipped: it {}", invalid.why));
         return Some(Vec::new());
     }
     Some(values)

@@ -1,4 +1,4 @@
-//! Moving people from one identity manager to another. Their id, and all that hangs on it, stays.
+//! Moves users from one identity source to another. A user keeps their ID and everything attached to it.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -9,20 +9,20 @@ use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, UserId,
 
 use crate::source::{LOCAL, Source};
 
-/// Why somebody was not moved.
+/// An error from moving a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotMoved {
-    /// There is no such person.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// There is no such identity manager.
-    #[error("no such identity manager")]
+    /// The identity source does not exist.
+    #[error("no such identity source")]
     NoSuchManager,
-    /// The id is none that a record can hold.
-    #[error("the id there has at most 256 characters, and none is a control character")]
+    /// The external ID is too long or contains control characters.
+    #[error("the external id must have at most 256 characters and must not contain a control character")]
     Invalid,
-    /// The manager knows somebody else by this id or name.
-    #[error("somebody else has this id or name at that identity manager")]
+    /// Another user has this ID or name at the identity source.
+    #[error("another user has this id or name at that identity source")]
     Taken,
 }
 
@@ -37,10 +37,11 @@ impl Refusal for NotMoved {
     }
 }
 
-/// Gives somebody to an identity manager, which knows them by this id or, if it is empty, by their user name; `None`: to the realm.
+/// Moves a user to an identity source, which identifies them by the given external ID or, if that is empty, by their
+/// user name. If `to` is `None`, the user becomes a local user.
 ///
 /// # Errors
-/// Inner: see [`NotMoved`]; nothing is written then.
+/// Inner: see [`NotMoved`]; nothing is written in that case.
 pub fn move_person(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -74,8 +75,9 @@ pub fn move_person(
     }
 }
 
-/// The person as they are afterwards; `None`: the id is somebody else's, and nothing was written. What the old manager had given
-/// is the new one's to replace. Whom it had suspended stays so until an administrator lets them in.
+/// Assigns a user to another source and returns the updated record. Returns `None`, and writes nothing, if another user
+/// has the external ID. The new source may replace whatever the old one provided. A user whom the old source suspended
+/// stays suspended until an administrator resumes them.
 pub(crate) fn hand_over(
     tx: &mut Tx<'_>,
     person: &Stored<Users>,

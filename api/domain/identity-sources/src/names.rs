@@ -1,4 +1,4 @@
-//! The user names that an identity manager's people have here.
+//! Derives local user names for the users of an identity source.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Read};
@@ -8,12 +8,13 @@ use woad_settings::idm;
 
 use crate::source::Source;
 
-/// A name with the manager's id behind it.
+/// Appends the identity source's ID to a name.
 pub(crate) fn suffixed(name: &str, manager: &ManagerId) -> String {
     format!("{name}{}{manager}", if name.contains('@') { '.' } else { '@' })
 }
 
-/// The name there as a user name: with dots for blanks. If it can't be one even so, a name is made up of it.
+/// Converts a name at the source to a valid user name by replacing spaces with dots. If it is still invalid, derives a
+/// name from its hash.
 pub(crate) fn usable(login: &str, manager: &ManagerId) -> String {
     let dotted = login.split_whitespace().collect::<Vec<_>>().join(".");
     UserName::parse(&dotted).map_or_else(
@@ -26,7 +27,8 @@ pub(crate) fn usable(login: &str, manager: &ManagerId) -> String {
     )
 }
 
-/// The user name for somebody of this name there; `None`: it is taken. `own` is who they are, if they have an account.
+/// Returns an available user name for the user with this name at the source, or `None` if it is taken. `own` is the
+/// user's ID if they already have an account.
 pub(crate) fn free(
     read: &impl Read,
     source: &Source,

@@ -1,4 +1,5 @@
-//! Records that a lookup did not find a user at their identity source. This blocks them at every node until one does.
+//! Records that a lookup did not find a user at their identity source. This blocks the user on every node until a
+//! lookup finds them again.
 
 use raft_store_core::{Abort, Level, Read as _, Stored, Tx};
 use serde_json::json;
@@ -20,7 +21,7 @@ pub fn set_missing(
     caller: &Caller,
 ) -> Result<Stored<Users>, Abort> {
     let is_news = |managed: &&Managed| managed.missing != missing && managed.read_ms <= read_ms;
-    // Nodes of 0.3 would ignore the mark, and drop it without an event.
+    // Nodes running 0.3 would ignore the flag and drop it without an audit event.
     let Some(managed) = user.row.managed.as_deref().filter(is_news).filter(|_| tx.level() >= Level::RELEASE_0_4) else {
         return Ok(user);
     };

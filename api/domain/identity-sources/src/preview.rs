@@ -1,4 +1,4 @@
-//! What an identity manager's settings would make of a person.
+//! Previews the effect of an identity source's settings on a user.
 
 use std::collections::BTreeMap;
 
@@ -15,35 +15,35 @@ use crate::mapping::{Person, Said};
 use crate::source::Source;
 use crate::take::{Outcome, Update, take};
 
-/// An account, as far as an identity manager has a say in it.
+/// The parts of an account that an identity source controls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Snapshot {
     /// The user name.
     pub user_name: String,
-    /// Given and family name.
+    /// The given name and family name.
     pub name: String,
-    /// The e-mail address that is used.
+    /// The primary email address.
     pub email: String,
-    /// Whether they are not suspended.
+    /// Whether the user is active, that is, not suspended.
     pub active: bool,
-    /// Their attributes.
+    /// The user's attributes.
     pub attributes: BTreeMap<String, String>,
-    /// The full names of their groups.
+    /// The full names of the user's groups.
     pub groups: Vec<String>,
 }
 
-/// See the module's documentation.
+/// The effect that an identity source's settings would have on a user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Preview {
     /// `same`, `changed`, `created`, `moved`, `suspended` or `left-out`.
     pub outcome: &'static str,
-    /// What the source says.
+    /// The claims or attributes that the source returned.
     pub said: BTreeMap<String, Vec<String>>,
-    /// Their account as it is; null: they have none.
+    /// The current account; null if the user has none.
     pub before: Option<Snapshot>,
-    /// As it would be.
+    /// The account as it would be afterwards.
     pub after: Option<Snapshot>,
-    /// What would not be taken as it is, or why they would have no account.
+    /// Notes on values that would not be imported unchanged, or the reason why the user would get no account.
     pub notes: Vec<String>,
 }
 
@@ -65,10 +65,10 @@ fn snapshot(read: &impl Read, realm: &RealmId, id: Option<UserId>) -> Result<Opt
     }))
 }
 
-/// Does what a sign-in of this person would, and writes none of it.
+/// Simulates the account changes of this user's sign-in without writing anything.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn preview(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -77,7 +77,7 @@ pub fn preview(
     caller: &Caller,
 ) -> Result<TxDecision<Preview>, Abort> {
     access::may(tx, &realm.key, caller, Right::Administer)?;
-    // Ids that are never stored.
+    // The IDs derived from this seed are never stored.
     let (seed, mut notes, mut placed) = ([0xff; 16], person.notes.clone(), Vec::new());
     for path in person.groups.iter().flatten() {
         match groups::place(tx, source, path, &seed, caller)? {

@@ -1,4 +1,4 @@
-//! The fields of a person's profile that can come from an identity manager. None of them gives a right.
+//! The profile fields that an identity source can set. None of them grants a permission.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use woad_identity::user::{Address, Email, Enterprise, Name, Phone, User, UserPat
 
 use crate::claims::Claims;
 
-/// A field.
+/// A profile field that can be mapped from an identity source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Field {
     GivenName,
@@ -35,7 +35,7 @@ impl Field {
         Self::Location,
     ];
 
-    /// Its name in the setting.
+    /// Returns the field's name in the `profile` setting.
     pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::GivenName => "given_name",
@@ -51,7 +51,7 @@ impl Field {
         }
     }
 
-    /// The field of the record that holds it, as SCIM names it.
+    /// Returns the SCIM name of the user attribute that holds this field.
     pub(crate) const fn part_of(self) -> &'static str {
         match self {
             Self::GivenName | Self::FamilyName => "name",
@@ -66,7 +66,7 @@ impl Field {
         }
     }
 
-    /// Puts a value into a change of this record; the empty text unsets it.
+    /// Sets this field in a patch for `row`. An empty value clears the field.
     pub(crate) fn set(self, value: &str, row: &User, patch: &mut UserPatch) {
         let text = value.to_owned();
         let one = (!value.is_empty()).then(|| value.to_owned()).into_iter();
@@ -95,7 +95,7 @@ impl Field {
     }
 }
 
-/// What a source says of each field that is mapped; the empty text where it says nothing usable.
+/// The source's value for each mapped field. The value is empty if the source returned nothing usable.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Profile {
     pub(crate) values: BTreeMap<Field, String>,
@@ -103,7 +103,8 @@ pub(crate) struct Profile {
 }
 
 impl Profile {
-    /// A value that a record can't hold is left out with a note: nobody is kept out for their telephone number.
+    /// Maps claims to profile fields. An invalid value is skipped with a note, so that a bad telephone number, for
+    /// example, does not lock a user out.
     pub(crate) fn of(
         mapped: &[(Field, String)],
         claims: &Claims,
@@ -116,7 +117,7 @@ impl Profile {
             let mut patch = UserPatch::default();
             field.set(value, &User::default(), &mut patch);
             if let Err(invalid) = patch.check() {
-                notes.push(format!("{from} is left out: it {}", invalid.why));
+                notes.push(format!("{from} was skipped: it {}", invalid.why));
                 value = "";
             }
             values.insert(*field, value.to_owned());

@@ -1,5 +1,5 @@
-//! What an identity manager does by SCIM. Its key gives it no right but [`Right::Supply`]; each function here checks that what it
-//! touches is the manager's own.
+//! SCIM provisioning by an identity source. Its key grants only [`Right::Supply`], and each function here checks that
+//! the affected user or group belongs to the source.
 
 use raft_store_core::{Abort, Denied, Read, Stored, Tx, TxDecision};
 use woad_identity::access::{self, Right};
@@ -18,16 +18,17 @@ use crate::{groups, lint, names};
 
 const THEIRS: Provenance = Provenance::Upstream;
 
-/// Why a person was not made or changed.
+/// An error from creating or updating a provisioned user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotSupplied {
-    /// Another of the manager's people has it, or somebody else and no suffix is allowed.
+    /// Another user of this source has the user name or external ID, or a user outside the source has the name and
+    /// suffixes are disabled.
     #[error("the user name or the externalId is taken")]
     Taken,
-    /// The realm's refusal of a new person.
+    /// The realm rejected the new user.
     #[error(transparent)]
     Create(#[from] CreateUserError),
-    /// The realm's refusal of a change.
+    /// The realm rejected the update.
     #[error(transparent)]
     Update(#[from] UpdateUserError),
 }
@@ -50,7 +51,7 @@ impl Refusal for NotSupplied {
     }
 }
 
-/// An identity manager whose key counts at this state.
+/// An identity source whose SCIM key is valid in the current state.
 pub struct Supplier {
     source: Source,
     by: Caller,
@@ -61,34 +62,35 @@ fn denied() -> Abort {
 }
 
 impl Supplier {
-    /// The manager whose key the caller has presented.
+    /// Loads the identity source whose key the caller presented.
     ///
     /// # Errors
-    /// When that is no key that counts, or storage fails.
+    /// When the key is not valid, or storage fails.
     pub fn of(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Self, Abort> {
         access::may(read, realm, caller, Right::Supply)?;
         let source = Source::get(read, realm, caller.manager().ok_or_else(denied)?)?.ok_or_else(denied)?;
         Ok(Self { by: source.acting(caller), source })
     }
 
-    /// Whether passwords that it sends count. People of a provider sign in there, whatever it makes up for them.
+    /// Returns whether passwords sent by this source are stored. A provider's users sign in at the provider, whatever
+    /// passwords it generates for them.
     #[must_use]
     pub const fn sets_passwords(&self) -> bool {
         !self.source.kind.is_provider()
     }
 
-    /// The caller who may do with this person what a provisioning client may.
+    /// Returns a caller with a provisioning client's permissions on this user.
     ///
     /// # Errors
-    /// When they are not the manager's, or storage fails.
+    /// When the user does not belong to the source, or storage fails.
     pub fn over_person(&self, read: &impl Read, id: UserId) -> Result<&Caller, Abort> {
         self.source.person(read, id)?.map(|_| &self.by).ok_or_else(denied)
     }
 
-    /// The same for a group.
+    /// Returns a caller with a provisioning client's permissions on this group.
     ///
     /// # Errors
-    /// When it is not the manager's, or storage fails.
+    /// When the group does not belong to the source, or storage fails.
     pub fn over_group(&self, read: &impl Read, id: GroupId) -> Result<&Caller, Abort> {
         if self.owns(read, id)? { Ok(&self.by) } else { Err(denied()) }
     }
@@ -98,7 +100,7 @@ impl Supplier {
             .is_some_and(|it| it.row.manager == self.source.id.as_str()))
     }
 
-    /// The fields with the user name that the person has here; `None`: that or the external id is taken.
+    /// Returns the fields with the user's local user name, or `None` if that name or the external ID is taken.
     fn named(
         &self,
         read: &impl Read,
@@ -115,7 +117,7 @@ impl Supplier {
         }
         let user_name = match old {
             Some(old) if old.row.managed.as_ref().is_some_and(|managed| managed.login == login) => None,
-            // The realm says that it is required.
+            // The realm's validation reports that the user name is required.
             _ if login.is_empty() => Some(String::new()),
             _ => match names::free(read, source, login, own)? {
                 None => return Ok(None),
@@ -125,7 +127,8 @@ impl Supplier {
         Ok(Some(UserPatch { user_name, ..fields.clone() }))
     }
 
-    /// Notes what is the manager's after a change of `old`: all that it has ever set, and is set still.
+    /// Records which fields the source manages after a change to `old`: every field that it has ever set and that is
+    /// still set.
     fn note(
         &self,
         tx: &mut Tx<'_>,
@@ -144,13 +147,13 @@ impl Supplier {
             changed_fields(&User::default(), &new.row).into_iter().filter(is_theirs).map(str::to_owned).collect();
         let (login, external_id) = (login.unwrap_or_default().to_owned(), new.row.external_id.clone());
         let managed = Managed { login, external_id, fields, provisioned: true, ..before };
-        people::set_managed(tx, new, Some(managed))?.map_err(|_| Abort::corrupt("name at an identity manager"))
+        people::set_managed(tx, new, Some(managed))?.map_err(|_| Abort::corrupt("user name at an identity source"))
     }
 
-    /// Makes a person.
+    /// Creates a user.
     ///
     /// # Errors
-    /// Inner: see [`NotSupplied`]; nothing is written then.
+    /// Inner: see [`NotSupplied`]; nothing is written in that case.
     pub fn create(
         &self,
         tx: &mut Tx<'_>,
@@ -171,10 +174,10 @@ impl Supplier {
         Ok(TxDecision::Commit(Ok(made)))
     }
 
-    /// Changes one of its people. `fields` has their user name there.
+    /// Updates one of the source's users. `fields` contains their user name at the source.
     ///
     /// # Errors
-    /// Inner: see [`NotSupplied`]; nothing is written then.
+    /// Inner: see [`NotSupplied`]; nothing is written in that case.
     pub fn update(
         &self,
         tx: &mut Tx<'_>,
@@ -192,20 +195,20 @@ impl Supplier {
         })
     }
 
-    /// Checks a group's name, where the manager's settings want that.
+    /// Checks a group's name for personal data, if the source's settings require that.
     ///
     /// # Errors
-    /// When it looks like personal data.
+    /// When the name looks like personal data.
     pub fn check_name(&self, patch: &GroupPatch) -> Result<(), InvalidGroup> {
         let is_personal =
             self.source.is_on(idm::STRICT_NAMES) && patch.name.as_deref().and_then(lint::looks_like).is_some();
         if is_personal { Err(InvalidGroup { field: "displayName", why: "looks like personal data" }) } else { Ok(()) }
     }
 
-    /// Where a group lies for which the manager names this parent. `seed` is fresh randomness.
+    /// Resolves the parent of a group, given the parent that the source specified. `seed` is fresh randomness.
     ///
     /// # Errors
-    /// Inner: there is no such parent among the manager's groups. Outer: when storage fails.
+    /// Inner: the parent is not one of the source's groups. Outer: when storage fails.
     pub fn parent(
         &self,
         tx: &mut Tx<'_>,
@@ -219,10 +222,10 @@ impl Supplier {
         Ok(TxDecision::Commit(parent.ok_or(CreateGroupError::NoSuchParent)))
     }
 
-    /// Makes a group without members.
+    /// Creates a group without members.
     ///
     /// # Errors
-    /// Inner: see [`CreateGroupError`]; the transaction must not be committed then.
+    /// Inner: see [`CreateGroupError`]; the transaction must not be committed in that case.
     pub fn create_group(&self, tx: &mut Tx<'_>, new: &NewGroup) -> Decided<Stored<Groups>, CreateGroupError> {
         if let Err(invalid) = self.check_name(&GroupPatch { name: Some(new.name.clone()), ..GroupPatch::default() }) {
             return Ok(TxDecision::NoWrite(Err(invalid.into())));
@@ -235,10 +238,10 @@ impl Supplier {
         group::create(tx, &self.source.realm, &new, &self.by)
     }
 
-    /// Puts one of its people into one of its groups, or takes them out.
+    /// Adds one of the source's users to one of its groups, or removes them.
     ///
     /// # Errors
-    /// Inner: see [`MemberError`]; nothing is written then.
+    /// Inner: see [`MemberError`]; nothing is written in that case.
     pub fn set_member(&self, tx: &mut Tx<'_>, id: GroupId, user: UserId, is_member: bool) -> Decided<(), MemberError> {
         let (realm, by) = (&self.source.realm, self.over_group(tx, id)?);
         if self.source.person(tx, user)?.is_none() {

@@ -1,4 +1,4 @@
-//! Which account is that of somebody whom an identity manager names. An e-mail address never decides that.
+//! Matches a user from an identity source to a local account. Email addresses are never used for matching.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::user::{LinkedIdentity, Managed, Provenance, User, Users};
@@ -9,56 +9,57 @@ use crate::mapping::Person;
 use crate::names;
 use crate::source::{LOCAL, Source};
 
-/// Why somebody has no account.
+/// The reason why a user from an identity source has no account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LeftOut {
-    /// They are unknown here, and none is made for them.
-    #[error("has no account here")]
+    /// The user is unknown, and no account is created for them.
+    #[error("has no account in this realm")]
     Stranger,
-    /// They are disabled there, or don't meet the rule of who may come in.
-    #[error("is disabled there, or may not come in")]
+    /// The user is disabled at the source or does not satisfy the admission rule.
+    #[error("is disabled at the identity source, or does not satisfy the require setting")]
     Inactive,
-    /// Somebody has their user name.
-    #[error("somebody has this user name")]
+    /// Another user has the user name.
+    #[error("another user has this user name")]
     NameTaken,
-    /// Somebody has their e-mail address.
-    #[error("somebody has this e-mail address: move that account here, or see equal_addresses")]
+    /// Another user has the email address.
+    #[error("another user has this email address: move that account to this identity source, or see equal_addresses")]
     AddressTaken,
-    /// The name, the address or the account there was that of somebody who was erased.
+    /// The user name, email address or upstream account belonged to a user who was erased.
     #[error("was erased")]
     Erased,
-    /// The account that would move has a name that differs in the case of letters.
-    #[error("an account's name differs only in case: move it by hand, with its id there")]
+    /// The name of the account to move differs only in case.
+    #[error("an account's name differs only in case: move it manually, specifying its external id")]
     Ambiguous,
-    /// The account that would move has a role.
-    #[error("the account has a role: move it by hand, with its id there")]
+    /// The account to move has a role.
+    #[error("the account has a role: move it manually, specifying its external id")]
     HasRole,
-    /// Somebody else's account at the provider has the same id.
-    #[error("another account there has the same id")]
+    /// A different account at the provider has the same ID.
+    #[error("another account at the identity source has the same id")]
     IdTaken,
-    /// A record can't hold it.
-    #[error("can't be made an account")]
+    /// The data is not valid for a user record.
+    #[error("has data that is not valid for an account")]
     Invalid,
 }
 
-/// Who somebody is here.
+/// The local account that matches a user from an identity source.
 pub(crate) enum Known {
-    /// One of the manager's people.
+    /// A user who belongs to the source.
     Own(Stored<Users>),
-    /// Somebody else who has linked this account at the provider.
+    /// A user who does not belong to the source but has linked this upstream account.
     Linked(Stored<Users>),
-    /// Somebody who is to come to the manager.
+    /// A user who is to be moved to the source.
     Moving(Stored<Users>),
-    /// Nobody.
+    /// No account matches.
     New,
 }
 
-/// Whether the person's identity manager has linked an account at its provider.
+/// Returns whether the user's identity source has linked an account at its provider.
 fn has_signed_in(row: &User) -> bool {
     row.linked.iter().any(|account| account.provenance == Provenance::Upstream.stored())
 }
 
-/// `account` is the one at a provider that they have proved.
+/// Finds the local account of a user from an identity source. `account` is the upstream account with which they
+/// authenticated.
 pub(crate) fn recognise(
     read: &impl Read,
     source: &Source,
@@ -70,15 +71,16 @@ pub(crate) fn recognise(
         return Ok(Ok(if found.row.is_of(&source.id) { Known::Own(found) } else { Known::Linked(found) }));
     }
     if let Some(found) = by_identity(Managed::by_external_id(&source.id, &person.external_id))? {
-        // After a change of the issuer, the same id may be somebody else's.
+        // After the issuer has changed, the same ID may belong to a different user.
         let is_anothers = account.is_some() && has_signed_in(&found.row);
         return Ok(if is_anothers { Err(LeftOut::IdTaken) } else { Ok(Known::Own(found)) });
     }
-    // Any institute of a federation could send any name.
+    // Never match by name in a federation, where any IdP could send any name.
     if source.is_on(idm::FEDERATION) { Ok(Ok(Known::New)) } else { by_name(read, source, person) }
 }
 
-/// Somebody of the same name whom an administrator has moved here without an id, or whose manager is the one to move from.
+/// Finds a user with the same name whom an administrator moved to this source without an external ID, or who belongs to
+/// the source in `move_from`.
 fn by_name(read: &impl Read, source: &Source, person: &Person) -> Result<Result<Known, LeftOut>, Abort> {
     let from = source.text(idm::MOVE_FROM);
     let plain = names::usable(&person.login, &source.id);

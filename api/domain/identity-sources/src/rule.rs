@@ -1,38 +1,40 @@
-//! Who may come in: a rule over what a source says, as in `and(has(email), not(matches(affiliation, "guest")))`.
+//! Admission rules: conditions on a source's claims that decide which users may sign in, such as
+//! `and(has(email), not(matches(affiliation, "guest")))`.
 //!
-//! INDIGO IAM's names of the same are understood: `hasClaim`, `hasAttr`, `claimValueMatches`, `attrValueMatches`.
+//! INDIGO IAM's equivalent function names are accepted: `hasClaim`, `hasAttr`, `claimValueMatches` and
+//! `attrValueMatches`.
 
 use regex::{Regex, RegexBuilder};
 
 use crate::claims::Claims;
 
-/// How deep rules may lie in each other.
+/// The maximum nesting depth of rules.
 const MAX_DEPTH: usize = 16;
-/// Bytes of a compiled regular expression.
+/// The maximum size of a compiled regular expression, in bytes.
 const MAX_COMPILED: usize = 1 << 20;
 
-/// A rule.
+/// A parsed admission rule.
 #[derive(Clone, Debug)]
 pub(crate) enum Rule {
     And(Vec<Self>),
     Or(Vec<Self>),
     Not(Box<Self>),
-    /// There is a value of this name.
+    /// The claim has a value.
     Has(String),
-    /// One of them matches as a whole.
+    /// One of the claim's values matches the pattern in full.
     Matches(String, Regex),
 }
 
-/// A regular expression that has to match a whole text.
+/// Compiles a regular expression that must match the entire text.
 pub(crate) fn whole(pattern: &str) -> Result<Regex, String> {
     let compile = |pattern: &str| RegexBuilder::new(pattern).size_limit(MAX_COMPILED).build();
-    // By itself first, so that a stray bracket can't close the group around it.
+    // Compile the pattern on its own first, so that a stray bracket cannot close the enclosing group.
     let compiled = compile(pattern).and_then(|_| compile(&format!("^(?:{pattern})$")));
-    compiled.map_err(|error| format!("no regular expression: {}", error.to_string().lines().last().unwrap_or_default()))
+    compiled.map_err(|error| format!("invalid regular expression: {}", error.to_string().lines().last().unwrap_or_default()))
 }
 
 impl Rule {
-    /// Reads a rule, or says what was expected where.
+    /// Parses a rule. The error says what was expected and where.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let mut reader = Reader { rest: text };
         let rule = reader.rule(0)?;
@@ -51,7 +53,7 @@ impl Rule {
         }
     }
 
-    /// The names that it looks at.
+    /// Returns the names of the claims that the rule reads.
     pub(crate) fn names(&self) -> Vec<&str> {
         match self {
             Self::And(all) | Self::Or(all) => all.iter().flat_map(Self::names).collect(),
@@ -81,7 +83,7 @@ impl<'a> Reader<'a> {
         if self.takes(mark) { Ok(()) } else { Err(self.expected(&mark.to_string())) }
     }
 
-    /// A word, or a text between quotes of either kind.
+    /// Parses a word, or a string in single or double quotes.
     fn text(&mut self) -> Result<&'a str, String> {
         if let Some(quote) = ['"', '\''].into_iter().find(|quote| self.takes(*quote)) {
             let (text, rest) = self.rest.split_once(quote).ok_or("a quote is not closed")?;
@@ -100,7 +102,7 @@ impl<'a> Reader<'a> {
 
     fn rule(&mut self, depth: usize) -> Result<Rule, String> {
         if depth == MAX_DEPTH {
-            return Err(format!("at most {MAX_DEPTH} rules within each other"));
+            return Err(format!("rules can be nested at most {MAX_DEPTH} deep"));
         }
         let name = self.text()?.to_ascii_lowercase();
         self.mark('(')?;
@@ -119,7 +121,7 @@ impl<'a> Reader<'a> {
                 self.mark(',')?;
                 Rule::Matches(name, whole(self.text()?)?)
             }
-            _ => return Err(format!("and, or, not, has or matches is expected in place of {name}")),
+            _ => return Err(format!("and, or, not, has or matches is expected instead of {name}")),
         };
         self.mark(')')?;
         Ok(rule)

@@ -1,4 +1,4 @@
-//! When a directory is read, and what is kept of each run.
+//! Schedules directory synchronisation runs and stores their results.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::json;
@@ -9,51 +9,53 @@ use woad_settings::idm::{self, Kind};
 
 use crate::source::Source;
 
-/// After a run that failed, the next one waits for so long.
+/// The delay before the next run after a failed one.
 const AFTER_FAULT_MS: u64 = 60_000;
-/// By so much a server's clock may be behind ours, and no change is missed.
+/// How far a server's clock may lag behind Woad's without a change being missed.
 const CLOCKS_MS: u64 = 300_000;
-/// A run suspends this many people without asking, or this share of all in percent if that is more.
+/// The number of users that a run may suspend without approval: an absolute number or a percentage of all users,
+/// whichever is greater.
 const WITHOUT_ASKING: (u64, u64) = (10, 5);
-/// Notes of a run that are kept, and characters of each.
+/// The maximum number of notes stored per run, and the maximum characters per note.
 const NOTES: (usize, usize) = (50, 300);
 
-/// A run that is due.
+/// A synchronisation run that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// Only those are read who were changed since this time in ms, if it is this server that answers; `None`: everybody.
+    /// For an incremental run, the time in ms since which changes are read, and the server that must respond for that
+    /// time to apply. `None` for a full run.
     pub changes: Option<(u64, String)>,
-    /// Whether it only counts.
+    /// Whether the run only counts changes without applying them.
     pub dry_run: bool,
     agreed: u64,
     answers: u64,
 }
 
 impl Plan {
-    /// A full run that nobody asked for.
+    /// Returns a full run that was not requested by an administrator.
     pub(crate) const fn unasked(state: &Synchronisation) -> Self {
         Self { changes: None, dry_run: false, agreed: 0, answers: state.asked }
     }
 
-    /// The run that somebody waits for.
+    /// Returns the pending run that an administrator has requested, if any.
     pub(crate) fn asked(source: &Source, state: &Synchronisation) -> Option<Self> {
         let dry_run = state.dry_run_asked || !source.is_on(idm::ENABLED);
         (state.asked > state.answered).then(|| Self { dry_run, agreed: state.agreed, ..Self::unasked(state) })
     }
 
-    /// How many of the runs that were asked for have ended with this one.
+    /// Returns the number of requested runs that are complete once this run has finished.
     pub(crate) const fn answers(&self) -> u64 {
         self.answers
     }
 
-    /// Whether it may suspend so many of a manager's people who are not suspended yet.
+    /// Returns whether the run may suspend `leaving` out of `all` users of the source who are not suspended yet.
     #[must_use]
     pub const fn may_suspend(&self, leaving: u64, all: u64) -> bool {
         leaving <= WITHOUT_ASKING.0 || leaving * 100 <= all * WITHOUT_ASKING.1 || leaving <= self.agreed
     }
 }
 
-/// How a manager's runs stand.
+/// Loads the synchronisation state of an identity source.
 ///
 /// # Errors
 /// When storage fails.
@@ -62,7 +64,8 @@ pub fn state(read: &impl Read, source: &Source) -> Result<Synchronisation, Abort
     Ok(stored.map(|stored| stored.row).unwrap_or_default())
 }
 
-/// The run that is due. One that broke off with its node has left no trace, and so is due still.
+/// Returns the run that is due, if any. A run that was interrupted by a node failure leaves no trace and is therefore
+/// still due.
 ///
 /// # Errors
 /// When storage fails.
@@ -93,17 +96,17 @@ pub fn due(read: &impl Read, source: &Source) -> Result<Option<Plan>, Abort> {
     })
 }
 
-/// Why no run is asked for.
+/// An error from requesting a synchronisation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotAsked {
-    /// There is no such identity manager.
-    #[error("no such identity manager")]
+    /// The identity source does not exist.
+    #[error("no such identity source")]
     NotFound,
-    /// There is nothing to read.
-    #[error("only directories, and SAML metadata at an address, are read")]
+    /// The source has nothing to synchronise.
+    #[error("only directories, and SAML metadata from a URL, can be synchronised")]
     NoDirectory,
-    /// It is switched off.
-    #[error("the identity manager is not enabled: only a dry run is possible")]
+    /// The source is disabled.
+    #[error("the identity source is not enabled: only a dry run is possible")]
     Disabled,
 }
 
@@ -117,11 +120,11 @@ impl Refusal for NotAsked {
     }
 }
 
-/// Asks for a run that reads everybody, and may suspend `agreed` people however many they are. Returns the number that
-/// [`Synchronisation::answered`] has once it has ended.
+/// Requests a full run that may suspend `agreed` users, even if that exceeds the usual limit. Returns the value that
+/// [`Synchronisation::answered`] reaches when the run has finished.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]; nothing is written then.
+/// Inner: see [`NotAsked`]; nothing is written in that case.
 pub fn ask(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &ManagerId),
@@ -151,7 +154,7 @@ pub fn ask(
     Ok(TxDecision::Commit(Ok(asked)))
 }
 
-/// Adds a note to a report, unless it has the same.
+/// Adds a note to a report, unless the report already contains it.
 pub fn note(report: &mut Report, words: &str) {
     let words = text::one_line(words, NOTES.1);
     if report.notes.contains(&words) {
@@ -160,7 +163,7 @@ pub fn note(report: &mut Report, words: &str) {
     if report.notes.len() < NOTES.0 { report.notes.push(words) } else { report.more_notes += 1 }
 }
 
-/// Keeps what a run has found, at which server, and when that one's certificate ends.
+/// Stores the result of a run, the server that it used, and the expiry time of that server's certificate.
 ///
 /// # Errors
 /// When storage fails.
@@ -171,7 +174,7 @@ pub fn finish(
     (server, certificate_ends_ms): (&str, u64),
     caller: &Caller,
 ) -> Result<TxDecision<()>, Abort> {
-    // With other settings it is due again.
+    // If the settings have changed, the run is due again.
     if !source.is_current(tx)? {
         return Ok(TxDecision::NoWrite(()));
     }
@@ -200,7 +203,7 @@ pub fn finish(
         let by = source.acting(caller);
         domain::record(tx, &domain::proven(&source.realm, &by), "idm.sync", source.id.as_str(), changes)?;
     }
-    // The notes of the last full run are worth more than those of a look that found nothing.
+    // The notes of the last full run are more useful than those of an incremental run that found nothing.
     if report.full || is_news || has_failed(&report) {
         new.last = Some(report);
     }

@@ -1,4 +1,4 @@
-//! An identity manager with its settings.
+//! An identity source with its settings.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,19 +11,19 @@ use woad_identity::{Caller, ManagerId, RealmId, UserId, domain};
 use woad_settings::idm::{self, Kind, Setting};
 use zeroize::Zeroizing;
 
-/// Stands for the realm itself where an identity manager is named.
+/// The value that stands for the realm itself where an identity source ID is expected.
 pub const LOCAL: &str = "local";
 
-/// An identity manager as its settings describe it. They were checked when they were saved.
+/// An identity source as described by its settings, which were validated when they were saved.
 #[derive(Clone)]
 pub struct Source {
-    /// Its realm.
+    /// The realm that the source belongs to.
     pub realm: RealmId,
-    /// Its id.
+    /// The source's ID.
     pub id: ManagerId,
-    /// How it is spoken to.
+    /// The protocol that the source uses.
     pub kind: Kind,
-    /// That of its record; zero: it is not saved like this.
+    /// The revision of the stored record; zero if these settings have not been saved.
     pub revision: Revision,
     pub(crate) values: BTreeMap<String, String>,
     pub(crate) secrets: BTreeMap<String, Zeroizing<String>>,
@@ -36,26 +36,26 @@ impl fmt::Debug for Source {
 }
 
 impl Source {
-    /// The same source with the current names of the groups in its settings, which are stored as ids.
+    /// Returns this source with the current names of the groups in its settings, which are stored as IDs.
     pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, Abort> {
         domain::references::render_source(read, &self.realm, &mut self.values)?;
         Ok(self)
     }
 
-    /// Without its secrets.
+    /// Creates the source from its record, without its secrets.
     pub(crate) fn of(stored: &Stored<IdentityManagers>) -> Result<Self, Abort> {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);
         Ok(Self {
             realm: stored.key.0.clone(),
             id: stored.key.1.clone(),
-            kind: kind.ok_or_else(|| Abort::corrupt("kind of an identity manager"))?,
+            kind: kind.ok_or_else(|| Abort::corrupt("kind of an identity source"))?,
             revision: stored.revision,
             values: stored.row.settings.clone(),
             secrets: BTreeMap::new(),
         })
     }
 
-    /// One identity manager, with its secrets.
+    /// Loads an identity source with its secrets.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -69,7 +69,7 @@ impl Source {
         Ok(Some(source))
     }
 
-    /// All of a realm by id, without their secrets.
+    /// Lists a realm's identity sources by ID, without their secrets.
     ///
     /// # Errors
     /// When storage fails.
@@ -77,7 +77,7 @@ impl Source {
         woad_identity::idm::list(read, realm)?.iter().map(Self::of).collect()
     }
 
-    /// The providers at which people can sign in, without their secrets.
+    /// Lists the enabled providers at which users can sign in, without their secrets.
     ///
     /// # Errors
     /// When storage fails.
@@ -88,7 +88,7 @@ impl Source {
             .collect())
     }
 
-    /// Whether the stored settings are still these.
+    /// Returns whether these settings still match the stored ones.
     ///
     /// # Errors
     /// When storage fails.
@@ -96,7 +96,7 @@ impl Source {
         Ok(woad_identity::idm::get(read, &self.realm, &self.id)?.is_some_and(|now| now.revision == self.revision))
     }
 
-    /// At most `limit` of its people by id, after `after`.
+    /// Lists at most `limit` of the source's users by ID, starting after `after`.
     ///
     /// # Errors
     /// When storage fails.
@@ -104,7 +104,7 @@ impl Source {
         domain::user::of_manager(view, &self.realm, &self.id, after, limit)
     }
 
-    /// One of its people.
+    /// Returns the user with this ID if they belong to the source.
     ///
     /// # Errors
     /// When storage fails.
@@ -112,80 +112,80 @@ impl Source {
         Ok(domain::user::get(read, &self.realm, id)?.filter(|person| person.row.is_of(&self.id)))
     }
 
-    /// Whether it has a setting at all.
+    /// Returns whether a setting applies to this kind of source.
     #[must_use]
     pub fn has(&self, setting: &Setting) -> bool {
         setting.kinds.contains(&self.kind)
     }
 
-    /// A setting's text; empty if its kind has no such setting.
+    /// Returns a setting's value as text. It is empty if the setting does not apply to this kind of source.
     #[must_use]
     pub fn text<'a>(&'a self, setting: &Setting) -> &'a str {
         let usual = if self.has(setting) { setting.default } else { "" };
         self.values.get(setting.name).map_or(usual, String::as_str)
     }
 
-    /// A secret; empty: there is none, or it was not read.
+    /// Returns a secret. It is empty if it is not set or was not loaded.
     #[must_use]
     pub fn secret(&self, setting: &Setting) -> &str {
         self.secrets.get(setting.name).map_or("", |secret| secret.as_str())
     }
 
-    /// A switch.
+    /// Returns the value of a boolean setting.
     #[must_use]
     pub fn is_on(&self, setting: &Setting) -> bool {
         self.text(setting) == "true"
     }
 
-    /// A number.
+    /// Returns the value of a numeric setting.
     #[must_use]
     pub fn number(&self, setting: &Setting) -> u32 {
         self.text(setting).parse().unwrap_or_default()
     }
 
-    /// A span of time.
+    /// Returns the value of a duration setting.
     #[must_use]
     pub fn span(&self, setting: &Setting) -> Duration {
         humantime::parse_duration(self.text(setting)).unwrap_or_default()
     }
 
-    /// The same in ms.
+    /// Returns the value of a duration setting, in ms.
     #[must_use]
     pub fn millis(&self, setting: &Setting) -> u64 {
         u64::try_from(self.span(setting).as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// The words of a setting.
+    /// Returns the whitespace-separated items of a setting.
     pub fn words<'a>(&'a self, setting: &Setting) -> impl Iterator<Item = &'a str> + use<'a> {
         self.text(setting).split_whitespace()
     }
 
-    /// What people read.
+    /// Returns the display name, which defaults to the ID.
     #[must_use]
     pub fn name(&self) -> &str {
         Some(self.text(idm::NAME)).filter(|name| !name.is_empty()).unwrap_or(self.id.as_str())
     }
 
-    /// Whether a web service decides on its people's groups and attributes.
+    /// Returns whether an HTTP endpoint controls the groups and attributes of the source's users.
     #[must_use]
     pub fn has_endpoint(&self) -> bool {
         !self.text(idm::ENDPOINT).is_empty()
     }
 
-    /// Whether the leader reads it from time to time: a directory, or SAML metadata at an address.
+    /// Returns whether the leader periodically reads the source: a directory, or SAML metadata from a URL.
     #[must_use]
     pub fn is_loaded(&self) -> bool {
         self.kind == Kind::Ldap
             || [idm::METADATA_URLS, idm::MDQ_URL].iter().any(|setting| !self.text(setting).is_empty())
     }
 
-    /// Whether it can be asked about a person who is not there.
+    /// Returns whether the source can be queried about a user who is not present.
     #[must_use]
     pub fn can_be_asked(&self) -> bool {
         self.kind == Kind::Ldap || self.has_endpoint()
     }
 
-    /// The manager itself, in what it does during this caller's request.
+    /// Returns a caller that acts as the identity source during this caller's request.
     pub(crate) fn acting(&self, caller: &Caller) -> Caller {
         domain::as_manager(caller, &self.id)
     }

@@ -1,4 +1,4 @@
-//! An identity manager as administrators see it.
+//! The administrator's view of an identity source.
 
 use std::collections::BTreeMap;
 
@@ -15,50 +15,50 @@ use crate::attention::{Attention, attention};
 use crate::source::Source;
 use crate::{keys, provider, runs, saml};
 
-/// A key of its SCIM address. Times are in ms; zero: never.
+/// A key for the source's SCIM endpoint. Times are in ms; zero means never.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Key {
-    /// What people call it.
+    /// The key's ID.
     pub id: String,
-    /// When it was made.
+    /// When the key was created.
     pub created_ms: u64,
-    /// When it ends.
+    /// When the key expires.
     pub ends_ms: u64,
-    /// When it was last used, to within an hour.
+    /// When the key was last used, accurate to one hour.
     pub used_ms: u64,
 }
 
-/// An identity manager, without its secrets.
+/// An identity source, without its secrets.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(rename = "IdentityManager")]
 pub struct Status {
-    /// Its id.
+    /// The source's ID.
     pub id: String,
-    /// What people read.
+    /// The display name.
     pub name: String,
     /// `ldap`, `oidc`, `oauth2`, `saml`, `scim` or `endpoint`.
     pub kind: &'static str,
-    /// Whether it is used.
+    /// Whether the source is enabled.
     pub enabled: bool,
-    /// Every setting of its kind that is no secret.
+    /// All settings for this kind of source, except secrets.
     pub settings: BTreeMap<&'static str, String>,
     /// The names of the secrets that are set.
     pub secrets: Vec<String>,
-    /// What is to be registered at a provider; null for other kinds.
+    /// The redirect URI to register at the provider; null for other kinds of source.
     pub redirect_uri: Option<String>,
-    /// Where our SAML metadata are; null for other kinds.
+    /// The URL of Woad's SAML service provider metadata; null for other kinds of source.
     pub metadata_url: Option<String>,
-    /// Where it sends people and groups; null: it does not.
+    /// The SCIM base URL to which the source sends users and groups; null if SCIM is disabled.
     pub scim_url: Option<String>,
-    /// The keys of that address.
+    /// The keys for the SCIM endpoint.
     pub keys: Vec<Key>,
-    /// How the reading of a directory, or of SAML metadata, stands; null where nothing is read.
+    /// The synchronisation state of a directory or of SAML metadata; null if the source is not synchronised.
     pub sync: Option<Synchronisation>,
-    /// What somebody has to see to.
+    /// Warnings that need an administrator's attention.
     pub attention: Vec<Attention>,
-    /// When it was last changed, in ms.
+    /// When the source was last changed, in ms.
     pub modified_ms: u64,
-    /// For `If-Match`.
+    /// The revision, for use in `If-Match`.
     pub revision: u64,
 }
 
@@ -90,10 +90,10 @@ fn of(read: &impl Read, realm: &Stored<Realms>, stored: &Stored<IdentityManagers
     })
 }
 
-/// One identity manager.
+/// Returns the view of one identity source.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn status(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -104,10 +104,10 @@ pub fn status(
     woad_identity::idm::get(read, &realm.key, id)?.map(|stored| of(read, realm, &stored)).transpose()
 }
 
-/// All of a realm, by id.
+/// Lists the views of a realm's identity sources, by ID.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn statuses(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Status>, Abort> {
     access::may(read, &realm.key, caller, Right::ReadRealm)?;
     woad_identity::idm::list(read, &realm.key)?.iter().map(|stored| of(read, realm, stored)).collect()

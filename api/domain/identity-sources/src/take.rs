@@ -1,4 +1,4 @@
-//! Writing what an identity manager says of somebody. Only what differs is written.
+//! Writes an identity source's data for a user to their account. Only differences are written.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx};
 use woad_identity::domain::user as people;
@@ -21,52 +21,52 @@ use crate::source::Source;
 
 const THEIRS: Provenance = Provenance::Upstream;
 
-/// What to write.
+/// The input for creating or updating a user from an identity source.
 #[derive(Clone, Copy, Debug)]
 pub struct Update<'a> {
-    /// What the manager says.
+    /// The user as mapped from the source's data.
     pub person: &'a Person,
-    /// Their groups, [placed](groups::place); `None`: they stay as they are.
+    /// The user's groups, already [resolved](groups::place), or `None` to leave them unchanged.
     pub groups: Option<&'a [Placed]>,
-    /// The account at a provider that they have proved.
+    /// The upstream account with which the user authenticated.
     pub account: Option<&'a LinkedIdentity>,
-    /// The id of their account if they have none; `None`: none is made.
+    /// The ID for a new account if the user has none, or `None` to create no account.
     pub fresh_id: Option<UserId>,
-    /// When the manager was asked, cluster time in ms.
+    /// When the source was queried, in cluster time in ms.
     pub read_ms: u64,
-    /// Whether somebody who is not active is suspended here and now.
+    /// Whether an inactive user is suspended immediately.
     pub suspends: bool,
 }
 
-/// What became of somebody.
+/// The effect of an upsert on a user's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// Nothing.
+    /// Nothing changed.
     Same,
-    /// Their account was changed.
+    /// The account was updated.
     Changed,
-    /// They have an account now.
+    /// The account was created.
     Created,
-    /// Their account belongs to this manager now.
+    /// The account was moved to this identity source.
     Moved,
-    /// They were suspended.
+    /// The user was suspended.
     Suspended,
-    /// They are to be suspended, and were not.
+    /// The user is due to be suspended, but has not been yet.
     Leaves,
-    /// They have no account.
+    /// The user has no account.
     LeftOut(LeftOut),
 }
 
 /// The result of [`take()`].
 #[derive(Clone, Debug)]
 pub struct Taken {
-    /// What became of them.
+    /// The effect on the user's account.
     pub outcome: Outcome,
-    /// Their account.
+    /// The ID of the user's account.
     pub user: Option<UserId>,
-    /// What could not be taken as it was.
+    /// Notes on values that could not be imported unchanged.
     pub notes: Vec<String>,
-    /// Whether more is to be written than one transaction holds: take the same again.
+    /// Whether more changes remain than fit into one transaction. If so, repeat the call with the same input.
     pub more: bool,
 }
 
@@ -76,8 +76,8 @@ impl Taken {
     }
 }
 
-/// Brings somebody's account up to date, or makes it. The caller commits if anything was written, and has checked that the
-/// manager's settings [are current](Source::is_current).
+/// Updates or creates a user's account. The caller must have checked that the source's settings [are
+/// current](Source::is_current), and commits if anything was written.
 ///
 /// # Errors
 /// When storage fails.
@@ -134,7 +134,7 @@ pub fn take(
     Ok(Taken { outcome, user: Some(id), notes, more })
 }
 
-/// Makes the record with its name alone.
+/// Creates the user record. Apart from the default groups, memberships are added afterwards.
 fn create(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -163,14 +163,14 @@ fn create(
         Err(_) => return Ok(Err(LeftOut::Invalid)),
     };
     (managed.manager, managed.external_id) = (source.id.to_string(), update.person.external_id.clone());
-    // Nobody has this id: they would have been recognised.
+    // No user has this external ID; otherwise account matching would have found them.
     let made =
-        people::set_managed(tx, &made, Some(managed))?.map_err(|_| Abort::corrupt("id at an identity manager"))?;
+        people::set_managed(tx, &made, Some(managed))?.map_err(|_| Abort::corrupt("external id at an identity source"))?;
     groups::join_defaults(tx, source, id, by)?;
     Ok(Ok(made))
 }
 
-/// Whether somebody else has an address, and may not share it.
+/// Returns whether another user has this email address and it cannot be shared.
 fn is_taken(tx: &Tx<'_>, realm: &Stored<Realms>, source: &Source, address: &str, own: UserId) -> Result<bool, Abort> {
     let may_share = source.text(idm::EQUAL_ADDRESSES) == "share" && !realm.row.email_unique;
     let mut holders = if may_share { Vec::new() } else { people::by_email(tx, &realm.key, address)? };
@@ -178,8 +178,9 @@ fn is_taken(tx: &Tx<'_>, realm: &Stored<Realms>, source: &Source, address: &str,
     Ok(holders.iter().any(|holder| holder.key.1 != own))
 }
 
-/// The change that gives a record the manager's values; notes in `managed` which fields are the manager's then. A field of which
-/// it says nothing is people's own to fill in, and is cleared only if it had come from there.
+/// Builds the patch that applies the source's values to a record, and records in `managed` which fields the source then
+/// manages. Users may fill in a field for which the source has no value; it is cleared only if its value came from the
+/// source.
 fn patch(
     tx: &Tx<'_>,
     realm: &Stored<Realms>,
@@ -207,7 +208,7 @@ fn patch(
             value = person.proved_address().unwrap_or_default();
             let has_it = row.emails.iter().any(|email| fold::email(&email.value) == fold::email(value));
             if !value.is_empty() && !has_it && is_taken(tx, realm, source, value, id)? {
-                notes.push("the e-mail address is left out: somebody else has it".to_owned());
+                notes.push("the email address was skipped: another user has it".to_owned());
                 value = "";
             }
         }
@@ -227,7 +228,8 @@ fn patch(
     Ok(patch)
 }
 
-/// Writes values, status and groups of somebody who is active there. Says whether anything changed, and whether more is to.
+/// Writes the values, status and groups of a user who is active at the source. Returns whether anything changed and
+/// whether more changes remain.
 fn follow(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -250,7 +252,7 @@ fn follow(
                 None => notes.push("the new user name is taken".to_owned()),
             }
         }
-        // Only somebody who has been found by something else has another one.
+        // The external ID can differ only if the user was matched by something else.
         if people::by_identity(tx, &realm.key, Managed::by_external_id(&source.id, &said.external_id))?.is_none() {
             managed.external_id.clone_from(&said.external_id);
         }
@@ -260,7 +262,7 @@ fn follow(
         }
     }
     if let Err(refused) = user::update(tx, realm, id, &fields, None, THEIRS, by)?.into_inner() {
-        notes.push(format!("the record is not changed: {refused}"));
+        notes.push(format!("the user record was not updated: {refused}"));
     }
     let joined = match update.groups {
         Some(placed) => {
@@ -273,13 +275,14 @@ fn follow(
     let changed = joined.changed || now.row != person.row || now.row.managed.as_deref() != Some(&managed);
     if changed {
         managed.read_ms = update.read_ms;
-        // Cannot fail with `Taken`: the id was looked up above.
+        // Cannot fail with `Taken`: the ID was looked up above.
         let _ = people::set_managed(tx, &now, Some(managed))?;
     }
     Ok((changed, joined.more))
 }
 
-/// Suspends one of the manager's people in its name, unless it has said something of them since `read_ms`.
+/// Suspends one of the source's users on the source's behalf, unless data read after `read_ms` has been stored for
+/// them.
 ///
 /// # Errors
 /// When storage fails.
@@ -302,19 +305,19 @@ pub fn suspend(
         }
         Ok(_) => Ok(Outcome::Same),
         Err(refused) => {
-            notes.push(format!("{id} is not suspended: {refused}"));
+            notes.push(format!("{id} was not suspended: {refused}"));
             Ok(Outcome::Same)
         }
     }
 }
 
-/// Notes that somebody has just signed in by this manager, if they are its own. Returns them as they are then.
+/// Records that a user has just signed in through this source, if they belong to it. Returns the updated user.
 ///
 /// # Errors
 /// When storage fails.
 pub fn vouch(tx: &mut Tx<'_>, source: &Source, person: Stored<Users>) -> Result<Stored<Users>, Abort> {
     let now = tx.now().0;
-    // A hundredth of the time that it counts for need not be written.
+    // Skip the write until a hundredth of the validity period has passed.
     let counts = if source.kind.is_provider() { idm::VOUCHES_FOR } else { idm::KEEP_FOR };
     let is_due =
         |managed: &&Managed| source.millis(counts) != 0 && managed.vouched_ms + source.millis(counts) / 100 <= now;

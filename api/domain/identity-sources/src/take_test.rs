@@ -1,4 +1,4 @@
-//! What an identity manager says becomes accounts, and what is the realm's own stays.
+//! Tests that an identity source's data becomes accounts, and that local data is preserved.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! A realm in memory with an identity manager, and people as it says them.
+//! An in-memory realm with an identity source, and helpers that import users from it.
 
 use std::ops::Deref;
 
@@ -31,7 +31,7 @@ pub(crate) fn id(text: &str) -> ManagerId {
 }
 
 impl World {
-    /// With the directory `staff`, whose people have their groups in `groups`.
+    /// Creates a realm with the directory `staff`, whose users list their groups in the `groups` attribute.
     pub(crate) fn new() -> Self {
         let world = Self(TestRealm::new(woad_identity::tables()));
         world.save("staff", Some("openldap"), DIRECTORY).unwrap();
@@ -53,12 +53,12 @@ impl World {
         self.memory.look(|view| Source::get(view, &vo(), &id(manager))).unwrap().unwrap()
     }
 
-    /// Takes somebody of `staff`.
+    /// Upserts a user from `staff`.
     pub(crate) fn take(&self, attributes: &Value) -> Taken {
         self.take_at("staff", attributes, self.memory.look(|view| Ok(view.now().0)).unwrap())
     }
 
-    /// Takes what a manager said at a time.
+    /// Upserts a user from the attributes that a source returned at `read_ms`.
     pub(crate) fn take_at(&self, manager: &str, attributes: &Value, read_ms: u64) -> Taken {
         let (source, caller) = (self.source(manager), Caller::system());
         let claims = Claims::of_json(attributes.as_object().unwrap());

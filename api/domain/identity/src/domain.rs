@@ -1,7 +1,8 @@
-//! For the crates of the domain that build on this one, such as `woad-enrolment`. They decide themselves who may do what, by
-//! [`may`](crate::access::may), and so read without it.
+//! Unchecked access for the domain crates that build on this one, such as `woad-enrolment`. They check permissions
+//! themselves with [`may`](crate::access::may), and therefore read without a check.
 //!
-//! Protocols and pages read by [`see`](crate::access::see) instead; `scripts/arrows.py` watches that they don't use this module.
+//! Protocols and pages read through [`see`](crate::access::see) instead; `scripts/arrows.py` verifies that they do not
+//! use this module.
 
 use raft_store_core::{Abort, Read, Revision, Timestamp, Tx};
 use serde_json::Value;
@@ -9,7 +10,7 @@ use serde_json::Value;
 use crate::access::{Allowed, Caller};
 use crate::ids::{ManagerId, RealmId};
 
-/// Finding people.
+/// User lookups.
 pub mod user {
     use raft_store_core::{Abort, Read, Stored};
 
@@ -25,7 +26,8 @@ pub mod user {
     pub use crate::users::user::prove_address::prove_address;
     use crate::{RealmId, UserId};
 
-    /// Whether somebody's tokens would count now: they are neither suspended nor ended, and their provider vouches for them.
+    /// Whether a user's tokens would be valid now: the account is neither suspended nor expired, and their upstream
+    /// provider still confirms them.
     ///
     /// # Errors
     /// When storage fails.
@@ -33,7 +35,7 @@ pub mod user {
         Ok(obstacle::before_what_is_there(read, person, Way::AccessToken)?.is_none())
     }
 
-    /// Whether somebody has a password.
+    /// Whether a user has a password.
     ///
     /// # Errors
     /// When storage fails.
@@ -41,7 +43,7 @@ pub mod user {
         Ok(crate::password::stored(read, realm, id)?.is_some())
     }
 
-    /// Whether an account at another provider was that of somebody who was erased.
+    /// Whether an external identity belonged to an erased user.
     ///
     /// # Errors
     /// When storage fails.
@@ -49,7 +51,7 @@ pub mod user {
         crate::erasure::is_identity_of_erased(read, realm, &account.identity())
     }
 
-    /// Whether a certificate was that of somebody who was erased.
+    /// Whether a certificate belonged to an erased user.
     ///
     /// # Errors
     /// When storage fails.
@@ -58,7 +60,7 @@ pub mod user {
     }
 }
 
-/// Finding groups, and who is in them.
+/// Group and membership lookups.
 pub mod group {
     pub use crate::group::member::memberships_within;
     pub use crate::users::group::lookup::{
@@ -74,12 +76,12 @@ pub mod references {
     pub use crate::references::settings::{bind_source, render_source, resolve_group};
 }
 
-/// Who has which role of an application.
+/// Application role lookups.
 pub mod app_role {
     pub use crate::users::app_role::held::{given_to, of_groups};
 }
 
-/// Finding clients, and what they call people.
+/// Client lookups, and the subjects by which clients know users.
 pub mod client {
     use raft_store_core::{Abort, Read, Stored, View};
 
@@ -87,7 +89,7 @@ pub mod client {
     use crate::token::pairwise;
     use crate::{ClientId, RealmId, UserId};
 
-    /// One client.
+    /// Returns the client with this id.
     ///
     /// # Errors
     /// When storage fails.
@@ -95,7 +97,7 @@ pub mod client {
         client::get(read, realm, id)
     }
 
-    /// At most `limit` clients by id, after `after`; never more than [`client::MAX_PAGE`].
+    /// Lists at most `limit` clients after `after`, ordered by id, and never more than [`client::MAX_PAGE`].
     ///
     /// # Errors
     /// When storage fails.
@@ -116,7 +118,7 @@ pub mod client {
         Ok(!client::registration::owners(read, realm, id)?.is_empty())
     }
 
-    /// The `sub` that a client knows a person by.
+    /// Returns the `sub` by which a client knows a user.
     ///
     /// # Errors
     /// When storage fails.
@@ -124,7 +126,7 @@ pub mod client {
         pairwise::subject(read, &client.key.0, &client.row.pairwise_sector, person)
     }
 
-    /// The person whom a client knows by this `sub`.
+    /// Returns the user whom a client knows by this `sub`.
     ///
     /// # Errors
     /// When storage fails.
@@ -133,7 +135,7 @@ pub mod client {
     }
 }
 
-/// Whether something was written before the cluster was restored from a backup.
+/// Whether a revision predates the cluster's restore from a backup.
 ///
 /// # Errors
 /// When storage fails.
@@ -141,38 +143,41 @@ pub fn is_of_past_life(read: &impl Read, written: Revision) -> Result<bool, Abor
     crate::restore::is_of_past_life(read, written)
 }
 
-/// Who has which role.
+/// Administrative role lookups.
 pub mod role {
     pub use crate::users::role::held::{are_given_to, given, groups_managed_by, of_person};
 }
 
-/// Permission by proof: the calling function has just verified a secret, and whoever holds that secret may do this.
+/// Grants access without a permission check. The calling function has just verified a secret that authorizes the
+/// operation.
 #[must_use]
 pub const fn proven<'a>(realm: &'a RealmId, caller: &'a Caller) -> Allowed<'a> {
     Allowed::proven(realm, caller)
 }
 
-/// The same caller, with every right, for what follows from something that they were allowed to do: whoever may approve an
-/// application need not be allowed to make accounts otherwise. The audit log goes on naming them.
+/// Returns the same caller with all permissions, for the consequences of an authorized action: a user who may approve a
+/// registration request need not be allowed to create accounts otherwise. The audit log still names the original
+/// caller.
 #[must_use]
 pub fn entrusted(caller: &Caller) -> Caller {
     caller.entrusted()
 }
 
-/// The user who issued an invitation, for checking whether they could still issue it.
+/// Returns a caller for the issuer of an invitation, to check whether they could still issue it.
 #[must_use]
 pub fn inviter(realm: &RealmId, id: crate::UserId) -> Caller {
     Caller::inviter(realm, id)
 }
 
-/// An identity manager, with every right, in what it was asked during this caller's request or job. The audit log names it.
+/// Returns a caller that acts as an identity source, with all permissions, as part of this caller's request or job. The
+/// audit log names the source.
 #[must_use]
 pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {
     caller.as_manager(manager)
 }
 
-/// Writes an event into the realm's audit chain, as part of the transaction. `changes` must hold neither secrets nor names of
-/// people: they would stay when the person is deleted.
+/// Writes an event into the realm's audit chain, as part of the transaction. `changes` must hold neither secrets nor
+/// users' names, which would remain after the user is deleted.
 ///
 /// # Errors
 /// When storage fails.
@@ -180,7 +185,8 @@ pub fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, what: &str, object: &str, 
     allowed.record(tx, what, object, changes)
 }
 
-/// Notes that what somebody has signed under this id was used, until it `ends`; `false`: it was before, at whichever replica.
+/// Records the use of a message that `signer` signed with this id, until `ends`. Returns `false` if it was already
+/// used, on any replica.
 ///
 /// # Errors
 /// When storage fails.

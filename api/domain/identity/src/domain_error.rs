@@ -1,57 +1,57 @@
-//! The domain's refusals, in a form that each protocol can turn into its own errors.
+//! Domain errors, in a form that each protocol can map to its own errors.
 
-/// What kind of refusal the caller gets.
+/// The category of a domain error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Class {
     /// The object of the request does not exist.
     NotFound,
-    /// A name, an address or an id is already in use.
+    /// A name, an email address or an id is already in use.
     Taken,
     /// The object was changed since the caller read it.
     Changed,
-    /// Something else has to change first.
+    /// The current state prevents the operation; something else must change first.
     Conflict,
-    /// A value that does not fit the present state: it names something that does not exist, or would exceed a limit.
+    /// A value does not fit the current state: it refers to something that does not exist, or would exceed a limit.
     Unfit,
-    /// A value that is never valid.
+    /// A value is invalid in any state.
     Invalid,
-    /// A temporary failure, not the request's fault; it may be sent again.
+    /// A temporary failure that the request did not cause. The request may be retried.
     Unavailable,
 }
 
-/// An error of the domain. Its text holds no secret.
+/// A domain error that has a class and a code. Its message contains no secret.
 pub trait Refusal: std::error::Error {
-    /// Its class, and its code for programs, which never changes.
+    /// Returns the error's class and its stable, machine-readable code.
     fn kind(&self) -> (Class, &'static str);
 
-    /// The field at fault, as SCIM names it; the text names it too.
+    /// Returns the SCIM name of the invalid field, which the message also names.
     fn field(&self) -> Option<&'static str> {
         None
     }
 }
 
-/// Any refusal of the domain, as a protocol maps it to its own answer.
+/// A type-erased domain error, which a protocol maps to its own response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
 pub struct DomainError {
-    /// What kind of refusal it is.
+    /// The error's category.
     pub class: Class,
-    /// Its code for programs.
+    /// The machine-readable error code.
     pub code: &'static str,
-    /// The field at fault, as SCIM names it.
+    /// The SCIM name of the invalid field.
     pub field: Option<&'static str>,
     text: String,
 }
 
 impl DomainError {
-    /// The same refusal with another code, for a protocol that can say it more precisely.
+    /// Replaces the code, for a protocol that has a more precise one.
     #[must_use]
     pub const fn with_code(mut self, code: &'static str) -> Self {
         self.code = code;
         self
     }
 
-    /// The same refusal, with whose it is, what is taken. Only for callers who may see everybody.
+    /// Appends the name of the holder of the conflicting value to the message. Only for callers who may see all users.
     #[must_use]
     pub fn held_by(mut self, name: &str) -> Self {
         self.text = format!("{}: it belongs to {name}", self.text);

@@ -1,4 +1,4 @@
-//! Entry points for the fuzz targets of `tests/fuzz`. No part of the crate's interface.
+//! Entry points for the fuzz targets in `tests/fuzz`. Not part of the crate's interface.
 
 use zeroize::Zeroizing;
 
@@ -10,25 +10,25 @@ use crate::scope::{Scope, ScopePath};
 
 pub use crate::policy::{Matching, Rule};
 
-/// The registered redirect URI that one sent is.
+/// Returns the registered redirect URI that `sent` matches.
 #[must_use]
 pub fn registered_redirect<'a>(known: &'a [String], sent: &str) -> Option<&'a str> {
     registered(false, known, sent)
 }
 
-/// A key that was made elsewhere.
+/// Builds a signing key from externally generated material.
 #[must_use]
 pub fn key(kid: Kid, alg: SigningAlg, public_jwk: String, pkcs8: Vec<u8>) -> GeneratedKey {
     GeneratedKey { kid, alg, public_jwk, private_key: Zeroizing::new(pkcs8) }
 }
 
-/// The normal form of a scope's path.
+/// Returns the normal form of a scope's path.
 #[must_use]
 pub fn scope_path(text: &str) -> Option<String> {
     ScopePath::parse(text).ok().map(|path| path.as_str().to_owned())
 }
 
-/// Whether a policy over this one scope speaks of `asked`; `None` when there can't be such a policy.
+/// Whether a policy for this single scope matches `asked`. `None` if no such policy can exist.
 #[must_use]
 pub fn policy_matches(matching: Matching, rule: Rule, scope: &str, asked: &Scope) -> Option<bool> {
     scope_matches(matching, rule, scope, asked)

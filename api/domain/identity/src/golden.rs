@@ -1,5 +1,5 @@
-//! Golden files: what others depend on byte by byte. A difference is a change of the wire or of the disk, and needs
-//! a migration or a note to users before the file is changed.
+//! Golden files for formats that others depend on byte for byte. A difference is a change to a wire or storage format,
+//! and needs a migration or a release note before the file is updated.
 
 use std::path::Path;
 
@@ -22,7 +22,7 @@ use crate::token::Profile;
 use crate::token::revoked::RevokedToken;
 use crate::token::scene::Scene;
 
-/// Compares with `golden/<name>`; `WOAD_GOLDEN=write` writes it.
+/// Compares `actual` with `golden/<name>`. `WOAD_GOLDEN=write` rewrites the file.
 pub(crate) fn compare(name: &str, actual: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("golden").join(name);
     if std::env::var_os("WOAD_GOLDEN").is_some_and(|value| value == "write") {
@@ -102,7 +102,7 @@ pub(crate) fn hex(bytes: &[u8]) -> String {
     HEXLOWER.encode(bytes)
 }
 
-/// A client with every field set.
+/// Returns a client with every field set.
 fn whole_client() -> Client {
     let world = World::new();
     let fields: ClientPatch = serde_json::from_value(json!({

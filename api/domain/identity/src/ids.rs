@@ -1,21 +1,21 @@
-//! Identifiers, checked once where they come in.
+//! Identifier types, which are validated once at the boundary.
 
 use std::fmt;
 
 use raft_store_core::{Timestamp, key_newtype};
 
-/// Longest client id: INDIGO's column, and it travels in every token.
+/// Maximum length of a client id: the size of INDIGO IAM's column. The id is included in every token.
 pub const MAX_CLIENT_ID: usize = 256;
-/// Longest realm id: it begins every key.
+/// Maximum length of a realm id, which is the prefix of every key.
 pub const MAX_REALM_ID: usize = 63;
-/// Longest id of an identity manager: it stands in addresses, and behind user names.
+/// Maximum length of an identity source's id, which appears in URLs and as a suffix of user names.
 pub const MAX_MANAGER_ID: usize = 32;
-/// Longest key id: it travels in every token's header.
+/// Maximum length of a key id, which is included in every token's header.
 pub const MAX_KID: usize = 64;
-/// Longest name of a virtual organisation: it begins every FQAN, which has 255 characters at most.
+/// Maximum length of a VO name. It is the prefix of every FQAN, which has at most 255 characters.
 pub const MAX_VO_NAME: usize = 100;
 
-/// Text that is no identifier of this kind. Does not echo it.
+/// The text is not a valid identifier of the given kind. The message does not echo the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a valid {0}")]
 pub struct InvalidId(&'static str);
@@ -27,10 +27,10 @@ macro_rules! id {
         pub struct $name(String);
 
         impl $name {
-            /// Checks and takes an identifier.
+            /// Validates and wraps an identifier.
             ///
             /// # Errors
-            /// When it is none of this kind.
+            /// When the text is not a valid identifier of this kind.
             pub fn parse(text: &str) -> Result<Self, InvalidId> {
                 let valid: fn(&str) -> bool = $valid;
                 if valid(text) { Ok(Self(text.to_owned())) } else { Err(InvalidId($what)) }
@@ -59,7 +59,7 @@ macro_rules! id {
 }
 
 id!(
-    /// A realm: lower-case letters, digits and inner hyphens, at most [`MAX_REALM_ID`].
+    /// A realm id: lower-case letters, digits and inner hyphens, at most [`MAX_REALM_ID`] characters.
     RealmId,
     "realm id",
     |text| {
@@ -70,8 +70,9 @@ id!(
     }
 );
 id!(
-    /// A client: visible ASCII (RFC 6749 appendix A.1 less the space, since audiences are split at spaces), at most
-    /// [`MAX_CLIENT_ID`]. Not `.` or `..`, which no URL can name: they would be taken for a step in its path.
+    /// A client id: visible ASCII (RFC 6749 appendix A.1 without the space, since audiences are split at spaces), at
+    /// most [`MAX_CLIENT_ID`] characters. `.` and `..` are excluded, because a URL would treat them as relative path
+    /// segments.
     ClientId,
     "client id",
     |text| {
@@ -81,7 +82,7 @@ id!(
     }
 );
 id!(
-    /// A signing key: letters, digits, `-`, `_`, `.`, at most [`MAX_KID`].
+    /// A signing key id: letters, digits, `-`, `_` and `.`, at most [`MAX_KID`] characters.
     Kid,
     "key id",
     |text| {
@@ -90,8 +91,8 @@ id!(
     }
 );
 id!(
-    /// A virtual organisation as VOMS knows it: labels of lower-case letters, digits and hyphens between dots, each of which
-    /// begins with a letter (INDIGO IAM's rule), at most [`MAX_VO_NAME`].
+    /// The VOMS name of a virtual organisation: dot-separated labels of lower-case letters, digits and hyphens, each
+    /// starting with a letter (INDIGO IAM's rule), at most [`MAX_VO_NAME`] characters.
     VoName,
     "name of a virtual organisation",
     |text| {
@@ -102,15 +103,15 @@ id!(
 );
 
 id!(
-    /// An identity manager: lower-case letters, digits and inner hyphens, at most [`MAX_MANAGER_ID`]. Not `local`, which stands for
-    /// the people who have none, and not `new`, which is a page.
+    /// An identity source id: lower-case letters, digits and inner hyphens, at most [`MAX_MANAGER_ID`] characters.
+    /// `local` is reserved for users without a source, and `new` for a page.
     ManagerId,
-    "id of an identity manager",
+    "identity source id",
     |text| text.len() <= MAX_MANAGER_ID && RealmId::parse(text).is_ok() && !matches!(text, "local" | "new")
 );
 
 impl Kid {
-    /// The id of a new key: its algorithm and fresh random bytes.
+    /// Creates the id of a new key from its algorithm and fresh random bytes.
     #[must_use]
     pub fn fresh(alg: &str, random: [u8; 8]) -> Self {
         Self(format!("{}-{:016x}", alg.to_ascii_lowercase(), u64::from_be_bytes(random)))
@@ -118,7 +119,7 @@ impl Kid {
 }
 
 impl ClientId {
-    /// A new id from fresh random bytes: a UUID of version 4.
+    /// Creates a version 4 UUID from fresh random bytes.
     #[must_use]
     pub fn from_random(random: [u8; 16]) -> Self {
         Self(UserId::from_random(random).to_string())
@@ -132,16 +133,16 @@ macro_rules! uuid_id {
         pub struct $name(pub [u8; 16]);
 
         impl $name {
-            /// A new id from fresh random bytes: a UUID of version 4.
+            /// Creates a version 4 UUID from fresh random bytes.
             #[must_use]
             pub fn from_random(random: [u8; 16]) -> Self {
                 Self(uuid::Builder::from_random_bytes(random).into_uuid().into_bytes())
             }
 
-            /// Takes the one text form that [`fmt::Display`] writes, in any case.
+            /// Parses the hyphenated form that [`fmt::Display`] writes, ignoring case.
             ///
             /// # Errors
-            /// When it is none.
+            /// When the text is not in that form.
             pub fn parse(text: &str) -> Result<Self, InvalidId> {
                 if text.len() != 36 {
                     return Err(InvalidId($what));
@@ -166,33 +167,33 @@ macro_rules! uuid_id {
 }
 
 uuid_id!(
-    /// A person, or a service account: the `sub` of its tokens.
+    /// The id of a user or service account, which is the `sub` of its tokens.
     UserId,
     "user id"
 );
 uuid_id!(
-    /// A group.
+    /// The id of a group.
     GroupId,
     "group id"
 );
 uuid_id!(
-    /// An invitation to join.
+    /// The id of an invitation.
     InvitationId,
     "invitation id"
 );
 uuid_id!(
-    /// Somebody's request that others decide on: for an account, or to join a group.
+    /// The id of a registration request or a group membership request.
     RequestId,
     "request id"
 );
 uuid_id!(
-    /// A message of the outbox. Its receiver can tell by it that several attempts bring the same message.
+    /// The id of an outbox message. The recipient can use it to detect repeated deliveries.
     MessageId,
     "message id"
 );
 
 impl MessageId {
-    /// The id of a message that is written at this time: a UUID of version 7, so that ids are ordered by age.
+    /// Creates the id of a message that is queued at this time: a version 7 UUID, so that ids are ordered by age.
     #[must_use]
     pub fn at(now: Timestamp, random: [u8; 10]) -> Self {
         Self(uuid::Builder::from_unix_timestamp_millis(now.0, &random).into_uuid().into_bytes())

@@ -1,8 +1,8 @@
-//! How members of JSON objects are read.
+//! Deserialization helpers for members of JSON objects.
 
 use serde::{Deserialize, Deserializer};
 
-/// Reads a member that may be left out. Null is refused, since it could mean "unset" as well as "leave as it is".
+/// Deserializes an optional member. Null is rejected, because it could mean either "unset" or "leave unchanged".
 pub(crate) fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
     T::deserialize(from).map(Some)
 }

@@ -1,12 +1,12 @@
-//! The domain: realms, keys, clients, scopes, tokens. Pure functions over a transaction or a view.
+//! The identity domain: realms, keys, clients, scopes and tokens, as pure functions over a transaction or a view.
 //!
-//! The folders are rooms: people, joining, clients, signing in, tokens, realms, history. Paths leave the room out: `user` lies in
-//! `people/`.
+//! The directories group the modules by area: users, lifecycle, clients, authentication, protocols, tokens, realms and
+//! events. The modules are re-exported from the crate root, so import paths omit the area: `user` is in `users/`.
 //!
-//! Nothing here does I/O, reads a clock or draws a random number: time is the cluster's ([`Read::now`]), randomness
-//! comes in as an argument. The two exceptions are [`keys::generate`], which makes a key, and the blinding inside a
-//! signature. A function that writes returns [`Decided`]: its inner result is the domain's answer, and the
-//! [`TxDecision`] around it says whether anything is to be written.
+//! Nothing here does I/O, reads a clock or generates random numbers: the time comes from the cluster ([`Read::now`])
+//! and randomness is passed in as an argument. The two exceptions are [`keys::generate`], which generates a key, and
+//! the blinding inside a signature. A function that writes returns [`Decided`]: the inner result is the domain outcome,
+//! and the [`TxDecision`] around it says whether to commit.
 //!
 //! [`Read::now`]: raft_store_core::Read::now
 
@@ -60,11 +60,12 @@ pub use users::{app_role, group, idm, obstacle, organisation, own_data, review, 
 
 use events::event;
 
-/// The result of a function that writes: inner, the domain's answer or refusal; outer, a failure of the store.
+/// The result of a function that writes. The inner result is the domain outcome or error; the outer error is a store
+/// failure.
 pub type Decided<T, E> = Result<TxDecision<Result<T, E>>, Abort>;
 
-/// A refusal that writes nothing.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Returns a domain error without writing anything.
+#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
 const fn refuse<T, E>(error: E) -> Decided<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }

@@ -1,6 +1,6 @@
-//! Opaque tokens: 256 random bits shown once, kept as their SHA-256.
+//! Opaque tokens: 256 random bits that are shown once and stored as their SHA-256 hash.
 //!
-//! What is looked up by an unpredictable value needs no key and no salt: nobody can guess what to hash.
+//! The hash needs no key and no salt, because the token is unpredictable: an attacker cannot guess what to hash.
 
 use std::fmt;
 
@@ -10,29 +10,29 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::key_newtype;
 use zeroize::Zeroizing;
 
-/// Bytes of randomness in a token.
+/// The number of random bytes in a token.
 pub const OPAQUE_TOKEN_LEN: usize = 32;
-/// Characters of its text.
+/// The number of characters in a token's text.
 const TEXT_LEN: usize = 43;
 
-/// A token, to be shown to whom it is for. Can't be printed by accident.
+/// A token to be shown to its recipient. It cannot be printed by accident.
 #[derive(Clone)]
 pub struct OpaqueToken(Zeroizing<String>);
 
 impl OpaqueToken {
-    /// From fresh random bytes.
+    /// Creates a token from fresh random bytes.
     #[must_use]
     pub fn from_random(random: &[u8; OPAQUE_TOKEN_LEN]) -> Self {
         Self(Zeroizing::new(BASE64_URL_SAFE_NO_PAD.encode(random)))
     }
 
-    /// The text, to show it.
+    /// Returns the token's text, to show it to its recipient.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
     }
 
-    /// Under what it is kept.
+    /// Returns the hash under which the token is stored.
     #[must_use]
     pub fn hash(&self) -> TokenHash {
         TokenHash::of(self.reveal().as_bytes())
@@ -45,21 +45,21 @@ impl fmt::Debug for OpaqueToken {
     }
 }
 
-/// The SHA-256 of a token's text: what the store knows of it.
+/// The SHA-256 hash of a token's text, which is all that the store knows of the token.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TokenHash([u8; 32]);
 
 key_newtype!(TokenHash);
 
 impl TokenHash {
-    /// Of a token as somebody presents it; `None` for text that can't be one.
+    /// Hashes a presented token. Returns `None` if the text is not a well-formed token.
     #[must_use]
     pub fn of_presented(text: &str) -> Option<Self> {
         let alphabet = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
         (text.len() == TEXT_LEN && text.bytes().all(alphabet)).then(|| Self::of(text.as_bytes()))
     }
 
-    /// From the bytes in a record; `None`: there are none.
+    /// Reads a hash from the bytes in a record. Returns `None` if they hold no hash.
     pub(crate) fn from_stored(bytes: &[u8]) -> Option<Self> {
         bytes.try_into().map(Self).ok()
     }
@@ -70,7 +70,7 @@ impl TokenHash {
         Self(out)
     }
 
-    /// The bytes.
+    /// Returns the bytes of the hash.
     #[must_use]
     pub const fn as_bytes(&self) -> &[u8; 32] {
         &self.0

@@ -1,16 +1,16 @@
-//! Several decisions in one transaction: all take effect, or none.
+//! Combines several operations in one transaction, so that all of them take effect or none.
 
 use raft_store_core::{Abort, Tx, TxDecision};
 
 use crate::Decided;
 use crate::domain_error::{DomainError, Refusal};
 
-/// Why a step was not taken.
+/// The failure of one operation in a transaction.
 #[derive(Debug)]
 pub enum NoStep {
-    /// See [`Abort`].
+    /// The store aborted the transaction. See [`Abort`].
     Abort(Abort),
-    /// The domain refused.
+    /// The domain rejected the operation.
     Refused(DomainError),
 }
 
@@ -20,12 +20,12 @@ impl From<Abort> for NoStep {
     }
 }
 
-/// Why a transaction stops and writes nothing. `E` is the protocol's answer.
+/// An error that stops a handler's transaction without writing anything. `E` is the protocol's error response.
 #[derive(Debug)]
 pub enum Stop<E> {
-    /// See [`Abort`].
+    /// The store aborted the transaction. See [`Abort`].
     Abort(Abort),
-    /// What to answer.
+    /// The error response to return to the client.
     Answer(E),
 }
 
@@ -44,12 +44,12 @@ impl<E: From<DomainError>> From<NoStep> for Stop<E> {
     }
 }
 
-/// A decision that can be one step of a larger transaction.
+/// The result of an operation that can be one step of a larger transaction.
 pub trait Step<T> {
-    /// The decision's result.
+    /// Flattens the operation's result, so that it can be propagated with `?`.
     ///
     /// # Errors
-    /// See [`NoStep`]. The transaction must then not be committed.
+    /// See [`NoStep`]. The transaction must not be committed after an error.
     fn step(self) -> Result<T, NoStep>;
 }
 
@@ -60,10 +60,10 @@ impl<T, R: Refusal> Step<T> for Decided<T, R> {
     }
 }
 
-/// Separates an answer for the client from a failure of the store.
+/// Separates an error response for the client from a failure of the store.
 ///
 /// # Errors
-/// Inner: what [`Stop::Answer`] says. Outer: see [`Abort`].
+/// Inner error: the value of [`Stop::Answer`]. Outer error: see [`Abort`].
 pub fn answered<T, E>(looked: Result<T, Stop<E>>) -> Result<Result<T, E>, Abort> {
     match looked {
         Ok(seen) => Ok(Ok(seen)),
@@ -72,10 +72,10 @@ pub fn answered<T, E>(looked: Result<T, Stop<E>>) -> Result<Result<T, E>, Abort>
     }
 }
 
-/// Takes all steps, or none.
+/// Runs all steps in the transaction, and commits only if all of them succeed.
 ///
 /// # Errors
-/// Inner: what [`Stop::Answer`] says. Outer: see [`Abort`].
+/// Inner error: the value of [`Stop::Answer`]. Outer error: see [`Abort`].
 pub fn all<T, E>(tx: &mut Tx<'_>, steps: impl FnOnce(&mut Tx<'_>) -> Result<T, Stop<E>>) -> Decided<T, E> {
     let answer = answered(steps(tx))?;
     Ok(if answer.is_ok() && tx.has_written() { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) })

@@ -1,4 +1,4 @@
-//! Every id this crate uses on disk, in one place: 100 to 999, never reused. And the life cycle of each table.
+//! All on-disk ids of this crate (100 to 999, never reused), and the lifecycle of each table.
 
 use raft_store_core::fill::Fillable;
 use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId, Tx};
@@ -15,56 +15,60 @@ use crate::{
     refusal, registration, restore, review, role, rules, saml, schedule, session, settings, signin, token, user, voms,
 };
 
-/// What a table holds of people, and what becomes of it when one of them is deleted.
+/// The personal data that a table holds, and how it is handled when a user is deleted.
 ///
-/// The audit chains are no tables. They hold ids, never names, and stay (`docs/audit.md`). So do the markers by which tokens
-/// ended: without them, what was ended could come back.
+/// The audit chains are not tables. They hold ids, never names, and are retained (`docs/audit.md`). So are the markers
+/// that revoke tokens: without them, revoked tokens could become valid again.
 #[derive(Clone, Copy)]
 pub(crate) enum OfPeople {
-    /// Nothing.
+    /// The table holds no personal data.
     Nobody,
-    /// The person's own record, which goes last. An erasure also looks for them in the records of others.
+    /// The user's own record, which is removed last. An erasure also searches for the user in the records of other
+    /// users.
     Themselves,
-    /// Records that a [step of the deletion](crate::user::purge_step) removes by this function. One counts as so many of those
-    /// that a step may remove.
+    /// Records that a [step of the deletion](crate::user::purge_step) removes with this function. The number is the
+    /// weight of one record against the limit of a step.
     Removed(usize, Remove),
-    /// Records of one person that end by themselves, within days, and open nothing from the moment of the deletion on. An erasure
-    /// removes them.
+    /// Records of one user that expire within days, and grant no access once the user is deleted. An erasure removes
+    /// them.
     Ending,
-    /// The same, but others may be named in them as well. An erasure removes those with an address of the person, and writes
-    /// another id into those that have theirs.
+    /// Like [`Self::Ending`], but the records may also refer to other users. An erasure removes those with one of the
+    /// user's addresses, and replaces the user's id in the others.
     Passing,
-    /// How far something has come that goes through all people, by the id of the last one, while that lasts. An erasure leaves it:
-    /// behind another id, people would be left out.
+    /// The progress of a running job that iterates over all users, as the id of the last one processed. An erasure
+    /// leaves it unchanged, because another id would cause users to be skipped.
     Cursor,
-    /// Something that stays; the table says why. An erasure writes another id in place of the person's.
+    /// Records that are retained, for a reason given with the table. An erasure replaces the user's id with another
+    /// one.
     Stays,
 }
 
-/// Removes at most so many records of a person who is being deleted; says how many there were.
+/// A function that removes at most the given number of records of a user who is being deleted, and returns the number
+/// removed.
 pub(crate) type Remove = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usize, Abort>;
 
-/// Declares all tables. A table type can take its id only from here, so that none is missing from `tables()`, with
-/// which every store is opened, nor in what a deletion or a restore looks at.
+/// Declares all tables. A table type can get its id only from here, so that no table is missing from `tables()`, with
+/// which every store is opened, or is overlooked by a deletion or a restore.
 ///
-/// After the arrow come, in this order: [`OfPeople`], the list of [`OnRestore`] actions, [`OnScrub`] and [`OnExtract`].
+/// The arrow is followed by, in this order: [`OfPeople`], the list of [`OnRestore`] actions, [`OnScrub`] and
+/// [`OnExtract`].
 macro_rules! tables {
     ($($id:literal $name:ident: $table:ty => $of_people:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+) => {
         $(
             pub(crate) const $name: TableId = TableId($id);
-            const _: () = assert!(<$table as Table>::ID.0 == $id, "the table has another's id");
+            const _: () = assert!(<$table as Table>::ID.0 == $id, "the table uses another table's id");
         )+
 
-        /// Every table of this crate.
+        /// Returns every table of this crate.
         #[must_use]
         pub fn tables() -> Vec<Declared> {
             vec![$(Declared::of::<$table>()),+]
         }
 
-        /// What each table holds of people.
+        /// The personal data that each table holds.
         pub(crate) const OF_PEOPLE: &[(TableId, OfPeople)] = &[$(($name, $of_people)),+];
 
-        /// How each table is searched for what names somebody, in the same order.
+        /// The search for references to a user in each table, in the same order.
         pub(crate) const SEARCHES: &[(TableId, Search)] = &[$(($name, Search::of::<$table>())),+];
 
         /// The actions of a restore, a scrubbed copy and an extract on each table.
@@ -82,7 +86,8 @@ tables! {
     100 REALMS: realm::Realms => Nobody, [List(realms::realm)], Rewrite(rewrite::realm), Unrelated;
     101 REALM_SECRETS: realm::secrets::RealmSecrets => Nobody, [RollBack], Renew, Unrelated;
     102 SIGNING_KEYS: keys::SigningKeys => Nobody, [KeepLatestBy(latest::signing_keys)], Renew, Unrelated;
-    // Who changed a client's status last, by an id that leads to nobody then. Contacts and links are the client's own affair.
+    // Retains the id of the user who last changed a client's status, which no longer resolves after the deletion.
+    // Contacts and links belong to the client itself.
     103 CLIENTS: client::Clients => Stays, [Repeat, List(clients::client)], Rewrite(rewrite::client), Unrelated;
     104 REVOKED_TOKENS: token::revoked::RevokedTokens => Nobody, [Repeat], Omit, Unrelated;
     105 USERS: user::Users => Themselves,
@@ -95,7 +100,7 @@ tables! {
     109 GROUP_MANAGERS: group::GroupManagers => Removed(1, group::purge_managements), [Repeat], Keep, Written;
     110 SESSIONS: session::Sessions => Removed(1, session::purge), [End], Omit, OmittedForUsers;
     111 LOGIN_FAILURES: signin::LoginAttempts => Passing, [KeepLatest], Omit, Unrelated;
-    // Redeeming a link sets a password. A restore repeats that, which ends all links of the user.
+    // Redeeming a link sets a password. A restore repeats that, which invalidates all of the user's links.
     112 ONE_TIME_LINKS: link::OneTimeLinks => Ending, [Repeat], Omit, Unrelated;
     113 CODES: code::Codes => Ending, [KeepLatest], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Removed(1, refresh::purge),
@@ -126,12 +131,12 @@ tables! {
     // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
     132 CLIENT_OWNERS: client::registration::ClientOwners => Removed(25, client::registration::purge),
         [Repeat], Keep, OmittedForUsers;
-    // Removed or handed to another owner with the row of `CLIENT_OWNERS`.
+    // Removed or transferred to another owner together with the row in `CLIENT_OWNERS`.
     133 REGISTRATIONS: client::registration::Registrations => Stays, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;
     134 REGISTRATION_RATES: client::registration::RegistrationRates => Passing, [RollBack], Omit, Unrelated;
     140 REALM_SCOPES: realm_scope::RealmScopes => Nobody,
         [List(policies::realm_scope)], Rewrite(rewrite::realm_scope), Unrelated;
-    // With addresses, at most eleven days; a mail in doubt until an operator has decided.
+    // Holds addresses for at most eleven days. An email in doubt is kept until an operator has decided.
     142 OUTBOX: outbox::Outbox => Passing, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
     145 OUTBOX_CONTENTS: outbox::Contents => Passing, [RollBack], Omit, Unrelated;
     144 USAGE_RULES: rules::UsageRules => Nobody,
@@ -140,19 +145,19 @@ tables! {
     141 PENDING_SIGN_INS: pending::PendingSignIns => Ending, [End], Omit, Unrelated;
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Removed(1, registration::purge),
         [List(users::registration_request)], Omit, OmittedForUsers;
-    // With the invited address, until somebody has joined or the invitation has ended.
+    // Holds the invited email address until the invitation is accepted or expires.
     148 INVITATIONS: invitation::Invitations => Passing, [Repeat, List(users::invitation)], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Removed(1, group_request::purge),
         [List(groups::request)], Omit, OmittedForUsers;
-    // It also names some members, until all are told that their membership ends.
+    // Also refers to some members, until all have been notified that their membership expires.
     155 END_NOTICES: group_request::EndNotices => Cursor, [RollBack], Omit, Unrelated;
     150 LETTER_TEXTS: letter_text::LetterTexts => Nobody, [RollBack], Omit, Unrelated;
     151 ENDINGS: ending::Endings => Removed(1, ending::purge), [HoldOnRead(hold::ENDINGS)], Omit, OmittedForUsers;
     153 LAST_USES: last_use::LastUses => Removed(1, last_use::purge),
         [HoldOnRead(hold::LAST_USES)], Omit, OmittedForUsers;
-    // Hashed addresses, for some hours.
+    // Holds hashed email addresses for some hours.
     152 MAIL_COUNTS: mail_count::MailCounts => Passing, [RollBack], Omit, Unrelated;
-    // Keyed hashes by which somebody erased is known again, and whom to look for while the erasure lasts.
+    // Holds keyed hashes that recognise an erased user, and the user to search for while the erasure is in progress.
     146 ERASED_PEOPLE: erasure::ErasedPeople => Nobody, [KeepLatestBy(latest::erasures)], Omit, Unrelated;
     156 EVENT_REMAINS: audit::EventRemains => Nobody, [Repeat], Omit, Unrelated;
     157 DAILY_FIGURES: figures::DailyFigures => Nobody, [RollBack], Omit, Unrelated;
@@ -162,18 +167,18 @@ tables! {
         [Repeat], Omit, OmittedForUsers;
     159 NEW_APPS: factor::NewApps => Ending, [End], Omit, Unrelated;
     160 USED_CHALLENGES: factor::UsedChallenges => Nobody, [KeepLatest], Omit, Unrelated;
-    // For two weeks, so that clients are told also of a deletion.
+    // Kept for two weeks, so that clients are also notified of a deletion.
     161 SESSION_CLIENTS: backchannel::SessionClients => Ending, [RollBack], Omit, Unrelated;
-    // With whom the client expects to sign in, for an hour at most.
+    // Holds the user whom the client expects to sign in, for at most an hour.
     162 PUSHED_REQUESTS: authorize::PushedRequests => Passing, [End], Omit, Unrelated;
     163 IDENTITY_MANAGERS: idm::IdentityManagers => Nobody, [List(realms::identity_source)], Omit, Unrelated;
     164 SCIM_KEYS: idm::ScimKeys => Nobody, [End], Omit, Unrelated;
-    // With the names of some whom the last one left out, until the next.
+    // Holds the names of some users whom the last synchronisation skipped, until the next one.
     165 SYNCHRONISATIONS: idm::Synchronisations => Passing, [RollBack], Omit, Unrelated;
-    // Keyed hashes and masked ids. They outlive a person, so that a later import does not make them again.
+    // Holds keyed hashes and masked ids. They outlive a user, so that a later import does not create the user again.
     166 IMPORTS: imported::Imports => Nobody, [RollBack], Omit, Unrelated;
     167 INSTITUTES: idm::Institutes => Nobody, [List(realms::saml_idp)], Omit, Unrelated;
-    // Sealed, for five minutes at most.
+    // Sealed, and kept for at most five minutes.
     168 POSTED_ANSWERS: idm::PostedAnswers => Passing, [RollBack], Omit, Unrelated;
     169 INSTITUTE_NAMES: session::InstituteNames => Ending, [RollBack], Omit, Unrelated;
     170 SAML_ENTITIES: client::saml::SamlEntities => Nobody, [RollBack], Omit, Unrelated;
@@ -183,7 +188,7 @@ tables! {
         [Repeat, List(groups::catalogue)], Rewrite(rewrite::catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::Assignments => Removed(1, app_role::purge),
         [Repeat, List(groups::assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
-    // For a week, with who proposed it.
+    // Kept for a week, with the id of the proposer.
     175 ROLE_PROPOSALS: app_role::Proposals => Passing, [List(groups::proposal)], Omit, OmittedForUsers;
     176 POLICY_SETS: policy_set::PolicySets => Nobody, [List(policies::policy_set)], Omit, Unrelated;
     177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody, [RollBack], Omit, Unrelated;
@@ -191,31 +196,32 @@ tables! {
     178 POLICY_FILES: policy_set::PolicyFiles => Stays, [RollBack], Omit, Unrelated;
     179 RECEIVERS: receiver::Receivers => Nobody, [List(realms::subscription)], Omit, Unrelated;
     180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
-    // Their id and what the service said if it refused them, until it has deleted the person, too.
+    // Holds the user's id, and the service's response if it rejected the user, until the service has deleted the user
+    // too.
     181 SENT_PEOPLE: receiver::SentPeople => Stays, [KeepLatestBy(latest::sent_people)], Omit, Unrelated;
     182 REVIEWS: review::Reviews => Nobody, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
-    // Ids alone: the proof that access was reviewed.
+    // Holds only ids, as proof that access was reviewed.
     183 REVIEW_ITEMS: review::ReviewItems => Stays, [RollBack], Omit, Unrelated;
     184 ORGANISATIONS: organisation::Organisations => Nobody,
         [List(groups::organisation)], Rewrite(rewrite::organisation), OmittedForGroups;
     185 CLIENT_FIGURES: figures::ClientFigures => Nobody, [RollBack], Omit, Unrelated;
     186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody, [RollBack], Omit, Unrelated;
-    // Their id, enciphered, for as long as a token of theirs may live.
+    // Holds the user's id, encrypted, for as long as one of their tokens may be valid.
     187 ERASED_SUBJECTS: token::ErasedSubjects => Stays, [RollBack], Omit, Unrelated;
-    // The id of a role's holder, until an operator applies or drops the date.
+    // Holds the id of a role's holder until an operator applies or drops the date.
     188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Stays, [RollBack], Keep, Unrelated;
-    // Ids of users, until an operator acknowledges the list.
+    // Holds user ids until an operator acknowledges the list.
     189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Stays, [RollBack], Omit, Unrelated;
     // The leader counts the queues again within seconds.
     195 QUEUE_LIMITS: outbox::QueueLimits => Nobody, [RollBack], Omit, Unrelated;
     196 INCARNATION_TAGS: restore::IncarnationTags => Nobody, [RollBack], Keep, Unrelated;
-    // An erased user's id, encrypted, for two weeks.
+    // Holds an erased user's id, encrypted, for two weeks.
     197 ERASURE_NOTICES: erasure::ErasureNotices => Stays, [RollBack], Omit, Unrelated;
     // Derived from accounts and memberships by the leader.
     198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Removed(1, schedule::purge), [RollBack], Omit, OmittedForUsers;
 }
 
-/// Indexes that came to tables with records.
+/// Returns the indexes that were added to tables which already had records.
 #[must_use]
 pub fn late_indexes() -> Vec<Fillable> {
     vec![
@@ -316,7 +322,7 @@ pub(crate) const CLIENTS_WITH_ROLE_AUDIENCE: SetId = SetId(181);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);
-// 102 was a marker of grants, and is not used again.
+// 102 was a marker for grants, and must not be reused.
 pub(crate) const USER_NOT_BEFORE: MarkerId = MarkerId(103);
 pub(crate) const CONSENT_NOT_BEFORE: MarkerId = MarkerId(104);
 pub(crate) const GROUP_NAMES_CHANGED: MarkerId = MarkerId(105);

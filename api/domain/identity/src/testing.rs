@@ -1,4 +1,4 @@
-//! A realm in memory, for this crate's tests.
+//! An in-memory realm, for this crate's tests.
 
 use std::sync::{Arc, OnceLock};
 
@@ -21,12 +21,12 @@ use crate::realm::{self, HostName, Issuer, NewRealm, Realms, Settings};
 use crate::scope::ScopeList;
 use crate::token::{self, Ask, IssueRefused, PreparedToken, Revocation, Subject};
 
-/// Cluster time at which every world begins: 2023-11-14 22:13:20.
+/// The cluster time at which every test realm starts: 2023-11-14 22:13:20.
 pub(crate) const START: Timestamp = Timestamp(1_700_000_000_000);
 pub(crate) const SECRET: &str =
     "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQ";
 
-/// So many cases of a property in the gate, and so many in `make test-full`.
+/// Configures a property test to run `gate` cases in the ordinary test run, and `full` cases in `make test-full`.
 pub(crate) fn cases(gate: u32, full: u32) -> proptest::test_runner::Config {
     let is_full = std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1");
     proptest::test_runner::Config::with_cases(if is_full { full } else { gate })
@@ -44,8 +44,8 @@ pub(crate) fn vo() -> RealmId {
     RealmId::parse("vo").unwrap()
 }
 
-/// The keys of all worlds, `es1` and `rsa1`. They are read from a file: making an RSA key takes longer than most tests, and each
-/// test is a process.
+/// Returns the keys of all test realms, `es1` and `rsa1`. They are read from a file, because generating an RSA key
+/// takes longer than most tests, and each test runs in its own process.
 pub(crate) fn key_pair() -> &'static [GeneratedKey; 2] {
     static KEYS: OnceLock<[GeneratedKey; 2]> = OnceLock::new();
     KEYS.get_or_init(|| read_keystore(include_str!("../testdata/signing.jwks")).unwrap().try_into().unwrap())
@@ -67,7 +67,7 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// A store with the realm `vo`.
+    /// Creates a store with the realm `vo`.
     pub(crate) fn new() -> Self {
         Self::with(&new_realm("vo"))
     }
@@ -155,7 +155,7 @@ impl World {
                 };
                 let alg = realm.row.access_token_alg()?;
                 let signer = self.keys.signer(view, &vo(), alg)?.unwrap();
-                // The same for a client at every run, because golden files hold the result.
+                // Deterministic for each client, because golden files hold the result.
                 let random = [client.id().as_str().as_bytes()[0]; 16];
                 Ok(token::decide(view, &realm, &ask)?.and_then(|permit| token::issue(&permit, &signer, random, None)))
             })
@@ -168,7 +168,7 @@ impl World {
         token.sign(&signer).unwrap()
     }
 
-    /// An access token of the client, with all scopes it gets without naming any.
+    /// Issues an access token for the client, with the scopes that it gets when it requests none.
     pub(crate) fn token(&self, client: &str) -> String {
         self.sign(&self.prepare(&self.login(client).unwrap(), None, &[], None).unwrap())
     }
@@ -199,13 +199,13 @@ impl World {
         self.decided(|tx| client::set_active(tx, &vo(), &id(client), false, &root())).unwrap();
     }
 
-    /// The bodies of the realm's audit events.
+    /// Returns the bodies of the realm's audit events.
     pub(crate) fn events(&self) -> Vec<Value> {
         let events = self.store.look(|view| view.audit_events("vo", 1, 100)).unwrap();
         events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect()
     }
 
-    /// Whether these bytes stand anywhere in the state.
+    /// Returns whether these bytes appear anywhere in the state.
     pub(crate) fn holds(&self, bytes: &[u8]) -> bool {
         let found = |value: &[u8]| value.windows(bytes.len()).any(|window| window == bytes);
         self.store.kv().dump().iter().any(|(_, key, value): &(Keyspace, _, _)| found(key) || found(value))

@@ -1,5 +1,5 @@
-//! People and groups as SCIM's resources (RFC 7643): schemas, filters, lists, and the JSON of each. SCIM at `/scim/v2` and
-//! INDIGO IAM's API both answer from them, and neither knows the other.
+//! Users and groups as SCIM resources (RFC 7643): schemas, filters, lists and their JSON representations. Both SCIM at
+//! `/scim/v2` and the INDIGO IAM API build on this crate, and neither depends on the other.
 
 pub mod filter;
 pub mod limits;

@@ -1,8 +1,8 @@
-//! What of a person's record an application sees that has nothing but that person's leave.
+//! Maps attributes to the parts of a user's record that a client can read with only that user's consent.
 
 use woad_identity::access::Part;
 
-/// The part of the record that an attribute belongs to; `None`: any token shows it.
+/// Returns the part of the record that an attribute belongs to, or `None` if any token may read it.
 #[must_use]
 pub fn part(name: &str) -> Option<Part> {
     Some(match name {

@@ -1,30 +1,31 @@
-//! Names of attributes: `userName`, `name.givenName`, `urn:…:User:emails.value` (RFC 7644 §3.10).
+//! Attribute paths: `userName`, `name.givenName`, `urn:…:User:emails.value` (RFC 7644 §3.10).
 
 use serde_json::{Map, Value};
 
 use crate::limits::MAX_PATH_BYTES;
 use crate::schema::{Attribute, ENTERPRISE_USER, ResourceType, Schema};
 
-/// Characters of a name that an answer or the log repeats. The longest URN in use has half of it.
+/// The maximum number of characters of a name that is echoed in a response or the log. The longest URN in use is half
+/// as long.
 const NAME: usize = 128;
 
-/// A name that is no attribute of a resource type.
+/// The reason that a path does not resolve to an attribute of a resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PathError {
-    /// It can't be the name of any.
+    /// The path is not a valid attribute name.
     #[error("malformed attribute name")]
     Malformed,
-    /// It could be, and is not.
+    /// The path is well-formed, but no such attribute exists.
     #[error("no such attribute")]
     Unknown,
 }
 
-/// Where an attribute stands in a resource.
+/// An attribute and its location in a resource.
 #[derive(Clone, Copy, Debug)]
 pub struct Place {
-    /// The URN of the extension that it stands under; `None`: at the top.
+    /// The URN of the extension that contains the attribute; `None` for the top level.
     pub extension: Option<&'static str>,
-    /// The attribute.
+    /// The attribute's definition.
     pub attribute: &'static Attribute,
 }
 
@@ -35,16 +36,16 @@ impl PartialEq for Place {
 }
 
 impl Place {
-    /// Whether it is this attribute of the core, or a common one.
+    /// Returns whether this is the core or common attribute with the given name.
     #[must_use]
     pub fn is(&self, name: &str) -> bool {
         self.extension.is_none() && self.attribute.name == name
     }
 
-    /// Changes a resource's attributes among which this one stands: those of the core, or of its extension.
+    /// Calls `change` on the object that contains this attribute: the resource itself, or its extension.
     ///
     /// # Errors
-    /// That of `change`.
+    /// When `change` fails.
     pub fn among<E>(
         &self,
         resource: &mut Map<String, Value>,
@@ -63,22 +64,22 @@ impl Place {
     }
 }
 
-/// The attribute that a name refers to.
+/// The attribute or extension that a path refers to.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Named {
     /// An attribute, or a sub-attribute of it.
     Attribute {
         /// The attribute.
         place: Place,
-        /// The sub-attribute.
+        /// The sub-attribute, if the path names one.
         sub: Option<&'static Attribute>,
     },
-    /// All of an extension, by its bare URN.
+    /// A whole extension, named by its bare URN.
     Extension(&'static str),
 }
 
 impl Named {
-    /// The attribute itself, unless it is all of an extension.
+    /// Returns the attribute, or `None` for a whole extension.
     pub(crate) const fn place(&self) -> Option<&Place> {
         match self {
             Self::Attribute { place, .. } => Some(place),
@@ -87,8 +88,8 @@ impl Named {
     }
 }
 
-/// The schema of a resource type that a URN names; those of SCIM 1.1 stand for today's, as they do in templates that
-/// are still in use.
+/// Finds the schema of a resource type by its URN. SCIM 1.1 URNs map to their 2.0 equivalents, because templates that
+/// are still in use contain them.
 #[must_use]
 pub fn schema(kind: &ResourceType, id: &str) -> Option<&'static Schema> {
     let is = |name: &str| id.eq_ignore_ascii_case(name);
@@ -99,14 +100,14 @@ pub fn schema(kind: &ResourceType, id: &str) -> Option<&'static Schema> {
     kind.extension(id)
 }
 
-/// RFC 7643 §2.1, with the `$` of `$ref`.
+/// Returns whether `text` is an attribute name as defined by RFC 7643 §2.1, also allowing the `$` of `$ref`.
 pub(crate) fn is_name(text: &str) -> bool {
     let first = |c: char| c.is_ascii_alphabetic() || c == '$';
     let rest = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '$');
     text.starts_with(first) && text.chars().all(rest)
 }
 
-/// Text of a client's, short enough to be repeated.
+/// Truncates client input so that it is short enough to echo.
 #[must_use]
 pub fn cut(text: &str) -> String {
     match text.char_indices().nth(NAME) {
@@ -115,7 +116,7 @@ pub fn cut(text: &str) -> String {
     }
 }
 
-/// Finds what `text` names in a resource type.
+/// Resolves a path against a resource type.
 ///
 /// # Errors
 /// See [`PathError`].
@@ -149,7 +150,7 @@ enum Urn<'a> {
     Of(Option<&'static Schema>, &'a str),
 }
 
-/// Takes the schema's URN off. An extension's attributes need it; the core's may have it.
+/// Splits off the schema's URN, which is required for extension attributes and optional for core attributes.
 fn split_urn<'a>(kind: &ResourceType, text: &'a str) -> Result<Urn<'a>, PathError> {
     if !text.get(..4).is_some_and(|start| start.eq_ignore_ascii_case("urn:")) {
         return Ok(Urn::Of(None, text));
@@ -165,7 +166,7 @@ fn split_urn<'a>(kind: &ResourceType, text: &'a str) -> Result<Urn<'a>, PathErro
         (None, Some(rest)) => (None, rest),
         (None, None) => return Err(PathError::Unknown),
     };
-    // Some clients write a dot.
+    // Some clients use a dot as the separator.
     rest.strip_prefix([':', '.']).map(|rest| Urn::Of(extension, rest)).ok_or(PathError::Unknown)
 }
 

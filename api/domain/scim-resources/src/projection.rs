@@ -1,4 +1,4 @@
-//! Which attributes are in an answer (RFC 7644 §3.9).
+//! Selects the attributes that a response contains (RFC 7644 §3.9).
 
 use serde_json::{Map, Value};
 
@@ -6,21 +6,21 @@ use crate::limits::MAX_ATTRIBUTES;
 use crate::path::{self, Named, Place, cut};
 use crate::schema::{Attribute, ResourceType, Returned};
 
-/// Why the names were refused.
+/// The reason that `attributes` or `excludedAttributes` was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProjectionError {
-    /// `attributes` and `excludedAttributes` at once.
-    #[error("attributes and excludedAttributes exclude each other")]
+    /// Both `attributes` and `excludedAttributes` were given.
+    #[error("attributes and excludedAttributes are mutually exclusive")]
     Both,
-    /// There are too many.
+    /// Too many attributes were named.
     #[error("more than 100 attributes are named")]
     TooMany,
-    /// There is no attribute of this name.
-    #[error("attributes and excludedAttributes name attributes, and there is no {0}")]
+    /// No attribute has this name.
+    #[error("attributes or excludedAttributes refers to the unknown attribute {0}")]
     Unknown(String),
 }
 
-/// The parameters `attributes` and `excludedAttributes`, unresolved.
+/// The unresolved `attributes` and `excludedAttributes` parameters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Names {
     /// `attributes`.
@@ -30,7 +30,7 @@ pub struct Names {
 }
 
 impl Names {
-    /// From a query's comma-separated lists.
+    /// Parses the comma-separated lists of a query string.
     #[must_use]
     pub fn of_query(only: Option<&str>, without: Option<&str>) -> Self {
         let split = |text: Option<&str>| {
@@ -41,19 +41,19 @@ impl Names {
     }
 }
 
-/// The attributes of one resource type that an answer holds.
+/// The attributes of one resource type that a response contains.
 #[derive(Clone, Debug)]
 pub enum Projection {
-    /// Those that are returned by default.
+    /// The attributes that are returned by default.
     Default,
-    /// Those named, and those that are always returned.
+    /// The named attributes, plus those that are always returned.
     Only(Vec<Named>),
-    /// Those returned by default, less those named.
+    /// The attributes that are returned by default, except the named ones.
     Without(Vec<Named>),
 }
 
 impl Projection {
-    /// Finds the attributes. `others` are types that may have a name which this one lacks.
+    /// Resolves the attribute names. A name that this type lacks is accepted if one of the types in `others` has it.
     ///
     /// # Errors
     /// See [`ProjectionError`].
@@ -81,7 +81,7 @@ impl Projection {
         if names.without.is_empty() { Ok(Self::Default) } else { find(&names.without).map(Self::Without) }
     }
 
-    /// Whether any of an attribute is in the answer.
+    /// Returns whether any part of an attribute is in the response.
     pub(crate) fn wants(&self, place: &Place) -> bool {
         match (place.attribute.returned, self) {
             (Returned::Always, _) | (Returned::Default, Self::Default) => true,
@@ -92,12 +92,12 @@ impl Projection {
         }
     }
 
-    /// Whether an attribute was asked for by name.
+    /// Returns whether an attribute was requested by name.
     pub(crate) fn names(&self, place: &Place) -> bool {
         matches!(self, Self::Only(named) if named.iter().any(|named| named.place() == Some(place)))
     }
 
-    /// Whether a sub-attribute is in the answer, if its attribute is.
+    /// Returns whether a sub-attribute is in the response, given that its attribute is.
     pub(crate) fn wants_sub(&self, place: &Place, sub: &'static Attribute) -> bool {
         let is_sub = |named: &Named| matches!(named, Named::Attribute { place: of, sub: Some(named) } if of == place && named.name == sub.name);
         match (sub.returned, self) {
@@ -109,7 +109,7 @@ impl Projection {
         }
     }
 
-    /// Takes out of a resource what is not in the answer.
+    /// Removes from a resource everything that the response does not contain.
     pub fn apply(&self, kind: &'static ResourceType, resource: &mut Map<String, Value>) {
         resource.retain(|name, value| match kind.attribute(name) {
             Some(attribute) => self.keep(&Place { extension: None, attribute }, value),
@@ -125,7 +125,7 @@ impl Projection {
                 _ => false,
             },
         });
-        // Only schemas whose attributes are there are named (RFC 7643 §3).
+        // List only the schemas whose attributes are present (RFC 7643 §3).
         let absent = |id: &&str| !resource.contains_key(*id);
         let absent: Vec<&str> = kind.extensions.iter().map(|extension| extension.id).filter(absent).collect();
         if let Some(Value::Array(schemas)) = resource.get_mut("schemas") {
@@ -150,16 +150,16 @@ impl Projection {
     }
 }
 
-/// Whether a name is of this attribute, or of what is in it or around it.
+/// Returns whether a path refers to this attribute, one of its sub-attributes or its extension.
 fn touches(named: &Named, place: &Place) -> bool {
     match named {
         Named::Attribute { place: of, .. } => of == place,
-        // All of an extension means what is returned by default.
+        // A whole extension stands for its attributes that are returned by default.
         Named::Extension(id) => place.extension == Some(*id) && place.attribute.returned == Returned::Default,
     }
 }
 
-/// Whether a name is of this attribute or what is around it.
+/// Returns whether a path refers to this whole attribute or to its extension.
 fn is_whole(named: &Named, place: &Place) -> bool {
     match named {
         Named::Attribute { place: of, sub } => sub.is_none() && of == place,

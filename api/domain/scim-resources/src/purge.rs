@@ -1,4 +1,4 @@
-//! What a person's deletion leaves behind.
+//! Cleans up the rows that remain after a user is deleted.
 
 use raft_store_core::{Request, Store, Tx};
 use woad_identity::user::{self, Purge};
@@ -15,7 +15,7 @@ pub async fn purge(store: &Store, request: &Request, realm: &RealmId, id: UserId
             Ok(done) if done.answer == Purge::More => {}
             Ok(_) => return,
             Err(error) => {
-                tracing::info!(%error, "what is left of a deleted user is removed later");
+                tracing::info!(%error, "the deleted user's remaining rows will be removed later");
                 return;
             }
         }

@@ -1,4 +1,4 @@
-//! Successful answers that only operators get, each with its status and its schema in the OpenAPI document.
+//! Success responses specific to the admin API, each with its status code and OpenAPI schema.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -11,11 +11,11 @@ use zeroize::Zeroizing;
 
 const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 
-/// 201 with the new object, and its path in `Location`.
+/// A 201 response with the new object in the body and its path in `Location`.
 pub(crate) struct Created<T> {
     /// The path of the new object, if it can be fetched.
     pub(crate) location: Option<String>,
-    /// Whether an earlier request with the same `Idempotency-Key` made the object.
+    /// Whether an earlier request with the same `Idempotency-Key` created the object.
     pub(crate) replayed: bool,
     pub(crate) body: T,
 }
@@ -40,7 +40,7 @@ impl<T: Serialize + JsonSchema + 'static> Answer for Created<T> {
     }
 }
 
-/// A recovery bundle, which is JSON text already. It is shown only in this answer.
+/// A response with a recovery bundle, which is already JSON text. The bundle is shown only in this response.
 pub(crate) struct Bundle<const STATUS: u16>(pub(crate) Zeroizing<String>);
 
 impl<const STATUS: u16> Answer for Bundle<STATUS> {
@@ -60,7 +60,7 @@ impl<const STATUS: u16> Answer for Bundle<STATUS> {
     }
 }
 
-/// An answer, or 204 for `None`.
+/// The inner response, or 204 for `None`.
 pub(crate) struct Perhaps<T>(pub(crate) Option<T>);
 
 impl<T: Answer> Answer for Perhaps<T> {

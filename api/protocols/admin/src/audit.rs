@@ -1,4 +1,4 @@
-//! The events of audit chains: the cluster's, and each realm's.
+//! Handlers for the audit chains of the cluster and of each realm.
 
 use axum::Json;
 use data_encoding::HEXLOWER;
@@ -13,22 +13,22 @@ use woad_identity::audit;
 
 use crate::call::{Call, ClusterCall, bad, not_found};
 
-/// Largest page, in events: each may be some KiB.
+/// Maximum number of events per page. An event can take several KiB.
 pub(crate) const MAX_PAGE: usize = 100;
 
-/// An event.
+/// An audit event.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct EventView {
     number: u64,
     index: u64,
-    /// The entry's stamp.
+    /// The timestamp of the log entry that recorded the event.
     at_ms: u64,
     body_digest: String,
-    /// The chain's digest after it.
+    /// The chain's digest after this event.
     head: String,
-    /// The body as it was written, for computing its digest; null when it was erased.
+    /// The body exactly as written, for computing its digest; null if the event was erased.
     body: Option<String>,
-    /// The same, for reading.
+    /// The body as parsed JSON.
     event: Value,
 }
 
@@ -46,30 +46,30 @@ impl From<StoredEvent> for EventView {
     }
 }
 
-/// Events of one page, and what proves that the chain was not rewritten.
+/// One page of audit events, with the data needed to verify that the chain was not rewritten.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct EventPage {
-    /// The chain's name: a realm's id, or empty.
+    /// The chain's name: a realm ID, or empty for the cluster's chain.
     chain: String,
-    /// Events in the chain, the pruned ones counted.
+    /// The number of events in the chain, including pruned events.
     count: u64,
-    /// The chain's digest after the last of them.
+    /// The chain's digest after its last event.
     head: String,
-    /// Events that were pruned, and the chain's digest after the last of them.
+    /// The number of pruned events. `base_head` is the chain's digest after the last of them.
     base_count: u64,
     base_head: String,
-    /// The signature over the base, a compact JWS; null when nothing was pruned.
+    /// The signature over the base, as a compact JWS; null if nothing has been pruned.
     base_checkpoint: Option<String>,
-    /// The newest checkpoint, a compact JWS.
+    /// The latest checkpoint, as a compact JWS.
     checkpoint: Option<String>,
-    /// The keys that checkpoints are signed with, as JWKs.
+    /// The public keys that verify checkpoints, as JWKs.
     keys: Vec<Value>,
-    /// Days after which events are pruned; null: they are kept.
+    /// The retention period in days; null if events are never pruned.
     keep_days: Option<u32>,
     events: Vec<EventView>,
 }
 
-/// The chain of the realm that the path names.
+/// Returns the audit chain of the realm in the request path.
 async fn of_realm(call: &ClusterCall) -> Result<Chain, Problem> {
     let realm = call.read(|view| call.realm(view)).await?;
     Ok(Chain::Realm(realm.key.to_string()))

@@ -1,4 +1,4 @@
-//! Searching the events of audit chains.
+//! Handlers for searching the audit log.
 
 use axum::Json;
 use raft_store_core::{Timestamp, View};
@@ -14,12 +14,12 @@ use crate::audit::{EventView, MAX_PAGE};
 use crate::call::{Call, ClusterCall, bad};
 use crate::users::UserRef;
 
-/// Events that fit a search, the newest first.
+/// The audit events that match a search, newest first.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct FoundEvents {
-    /// Perhaps none, although there are more: `next` tells.
+    /// May be empty even if more events match; check `next`.
     events: Vec<EventView>,
-    /// What the next page needs as `before`; null: there is no more.
+    /// The value of `before` for the next page; null on the last page.
     next: Option<u64>,
 }
 
@@ -29,7 +29,7 @@ impl From<Found> for FoundEvents {
     }
 }
 
-/// The search that the query asks for, without person and address.
+/// Parses the search criteria in the query, except for the user and the IP address.
 fn asked(call: &ClusterCall) -> Result<Search<'static>, Problem> {
     let number = |name| call.text(name).map(|_| call.number(name, 0)).transpose();
     let event = call.text("event").map(EventName::parse).transpose().map_err(|unknown| bad(unknown.to_string()))?;
@@ -69,7 +69,7 @@ pub(crate) async fn realm(call: Call) -> Result<Json<FoundEvents>, Problem> {
     Ok(Json(found.await?.into()))
 }
 
-/// A person by user name or by id. Somebody who was deleted is found by id alone.
+/// Resolves a user name or ID to a user ID. A deleted user can be specified only by ID.
 fn person(seen: Seen<'_, View<'_>>, text: &str) -> Result<UserId, Stop<Problem>> {
     match UserRef::lenient(text) {
         UserRef::Id(id) => Ok(id),
@@ -83,7 +83,7 @@ mod tests {
 
     use crate::testing::World;
 
-    /// The names of the events that a query finds, and where it goes on.
+    /// Returns the names of the events that match a query, and the cursor for the next page.
     async fn found(world: &World, query: &str) -> (Vec<String>, Value) {
         let answer = world.get(&format!("/v1/realms/vo/audit/search?{query}")).await;
         assert_eq!(answer.status, 200, "{query}: {}", answer.text);

@@ -1,4 +1,4 @@
-//! Backups: made by the node, written by `woadctl`.
+//! Handlers for backups. The node produces a backup and `woadctl` writes it out.
 
 use std::io;
 
@@ -22,16 +22,16 @@ use zeroize::Zeroizing;
 use crate::call::{Call, bad};
 use woad_http::operation::Answer;
 
-/// Why the node makes no backup.
+/// An error that prevents the node from creating a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
-    /// This is no recipient.
+    /// A recipient is invalid.
     #[error("{0}")]
     Recipient(String),
-    /// The node lacks the cluster key.
-    #[error("this node is sealed: without the cluster key it can't seal a backup")]
+    /// The node does not have the cluster key.
+    #[error("this node is sealed: it cannot encrypt a backup without the cluster key")]
     Sealed,
-    /// See [`StoreError`].
+    /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
 }
@@ -46,30 +46,30 @@ impl From<BackupError> for Problem {
     }
 }
 
-/// A backup's objects as they are sent.
+/// The byte stream of a backup's objects.
 pub type BackupStream = BoxStream<'static, io::Result<Bytes>>;
 
 /// Creates backups; implemented by the node.
 pub trait Backups: Send + Sync {
-    /// Begins a backup of everything that was acknowledged before this call.
+    /// Starts a backup of everything that was acknowledged before this call.
     fn create<'a>(
         &'a self,
         request: &'a Request,
         recipients: &'a [String],
     ) -> BoxFuture<'a, Result<BackupStream, BackupError>>;
-    /// How the schedule is getting on; `None`: there is none, or nothing is known of it yet.
+    /// Returns the status of scheduled backups, or `None` if there is no schedule or its status is not known yet.
     fn status(&self) -> Option<BackupStatus>;
-    /// Makes sure, before a schedule is set, that all nodes which answer can use its place and see the same one.
+    /// Verifies, before a schedule is saved, that all responding nodes can use its backup target and see the same one.
     fn agree_on_place<'a>(
         &'a self,
         control: &'a dyn ClusterControl,
         schedule: &'a BackupSchedule,
     ) -> BoxFuture<'a, Result<(), String>>;
-    /// The secrets that open this cluster's backups, in hexadecimal: the present one first.
+    /// Returns the secrets that decrypt this cluster's backups, in hexadecimal, starting with the current one.
     fn keys(&self) -> Option<Vec<Zeroizing<String>>>;
 }
 
-/// A body whose end is not known when it begins.
+/// A streamed response body whose length is not known in advance.
 pub(crate) struct Streamed(BackupStream);
 
 impl Answer for Streamed {
@@ -86,20 +86,20 @@ impl Answer for Streamed {
 }
 
 fn none() -> Problem {
-    Problem::new(StatusCode::CONFLICT, "This node has no store that could be backed up").of_kind("no-backups")
+    Problem::new(StatusCode::CONFLICT, "This node has no store that can be backed up").of_kind("no-backups")
 }
 
 pub(crate) async fn create(call: Call<CreateBackup>) -> Result<Streamed, Problem> {
     let backups = call.running.backups.clone().ok_or_else(none)?;
     let begun = backups.create(&call.request, &call.body.recipients).await?;
-    tracing::info!(by = call.caller.name(), "a backup was begun");
+    tracing::info!(by = call.caller.name(), "backup started");
     Ok(Streamed(begun))
 }
 
-/// The keys that open this cluster's backups. Secret.
+/// The secret keys that decrypt this cluster's backups.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Keys {
-    /// In hexadecimal: that of the present cluster key first, then those of earlier ones.
+    /// The keys in hexadecimal: first the one for the current cluster key, then those for earlier cluster keys.
     #[schemars(with = "Vec<String>")]
     secrets: Vec<Secret>,
 }
@@ -115,6 +115,6 @@ impl Serialize for Secret {
 pub(crate) async fn keys(call: Call) -> Result<Json<Keys>, Problem> {
     let backups = call.running.backups.clone().ok_or_else(none)?;
     let secrets = backups.keys().ok_or(BackupError::Sealed)?;
-    tracing::warn!(by = call.caller.name(), "the keys of this cluster's backups were shown");
+    tracing::warn!(by = call.caller.name(), "the cluster's backup keys were shown");
     Ok(Json(Keys { secrets: secrets.into_iter().map(Secret).collect() }))
 }

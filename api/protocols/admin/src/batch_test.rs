@@ -1,4 +1,4 @@
-//! Several people in one transaction.
+//! Tests for creating several users in one transaction.
 
 use serde_json::{Value, json};
 
@@ -30,7 +30,8 @@ async fn each_of_a_batch_has_its_outcome() {
         answer.text
     );
     assert_eq!(world.get("/v1/realms/vo/users/name:u9").await.json()["reader"], true);
-    // One that is there, one without a name, one with another's address, a new one, and the new one again.
+    // An existing user, a user without a name, a user with another user's email address, a new user, and the new user
+    // again.
     let taken = json!({ "user_name": "other", "emails": [{ "value": "u1@x.example" }] });
     let mixed = [full("u3"), json!({ "nick_name": "x" }), taken, full("new"), full("new")];
     let outcomes = world.post(BATCH, &batch(&mixed)).await.json()["outcomes"].clone();

@@ -1,4 +1,4 @@
-//! The requests that handlers of the administration API receive.
+//! The request types that admin API handlers receive.
 
 use std::ops::Deref;
 
@@ -25,30 +25,29 @@ use crate::lifecycle::Running;
 use crate::stale::{Age, STALE};
 use crate::{Admin, operator};
 
-/// Query parameters that may be empty. An empty `after` lists from the beginning, as if it were left out.
+/// Query parameters that may be empty. An empty `after` lists from the beginning, as if it were omitted.
 const MAY_BE_EMPTY: [&str; 1] = ["after"];
 
 /// An operator's request to the node, which need not be a member of a cluster.
 pub(crate) struct NodeCall {
     pub(crate) caller: Caller,
-    /// The body as it came; empty where none was sent.
+    /// The raw body; empty if none was sent.
     bytes: Bytes,
 }
 
 impl NodeCall {
-    /// Refuses a request that has a body.
+    /// Rejects the request if it has a body.
     pub(crate) fn without_body(self) -> Result<Self, Problem> {
         if self.bytes.is_empty() { Ok(self) } else { Err(no_body_wanted()) }
     }
 
-    /// Parses the body.
     pub(crate) fn understood<B: DeserializeOwned>(&self) -> Result<B, Problem> {
         let bytes = if self.bytes.is_empty() { b"{}" } else { &self.bytes[..] };
         parse(bytes).map_err(|error| bad(error.to_string()))
     }
 }
 
-/// An operator's request to the cluster, with its query not checked and its body not parsed yet.
+/// An operator's request to the cluster, before its query is validated and its body is parsed.
 pub(crate) struct ClusterCall {
     pub(crate) running: Running,
     pub(crate) caller: Caller,
@@ -57,13 +56,13 @@ pub(crate) struct ClusterCall {
     path: String,
     parameters: Vec<String>,
     query: Vec<(String, String)>,
-    /// The body as it came; empty where none was sent.
+    /// The raw body; empty if none was sent.
     pub(crate) bytes: Bytes,
-    /// How old what it is answered from is.
+    /// The age of the state that the response is based on.
     pub(crate) age: Age,
 }
 
-/// An operator's request to the cluster, with its query checked and its body parsed.
+/// An operator's request to the cluster, with its query validated and its body parsed.
 pub(crate) struct Call<B = Nothing> {
     asked: ClusterCall,
     pub(crate) body: B,
@@ -80,7 +79,7 @@ impl<B> Deref for Call<B> {
 fn caller(admin: &Admin, incoming: &Incoming) -> Result<Caller, Rejection> {
     let peer = incoming.context.peer;
     let name = operator::identify(peer, &incoming.parts.headers, admin.token.as_ref()).inspect_err(|_| {
-        // Without a running cluster there is no audit chain that could record the refusal.
+        // Without a running cluster there is no audit chain to record the rejected attempt in.
         if let Some(running) = admin.lifecycle.running() {
             running.services.refusals.note(None, RefusalKind::Operator, "", peer.ip());
         }
@@ -88,7 +87,7 @@ fn caller(admin: &Admin, incoming: &Incoming) -> Result<Caller, Rejection> {
     Ok(Caller::operator(name, peer.ip(), incoming.context.id.as_ref()))
 }
 
-/// The request can't be understood.
+/// Returns a 400 problem for a malformed request.
 pub(crate) fn bad(detail: impl Into<String>) -> Problem {
     Problem::new(StatusCode::BAD_REQUEST, detail)
 }
@@ -129,10 +128,10 @@ impl Requirement<Admin> for ClusterCall {
         let caller = caller(admin, &incoming)?;
         let running = admin.lifecycle.running().ok_or_else(|| {
             if admin.lifecycle.is_starting_or_stopping() {
-                let detail = "This node is starting or stopping: ask again in a moment, or another one";
+                let detail = "This node is starting or stopping: retry shortly, or use another node";
                 return Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).of_kind("starting-or-stopping");
             }
-            let detail = "This node belongs to no running cluster: make one (woadctl cluster init), or join one";
+            let detail = "This node belongs to no running cluster: create one (woadctl cluster init), or join one";
             Problem::new(StatusCode::CONFLICT, detail).of_kind("uninitialised")
         })?;
         let parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Problem))?;
@@ -156,21 +155,21 @@ impl Requirement<Admin> for ClusterCall {
 }
 
 impl ClusterCall {
-    /// Checks the query and parses the body. Unknown, empty and repeated query parameters are refused: if a filter were
-    /// ignored, the caller would get a list that is not filtered.
+    /// Validates the query and parses the body. Unknown, empty and repeated query parameters are rejected, because
+    /// ignoring a filter would give the caller an unfiltered list.
     pub(crate) fn understood<W, B: DeserializeOwned>(self, endpoint: &Endpoint<W>) -> Result<Call<B>, Problem> {
         for (place, (name, value)) in self.query.iter().enumerate() {
             if !endpoint.query.contains(&name.as_str()) {
                 let known = endpoint.query.join(", ");
                 let known =
-                    if known.is_empty() { "this operation has none".to_owned() } else { format!("is none of {known}") };
-                return Err(bad(format!("The parameter `{name}` is not known: {known}")));
+                    if known.is_empty() { "this operation has no parameters".to_owned() } else { format!("expected one of {known}") };
+                return Err(bad(format!("The parameter `{name}` is unknown: {known}")));
             }
             if value.is_empty() && !MAY_BE_EMPTY.contains(&name.as_str()) {
                 return Err(bad(format!("The parameter `{name}` is empty")));
             }
             if self.query.iter().take(place).any(|(before, _)| before == name) {
-                return Err(bad(format!("The parameter `{name}` stands there twice")));
+                return Err(bad(format!("The parameter `{name}` is given more than once")));
             }
             if name == STALE && !["true", "false"].contains(&value.as_str()) {
                 return Err(bad("stale must be true or false"));
@@ -186,45 +185,46 @@ impl ClusterCall {
         Ok(Call { asked: self, body })
     }
 
-    /// A parameter of the path, by its position from 0.
+    /// Returns the path parameter at the given zero-based position.
     pub(crate) fn parameter(&self, place: usize) -> &str {
         self.parameters.get(place).map_or("", String::as_str)
     }
 
-    /// The value of a query parameter; `None` if it is missing or empty.
+    /// Returns the value of a query parameter, or `None` if it is missing or empty.
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
         self.query.iter().find(|(known, value)| known == name && !value.is_empty()).map(|(_, value)| value.as_str())
     }
 
-    /// The value of a query parameter that has to be there.
+    /// Returns the value of a required query parameter.
     pub(crate) fn required(&self, name: &str) -> Result<&str, Problem> {
         self.text(name).ok_or_else(|| bad(format!("The parameter `{name}` is missing")))
     }
 
-    /// A query parameter as a number; `default` if it is missing or empty.
+    /// Parses a query parameter as a number. Returns `default` if it is missing or empty.
     pub(crate) fn number(&self, name: &str, default: u64) -> Result<u64, Problem> {
         let wrong = || bad(format!("{name} must be a whole number"));
         self.text(name).map_or(Ok(default), |text| text.parse().map_err(|_| wrong()))
     }
 
-    /// How many entries a page may have: the query's `count`, at most and by default `max`.
+    /// Returns the page size from the `count` query parameter. `max` is both the maximum and the default.
     pub(crate) fn page_size(&self, max: usize) -> Result<usize, Problem> {
         let count = usize::try_from(self.number("count", max as u64)?).unwrap_or(usize::MAX);
         if (1..=max).contains(&count) { Ok(count) } else { Err(bad(format!("count must be between 1 and {max}"))) }
     }
 
-    /// The realm id in the path, its first parameter. Ids have small letters only, so that case can't matter.
+    /// Parses the realm ID, which is the first path parameter. Realm IDs are lower case, so the parameter is
+    /// case-insensitive.
     pub(crate) fn realm_id(&self) -> Result<RealmId, Problem> {
         RealmId::parse(&self.parameter(0).to_ascii_lowercase()).map_err(|_| no_realm())
     }
 
-    /// The client id in the path, its second parameter.
+    /// Parses the client ID, which is the second path parameter.
     pub(crate) fn client_id(&self) -> Result<ClientId, Problem> {
         ClientId::parse(self.parameter(1)).map_err(|_| no_client())
     }
 
-    /// The revision in `If-Match`: an object's `revision` in double quotes (RFC 9110 §13.1.1). `None`: any revision
-    /// will do.
+    /// Parses the revision in `If-Match`: an object's `revision` in double quotes (RFC 9110 §13.1.1). Returns `None` if
+    /// any revision is acceptable.
     pub(crate) fn if_match(&self) -> Result<Option<Revision>, Problem> {
         let Some(value) = self.headers.get(IF_MATCH) else { return Ok(None) };
         if value == "*" {
@@ -235,34 +235,34 @@ impl ClusterCall {
         revision.map(|revision| Some(Revision(revision))).ok_or_else(wrong)
     }
 
-    /// The request's `Idempotency-Key`, if it has one.
+    /// Returns the request's `Idempotency-Key`, if it has one.
     pub(crate) fn idempotency_key(&self, realm: &str) -> Result<Option<Key>, Problem> {
         self.idempotency_key_over(realm, &self.bytes)
     }
 
-    /// The same for a body from which the caller removed the secrets: a fast hash of the body is kept for a day, from
-    /// which a password could be guessed.
+    /// Returns the request's `Idempotency-Key`, bound to a body from which the caller has removed the secrets. A fast
+    /// hash of the body is stored for a day, and a password could be guessed from that hash.
     pub(crate) fn idempotency_key_over(&self, realm: &str, body: &[u8]) -> Result<Option<Key>, Problem> {
         let key = Key::of(&self.headers, realm, self.caller.name(), &self.path, body);
         key.map_err(|error| bad(error.to_string()))
     }
 
-    /// Fresh random bytes.
+    /// Generates random bytes.
     pub(crate) fn random<const N: usize>(&self) -> Result<[u8; N], Problem> {
         self.running.services.random().map_err(|none| Unavailable::from(none).into())
     }
 
-    /// The realm in the path.
+    /// Loads the realm in the request path.
     pub(crate) fn realm(&self, read: &impl Read) -> Result<Stored<Realms>, Stop<Problem>> {
         Ok(realm::get(read, &self.realm_id()?)?.ok_or_else(no_realm)?)
     }
 
-    /// Read access to a realm's records, if the operator may read the realm.
+    /// Returns read access to a realm's records, if the operator may read the realm.
     pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, realm: &'a RealmId) -> Result<Seen<'a, R>, Stop<Problem>> {
         Ok(access::see(read, realm, &self.caller, Right::ReadRealm)?)
     }
 
-    /// The state from which a request that changes nothing is answered.
+    /// Returns the freshness of the state that a read-only request is served from.
     pub(crate) fn freshness(&self) -> Freshness {
         if self.text(STALE) == Some("true") { Freshness::Local } else { Freshness::Linearizable }
     }
@@ -281,8 +281,8 @@ impl ClusterCall {
         done.answer
     }
 
-    /// Reads from a linearizable view, which has every change that any replica has acknowledged; where the caller asks for
-    /// it, from what this node knows.
+    /// Reads from a linearizable view, which includes every change that any replica has acknowledged, or from this
+    /// node's local state if the caller passes `stale=true`.
     pub(crate) async fn read<T: Send>(
         &self,
         look: impl FnMut(&View<'_>) -> Result<T, Stop<Problem>> + Send,
@@ -290,7 +290,7 @@ impl ClusterCall {
         self.view(self.freshness(), look).await
     }
 
-    /// Reads by one function of the domain, which is given the realm in the path.
+    /// Calls a read-only domain function with the realm in the request path.
     pub(crate) async fn ask<T: Send>(
         &self,
         look: impl Fn(&View<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
@@ -298,7 +298,7 @@ impl ClusterCall {
         self.read(|view| Ok(look(view, &self.realm(view)?.key)?)).await
     }
 
-    /// The same for one that writes.
+    /// Calls a domain function in a transaction, with the realm in the request path.
     pub(crate) async fn change<T: Send>(
         &self,
         act: impl Fn(&mut Tx<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
@@ -319,7 +319,7 @@ impl ClusterCall {
     }
 }
 
-/// 404: the path or the body names an object that does not exist.
+/// Returns a 404 problem: the path or the body refers to an object that does not exist.
 pub(crate) fn not_found(what: &str, kind: &'static str) -> Problem {
     Problem::new(StatusCode::NOT_FOUND, format!("No such {what}")).of_kind(kind)
 }

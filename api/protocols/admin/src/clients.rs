@@ -1,4 +1,4 @@
-//! Clients of a realm.
+//! Handlers for the clients of a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, Freshness, Stored, Tx, View};
@@ -24,39 +24,39 @@ fn shown(client: &Stored<Clients>) -> Result<ClientObject, Abort> {
     object(&client.key.1, &client.row)
 }
 
-/// A new client.
+/// A newly created client.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct CreatedClient {
     client: ClientObject,
     #[serde(skip_serializing_if = "Option::is_none")]
     client_secret: Option<String>,
-    /// Why there is no secret, when the request was answered before.
+    /// Explains why the secret is omitted when the request is a replay.
     #[serde(skip_serializing_if = "Option::is_none")]
     note: Option<&'static str>,
 }
 
-/// A client, and what is known of it beyond its own record.
+/// A client, with its owners and registration details.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ClientView {
     #[serde(flatten)]
     client: ClientObject,
-    /// The user names of the people who own it.
+    /// The user names of the client's owners.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     owners: Vec<String>,
-    /// The owners whose status keeps it from getting the scopes that its owners chose.
+    /// The owners whose account status prevents the client from getting the scopes that its owners chose.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     blocked_owners: Vec<String>,
-    /// The user name of who registered it; absent if an operator made it, or nobody was signed in.
+    /// The name of the user who registered the client; absent if an operator created it or no user was signed in.
     #[serde(skip_serializing_if = "Option::is_none")]
     registered_by: Option<String>,
-    /// When it is deleted if it is not used until then, ms.
+    /// The time at which the client is deleted unless it is used before then, in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     unused_until_ms: Option<u64>,
 }
 
 impl ClientView {
     fn of(seen: Seen<'_, View<'_>>, client: &Stored<Clients>) -> Result<Self, Abort> {
-        // A deleted person has no name any more.
+        // A deleted user has no name, so the ID is shown instead.
         let name =
             |id: UserId| Ok::<_, Abort>(seen.user(id)?.map_or_else(|| id.to_string(), |user| user.row.user_name));
         let id = &client.key.1;
@@ -72,7 +72,7 @@ impl ClientView {
     }
 }
 
-/// The fields of a new client: those of its template, under those that are named.
+/// Returns the fields of a new client: the template's fields, overridden by those in the request.
 fn fields(body: &CreateClient<ClientPatch>) -> Result<ClientPatch, Problem> {
     let Some(template) = body.template else { return Ok(body.client.0.clone()) };
     let mut fields = template.fields();
@@ -82,15 +82,16 @@ fn fields(body: &CreateClient<ClientPatch>) -> Result<ClientPatch, Problem> {
     serde_json::from_value(Value::Object(fields)).map_err(|error| bad(error.to_string()))
 }
 
-/// Names the address at fault: the domain's errors repeat no value, since they go into the answers of other protocols, too.
+/// Validates the redirect URIs and names the invalid one in the error. Domain errors never repeat a value, because they
+/// also appear in the responses of other protocols.
 pub(crate) fn check_redirects(fields: &ClientPatch) -> Result<(), Problem> {
     let redirects =
         [("redirect_uris", &fields.redirect_uris), ("post_logout_redirect_uris", &fields.post_logout_redirect_uris)];
     for (field, uris) in redirects {
         if let Some(bad_one) = uris.iter().flatten().find(|uri| !client::is_redirect_uri(uri)) {
-            let right = "it must begin with https://, with http://localhost or http://127.0.0.1, or with a scheme of the \
-                         program's own, and have no #fragment";
-            return Err(bad(format!("{field}: {bad_one:?} can't be used: {right}")).of_kind("invalid-client"));
+            let right = "it must begin with https://, http://localhost, http://127.0.0.1 or the application's own \
+                scheme, and must not have a #fragment";
+            return Err(bad(format!("{field}: {bad_one:?} is invalid: {right}")).of_kind("invalid-client"));
         }
     }
     Ok(())
@@ -99,7 +100,7 @@ pub(crate) fn check_redirects(fields: &ClientPatch) -> Result<(), Problem> {
 fn new_id(call: &Call<CreateClient<ClientPatch>>) -> Result<ClientId, Problem> {
     let drawn = || Ok::<_, Problem>(Builder::from_random_bytes(call.random()?).into_uuid().to_string());
     let id = call.body.client_id.clone().map_or_else(drawn, Ok)?;
-    ClientId::parse(&id).map_err(|_| bad("client_id: visible ASCII, at most 256 characters"))
+    ClientId::parse(&id).map_err(|_| bad("client_id must be visible ASCII, at most 256 characters"))
 }
 
 pub(crate) async fn create(call: Call<CreateClient<ClientPatch>>) -> Result<Created<CreatedClient>, Problem> {
@@ -116,7 +117,7 @@ pub(crate) async fn create(call: Call<CreateClient<ClientPatch>>) -> Result<Crea
     let (id, secret, note) = match done.answer {
         Creation::Made(made) => (id, made.with_secret.then(|| secret.reveal().to_owned()), None),
         Creation::Replayed(id) => {
-            let note = "made by an earlier request; its secret was shown then: rotate it if it was lost";
+            let note = "created by an earlier request, which showed its secret: rotate the secret if it was lost";
             (ClientId::parse(&id).map_err(|_| no_client())?, None, Some(note))
         }
     };
@@ -133,11 +134,11 @@ async fn one(call: &ClusterCall, id: &ClientId, fresh: Freshness) -> Result<Clie
     .await
 }
 
-/// Clients of one page.
+/// One page of clients.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ClientPage {
     clients: Vec<ClientObject>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
@@ -173,7 +174,7 @@ pub(crate) async fn update(call: Call<ClientPatch>) -> Result<Json<ClientObject>
 
 fn changed(id: &ClientId, row: &client::Client) -> Result<Json<ClientObject>, Problem> {
     let shown = object(id, row).map_err(|corrupt| {
-        tracing::error!(%corrupt, client_id = %id, "a client's record can't be shown");
+        tracing::error!(%corrupt, client_id = %id, "cannot convert a client record for the response");
         Problem::from(raft_store_core::StoreError::Stopped)
     });
     shown.map(Json)

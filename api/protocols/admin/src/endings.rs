@@ -1,4 +1,4 @@
-//! Accounts and clients that end.
+//! Handlers for expiring accounts and clients.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -13,27 +13,27 @@ use woad_identity::{ClientId, UserId};
 use crate::call::{Call, ClusterCall, bad, no_client};
 use crate::users::UserRef;
 
-/// Largest page. All that is agreed to in it is one transaction.
+/// Maximum number of entries per page. All approvals on a page share one transaction.
 const MAX_PAGE: usize = 500;
 
-/// An account or a client, and how far its end has come.
+/// An expiring account or client, and its current lifecycle stage.
 #[derive(Serialize, JsonSchema)]
 struct EndingView {
     /// `account` or `client`.
     kind: &'static str,
     id: String,
-    /// The user name, or the client's name.
+    /// The user name or the client name.
     name: String,
     /// `announced`, `pending-suspension`, `suspended` or `pending-removal`.
     stage: &'static str,
     /// `end-date` or `unused`.
     cause: &'static str,
-    /// Since when it is at this stage.
+    /// The time at which this stage began.
     since_ms: u64,
-    /// When the next stage may come; absent: there is none.
+    /// The earliest time of the next stage; absent if there is no next stage.
     #[serde(skip_serializing_if = "Option::is_none")]
     until_ms: Option<u64>,
-    /// Whether that waits for an operator's agreement.
+    /// Whether the next stage awaits an operator's approval.
     waits: bool,
 }
 
@@ -59,36 +59,36 @@ const fn kind(whose: &Whose) -> &'static str {
     }
 }
 
-/// A page of ends.
+/// One page of expiring accounts and clients.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct EndingPage {
     ends: Vec<EndingView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// What was agreed to.
+/// The result of approving pending suspensions and removals.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Agreed {
-    /// How many suspensions and removals go on.
+    /// The number of suspensions and removals that were approved.
     approved: usize,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// A place in the list.
+/// Parses the `after` cursor.
 fn place(text: &str) -> Result<Whose, Problem> {
     let parsed = match text.split_once('/') {
         Some(("account", id)) => UserId::parse(id).ok().map(Whose::Person),
         Some(("client", id)) => ClientId::parse(id).ok().map(Whose::Client),
         _ => None,
     };
-    parsed.ok_or_else(|| bad("after: no page of this list ended so"))
+    parsed.ok_or_else(|| bad("after must be the value of next in an earlier page"))
 }
 
-/// The ends of the page that is asked for, and where the next one begins.
+/// Loads the requested page of entries, and returns it with the cursor for the next page.
 async fn page(call: &ClusterCall) -> Result<(Vec<Shown>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after = call.text("after").map(place).transpose()?;
@@ -123,7 +123,7 @@ pub(crate) async fn spare(call: Call<Spare>) -> Result<(), Problem> {
         let whose = match (&call.body.user, &call.body.client) {
             (Some(user), None) => Whose::Person(UserRef::lenient(user).find(call.see(tx, &realm.key)?)?.key.1),
             (None, Some(client)) => Whose::Client(ClientId::parse(client).map_err(|_| no_client())?),
-            _ => return Err(bad("name a user or a client").into()),
+            _ => return Err(bad("specify either a user or a client").into()),
         };
         Ok(lifecycle::spare(tx, &realm, &whose, &call.caller).step()?)
     });

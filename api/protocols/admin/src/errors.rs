@@ -1,4 +1,4 @@
-//! Explains a failed request by the reference that its error page shows.
+//! Looks up a failed request by the reference shown on its error page.
 
 use axum::Json;
 use http::StatusCode;
@@ -9,10 +9,10 @@ use woad_http::Problem;
 use crate::call::Call;
 use crate::question::Question;
 
-/// What a node remembers of a request.
+/// A node's record of a failed request.
 #[derive(Deserialize)]
 struct Remembered {
-    /// The request's whole id; nodes of release 0.2 don't tell it.
+    /// The full request ID. Nodes of release 0.2 do not report it.
     #[serde(default)]
     id: Option<String>,
     at_ms: u64,
@@ -25,15 +25,15 @@ struct Remembered {
 /// A failed request.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct FailedRequest {
-    /// The whole one, also if its end was asked for.
+    /// The full reference, even if only its suffix was requested.
     reference: String,
-    /// The node that answered it.
+    /// The node that handled the request.
     node: u64,
     at_ms: u64,
     method: String,
     route: String,
     status: u16,
-    /// What the node's log says of it.
+    /// The reasons recorded in the node's log.
     reasons: Vec<String>,
 }
 
@@ -48,8 +48,8 @@ pub(crate) async fn explain(call: Call) -> Result<Json<FailedRequest>, Problem> 
     let found = answers.into_iter().find_map(remembered);
     found.map(Json).ok_or_else(|| {
         let why = format!(
-            "No node remembers a failed request {reference}. Each keeps the last 2000 since its start; older ones are in \
-             the nodes' logs, whose request_id ends with it"
+            "No node has a record of the failed request {reference}. Each node keeps the last 2000 since it \
+             started; for older ones, search the nodes' logs for a request_id that ends with this reference"
         );
         Problem::new(StatusCode::NOT_FOUND, why).of_kind("no-such-error")
     })

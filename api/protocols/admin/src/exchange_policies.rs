@@ -1,4 +1,4 @@
-//! Exchange policies of a realm.
+//! Handlers for the token exchange policies of a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, Stored};
@@ -18,7 +18,7 @@ use woad_identity::step::Step;
 use crate::answer::Created;
 use crate::call::{Call, bad, not_found};
 
-/// A policy.
+/// A token exchange policy.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ExchangePolicyView {
     id: u64,
@@ -70,7 +70,7 @@ fn which(client: Option<&str>, scope: Option<&str>) -> Result<Which, Problem> {
         (None, None) => Ok(Which::Any),
         (Some(client), None) => ClientId::parse(client).map(Which::ById).map_err(|_| wrong("no such client")),
         (None, Some(scope)) => Scope::parse(scope).map(Which::ByScope).map_err(|fault| wrong(&fault.to_string())),
-        (Some(_), Some(_)) => Err(wrong("a side names a client or a scope, not both")),
+        (Some(_), Some(_)) => Err(wrong("each side of the policy can specify a client or a scope, not both")),
     }
 }
 
@@ -113,7 +113,7 @@ pub(crate) async fn create(call: Call<ExchangePolicy>) -> Result<Created<Exchang
     Ok(Created { location: None, replayed, body: made.await? })
 }
 
-/// A realm's exchange policies.
+/// The token exchange policies of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ExchangePolicyList {
     exchange_policies: Vec<ExchangePolicyView>,

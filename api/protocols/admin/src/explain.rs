@@ -1,4 +1,4 @@
-//! Explains which scopes a token would have, and why. No token is issued; the answer comes from the same function that
+//! Explains which scopes a token would have, and why. No token is issued; the result comes from the same function that
 //! decides the scopes of every grant.
 
 use axum::Json;
@@ -19,7 +19,7 @@ use woad_identity::token::{
 use crate::call::{Call, bad, no_client};
 use crate::users::UserRef;
 
-/// What became of one scope.
+/// The decision on one scope.
 #[derive(Serialize, JsonSchema)]
 struct ScopeView {
     scope: String,
@@ -33,28 +33,28 @@ struct ScopeView {
     rule: Option<&'static str>,
 }
 
-/// What a token would be.
+/// A preview of a token.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ExplanationView {
     /// `issued` or `refused`.
     verdict: &'static str,
-    /// Why it is refused.
+    /// The reason why the token request would be rejected.
     #[serde(skip_serializing_if = "Option::is_none")]
     why: Option<String>,
-    /// The scopes of the token, in its order.
+    /// The token's scopes, in the token's order.
     #[serde(skip_serializing_if = "Option::is_none")]
     scope: Option<String>,
     profile: &'static str,
     lifetime_seconds: u32,
     audience: Vec<String>,
     groups: Vec<String>,
-    /// The person's roles in the applications that the tokens are for.
+    /// The user's roles in the applications that the tokens are for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     roles: Vec<String>,
-    /// What may go wrong with this token.
+    /// A problem that this token may cause.
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<String>,
-    /// Every scope asked for, in order.
+    /// The decision on each requested scope, in order.
     scopes: Vec<ScopeView>,
 }
 
@@ -79,15 +79,15 @@ fn scope_view(explained: ScopeExplained) -> ScopeView {
         rule: None,
     };
     let view = match explained.verdict {
-        Verdict::Given(GivenBecause::ClientHolds) => plain("granted", "the client holds it and speaks for itself"),
-        Verdict::Given(GivenBecause::OpenId) => plain("granted", "no policy takes openid away"),
+        Verdict::Given(GivenBecause::ClientHolds) => plain("granted", "the client holds it and acts on its own behalf"),
+        Verdict::Given(GivenBecause::OpenId) => plain("granted", "no policy can remove openid"),
         Verdict::Given(GivenBecause::Policy(by)) => by_policy("granted", "a policy permits it", by),
         Verdict::Dropped(DroppedBecause::NoRole) => {
-            plain("dropped", "it gives power over the realm, and the person has no role that gives all of it")
+            plain("dropped", "it grants privileges over the realm, and the user has no role that includes all of them")
         }
         Verdict::Dropped(DroppedBecause::Policy(by)) => by_policy("dropped", "a policy denies it", by),
         Verdict::Dropped(DroppedBecause::NoPolicy) => plain("dropped", "no policy permits it"),
-        Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) => plain("dropped", "the client does not hold it any more"),
+        Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) => plain("dropped", "the client no longer holds it"),
         Verdict::Dropped(DroppedBecause::OwnerInactive) => {
             plain("dropped", "the client's owners chose it, and one of them is not active or none is left")
         }
@@ -116,7 +116,7 @@ fn view(explanation: Explanation, audience: &Audience) -> ExplanationView {
 }
 
 impl ExplanationView {
-    /// Adds what the exchange of another client's token refuses.
+    /// Adds the rejections that exchanging another client's token would cause.
     fn exchanged(&mut self, exchanged: Result<Vec<ScopeJudged>, ExchangeError>) {
         let refusals = match exchanged {
             Ok(scopes) => scopes.into_iter().filter_map(|(scope, error)| Some((scope, error?))).collect(),
@@ -142,7 +142,7 @@ impl ExplanationView {
         }
     }
 
-    /// The first reason stays.
+    /// Marks the request as rejected. The first reason is kept.
     fn refuse(&mut self, why: String) {
         self.verdict = "refused";
         self.scope = None;
@@ -150,7 +150,7 @@ impl ExplanationView {
     }
 }
 
-/// The grant by which a client usually gets such tokens.
+/// Returns the grant type that the client would normally use to get such a token.
 fn usual(client: &Client, about_person: bool) -> GrantType {
     let devices_only = !client.may_use(GrantType::AuthorizationCode) && client.may_use(GrantType::DeviceCode);
     match (about_person, devices_only) {
@@ -165,7 +165,7 @@ pub(crate) async fn token(call: Call<ExplainToken>) -> Result<Json<ExplanationVi
     let body = &call.body;
     let client = ClientId::parse(&body.client).map_err(|_| no_client())?;
     let grant = match &body.grant {
-        Some(name) => Some(GrantType::by_name(name).ok_or_else(|| bad("grant is no grant type".to_owned()))?),
+        Some(name) => Some(GrantType::by_name(name).ok_or_else(|| bad("grant is not a known grant type".to_owned()))?),
         None => None,
     };
     let scopes = body.scope.as_deref().map(ScopeList::parse).transpose().map_err(|fault| bad(fault.to_string()))?;
@@ -193,7 +193,7 @@ pub(crate) async fn token(call: Call<ExplainToken>) -> Result<Json<ExplanationVi
     let (explained, exchanged, foreseen) = explained.await?;
     let mut answer = view(explained, &audience);
     if let Some(token::Foreseen { roles, bytes }) = foreseen {
-        let warning = format!("the access token has about {bytes} bytes, and many proxies refuse a header of 8 KiB");
+        let warning = format!("the access token has about {bytes} bytes, and many proxies reject a header of 8 KiB");
         (answer.roles, answer.warning) = (roles, (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning));
     }
     if let Some(exchanged) = exchanged {

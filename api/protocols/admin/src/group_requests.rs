@@ -1,4 +1,4 @@
-//! Members' requests to join groups.
+//! Handlers for users' requests to join groups.
 
 use axum::Json;
 use raft_store_core::{Done, Freshness, Stored};
@@ -19,23 +19,23 @@ use crate::users::UserRef;
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupRequestView {
     id: String,
-    /// Who wants to join.
+    /// The ID of the user who wants to join.
     user: String,
     user_name: String,
-    /// What they are called.
+    /// The user's display name.
     name: String,
     group: String,
-    /// Its full name.
+    /// The group's full name.
     group_name: String,
     /// `pending`, `approved` or `refused`.
     state: &'static str,
-    /// Why they want to join.
+    /// The user's reason for wanting to join.
     notes: String,
-    /// Why they were refused.
+    /// The reason why the request was rejected.
     #[serde(skip_serializing_if = "String::is_empty")]
     reason: String,
     created_ms: u64,
-    /// When the state last changed.
+    /// The time of the last state change.
     changed_ms: u64,
 }
 
@@ -57,13 +57,13 @@ impl From<Shown> for GroupRequestView {
     }
 }
 
-/// Requests.
+/// A list of group requests.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupRequestList {
     requests: Vec<GroupRequestView>,
 }
 
-/// Without a person, a group or a state: those that wait.
+/// Lists group requests. Without a user, group or state filter, lists the pending requests.
 pub(crate) async fn list(call: Call) -> Result<Json<GroupRequestList>, Problem> {
     let (user, group, state) = (call.text("user"), call.text("group"), call.text("state"));
     let named = |state: &str| GroupRequestState::ALL.into_iter().find(|known| known.name() == state);
@@ -75,7 +75,7 @@ pub(crate) async fn list(call: Call) -> Result<Json<GroupRequestList>, Problem> 
     let requests = call.read(|view| {
         let realm = call.realm(view)?.key;
         let seen = call.see(view, &realm)?;
-        // Who is named has to be there.
+        // A user or group in the filter must exist.
         let user_name = user.map(|user| UserRef::lenient(user).find(seen)).transpose()?.map(|user| user.row.user_name);
         let group = group.map(|group| GroupRef::lenient(group).find(seen)).transpose()?;
         let group_name = group.map(|group| seen.full_name(group.key.1)).transpose()?.flatten();

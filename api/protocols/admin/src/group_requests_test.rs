@@ -1,4 +1,4 @@
-//! Requests to join groups over the wire.
+//! HTTP tests for group requests.
 
 use serde_json::json;
 use woad_enrolment::group_request::ask;
@@ -9,7 +9,7 @@ use crate::testing::World;
 
 const REQUESTS: &str = "/v1/realms/vo/group-requests";
 
-/// Two people who have asked to join `team`.
+/// Creates two users who have requested to join `team`.
 async fn asked() -> (World, [String; 2]) {
     let world = World::with_realm().await;
     let made = world.post("/v1/realms/vo/groups", r#"{"full_name":"team"}"#).await.json();

@@ -1,4 +1,4 @@
-//! Groups, scope policies, explanations and settings over the wire.
+//! HTTP tests for groups, scope policies, token explanations and realm settings.
 
 use serde_json::{Value, json};
 
@@ -98,7 +98,7 @@ async fn groups_are_a_tree() {
     assert_eq!(left["groups"].as_array().unwrap().len(), 1);
 }
 
-/// Tokens write full names with a leading slash, so requests may do so too.
+/// Tokens contain full names with a leading slash, so requests may use one too.
 #[tokio::test]
 async fn a_group_is_known_with_a_slash_before_its_name() {
     let world = with_tree().await;
@@ -331,7 +331,7 @@ async fn a_realm_is_changed() {
     assert_eq!(world.call("PATCH", at, &[("if-match", &fresh)], r#"{"display_name":"W"}"#).await.status, 200);
     let stale = world.call("PATCH", at, &[("if-match", &fresh)], r#"{"display_name":"X"}"#).await;
     assert_eq!(stale.problem(), (412, "changed".to_owned()));
-    // The beginning of a PNG file of one pixel, and the empty text that removes the logo.
+    // The start of a one-pixel PNG file, and the empty string, which removes the logo.
     for logo in ["iVBORw0KGgoAAAANSUhEUgAAAAEAAAAB", ""] {
         let answer = world.call("PATCH", at, &[], &json!({ "logo_png": logo }).to_string()).await;
         assert_eq!(answer.status, 200, "{}", answer.text);

@@ -1,4 +1,5 @@
-//! What somebody may sign in with elsewhere, single attributes and labels, and which addresses count as verified.
+//! Tests for a user's linked identities, individual attributes and labels, and which email addresses are treated as
+//! verified.
 
 use serde_json::{Value, json};
 
@@ -24,7 +25,7 @@ async fn post(world: &World, user: &str, rest: &str, body: Value) -> Answer {
     world.post(&at(user, rest), &body.to_string()).await
 }
 
-/// The kinds of identity in the audit chain's events of this name.
+/// Returns the identity kinds in the audit events with this name.
 async fn audited(world: &World, what: &str) -> Vec<Value> {
     let events = world.get("/v1/realms/vo/audit").await.json();
     let events = events["events"].as_array().unwrap().iter().map(|event| &event["event"]);
@@ -140,7 +141,7 @@ async fn one_attribute_or_label_is_set_and_the_others_stay() {
     ]);
     assert_eq!(shown["labels"], labels);
 
-    // Taking away what is not there is no error.
+    // Removing an entry that does not exist is not an error.
     for rest in ["attributes/shell", "attributes/shell", "labels/hr.cern%2Fstatus", "labels/hr.cern%2Fstatus"] {
         assert_eq!(world.call("DELETE", &at("alice", rest), &[], "").await.status, 200, "{rest}");
     }
@@ -162,7 +163,7 @@ async fn one_attribute_or_label_is_set_and_the_others_stay() {
     assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
 }
 
-/// As in INDIGO, an address that an administrator or an import gives is one that somebody has looked at.
+/// As in INDIGO IAM, an email address supplied by an administrator or an import is treated as already checked.
 #[tokio::test]
 async fn addresses_that_an_administrator_or_an_import_gives_are_verified() {
     let world = World::with_realm().await;
@@ -174,7 +175,7 @@ async fn addresses_that_an_administrator_or_an_import_gives_are_verified() {
         let body = json!({"user_name": name, "provenance": provenance, "emails": email});
         assert_eq!(verified(&world.post(USERS, &body.to_string()).await.json()), [true], "{name}");
     }
-    // One that says that it is not, is not.
+    // An address that is explicitly marked as unverified stays unverified.
     let emails = json!({"emails": [{"value": "new@example.org"}, {"value": "x@example.org", "verified": false}]});
     let changed = world.call("PATCH", &format!("{USERS}/name:alice"), &[], &emails.to_string()).await;
     assert_eq!(verified(&changed.json()), [true, false], "{}", changed.text);

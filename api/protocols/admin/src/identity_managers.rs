@@ -1,4 +1,4 @@
-//! Identity managers.
+//! Handlers for identity sources.
 
 use axum::Json;
 use raft_store_core::Revision;
@@ -20,11 +20,11 @@ use crate::answer::Created;
 use crate::call::{Call, ClusterCall, bad, not_found};
 use crate::users::{UserRef, UserView};
 
-/// Largest page of people.
+/// Maximum number of users per page.
 const MAX_PAGE: usize = 500;
 
 fn no_manager() -> Problem {
-    not_found("identity manager", "no-such-identity-manager")
+    not_found("identity source", "no-such-identity-manager")
 }
 
 fn named(text: &str) -> Result<ManagerId, Problem> {
@@ -36,7 +36,8 @@ pub(crate) fn change(preset: Option<&str>, settings: &Settings, if_revision: Opt
     Change { preset: preset.map(str::to_owned), values: values.collect(), if_revision }
 }
 
-/// Checks that the realm exists, since nothing else does before a manager is asked.
+/// Builds the context for contacting an identity source. Checks that the realm exists, because nothing else does before
+/// the source is contacted.
 async fn asker(call: &ClusterCall) -> Result<Asker<'_>, Problem> {
     call.read(|view| call.realm(view).map(drop)).await?;
     Ok(Asker { services: &call.running.services, request: call.request.clone(), caller: call.caller.clone() })
@@ -66,7 +67,7 @@ async fn save(call: &ClusterCall, id: &ManagerId, change: &Change, untested: boo
 }
 
 pub(crate) async fn create(call: Call<CreateManager>) -> Result<Created<Status>, Problem> {
-    let wrong = |_| bad("id: at most 32 lower-case letters, digits and inner hyphens; not local or new");
+    let wrong = |_| bad("id must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new");
     let (id, body) = (ManagerId::parse(&call.body.id).map_err(wrong)?, &call.body);
     let change =
         with_key(&asker(&call).await?, &call.realm_id()?, change(Some(&body.preset), &body.settings, None)).await?;
@@ -79,7 +80,7 @@ pub(crate) async fn update(call: Call<UpdateManager>) -> Result<Json<Status>, Pr
     save(&call, &named(call.parameter(1))?, &change, call.body.untested).await.map(Json)
 }
 
-/// A realm's identity managers.
+/// The identity sources of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct IdentityManagerList {
     identity_managers: Vec<Status>,
@@ -111,10 +112,10 @@ pub(crate) async fn preview(call: Call<TryManager>) -> Result<Json<Preview>, Pro
     passed(trial::preview(&asker(&call).await?, (&realm, &id), &change, &call.body.person).await).map(Json)
 }
 
-/// A synchronisation that was asked for.
+/// A requested synchronisation.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SynchronisationAsked {
-    /// It has ended when the manager's `sync.answered` is at least this.
+    /// The run number. The run has finished when the source's `sync.answered` is at least this value.
     run: u64,
 }
 
@@ -124,11 +125,11 @@ pub(crate) async fn synchronise(call: Call<Synchronise>) -> Result<Json<Synchron
     Ok(Json(SynchronisationAsked { run: asked.answer }))
 }
 
-/// Some of an identity manager's people, by id.
+/// One page of an identity source's users, ordered by ID.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ManagedPeople {
     users: Vec<UserView>,
-    /// For `after`; left out on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
@@ -146,11 +147,11 @@ pub(crate) async fn people(call: Call) -> Result<Json<ManagedPeople>, Problem> {
     page.await.map(Json)
 }
 
-/// A new key of a SCIM address.
+/// A new key for an identity source's SCIM endpoint.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct NewScimKey {
     id: String,
-    /// The bearer token. It is shown only here.
+    /// The bearer token. It is shown only in this response.
     key: String,
     scim_url: Option<String>,
 }
@@ -179,11 +180,11 @@ pub(crate) async fn move_person(call: Call<MovePerson>) -> Result<(), Problem> {
     moved.await.map(drop)
 }
 
-/// What was found among some groups.
+/// The lint findings for one page of groups.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct PersonalNames {
     findings: Vec<Finding>,
-    /// For `after`; left out on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }

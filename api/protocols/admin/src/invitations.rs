@@ -1,4 +1,4 @@
-//! Invitations to a realm.
+//! Handlers for invitations to a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, Freshness};
@@ -16,28 +16,28 @@ use crate::answer::Created;
 use crate::call::{Call, ClusterCall, not_found};
 use crate::groups::GroupRef;
 
-/// An invitation that nobody has accepted yet.
+/// An invitation that has not been accepted yet.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct InvitationView {
     id: String,
     email: String,
     name: String,
-    /// The full names of the groups that await them.
+    /// The full names of the groups that the invitee will join.
     groups: Vec<String>,
-    /// The user name of the member who invited them; absent: an operator, or somebody who is gone.
+    /// The user name of the inviter; absent if the inviter was an operator or no longer exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     inviter: Option<String>,
     created_ms: u64,
-    /// When the link ends.
+    /// The expiry time of the link.
     ends_ms: u64,
-    /// What became of the mail: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`. Absent: that is
-    /// forgotten.
+    /// The delivery state of the email: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`.
+    /// Absent if the state is no longer stored.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<&'static str>,
-    /// What the mail server said last.
+    /// The mail server's last response.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail_answer: Option<String>,
-    /// The user name of a member with another address who wants to use it: somebody has to decide.
+    /// The user name of a member with a different email address who wants to use the invitation. This needs approval.
     #[serde(skip_serializing_if = "Option::is_none")]
     claimant: Option<String>,
 }
@@ -61,7 +61,7 @@ impl InvitationView {
     }
 }
 
-/// Invitations: first those about which somebody has to decide, then the newest.
+/// The open invitations: first those that await a decision, then the newest.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct InvitationList {
     invitations: Vec<InvitationView>,

@@ -1,4 +1,4 @@
-//! Invitations over the wire.
+//! HTTP tests for invitations.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Signing keys of realms.
+//! Handlers for the signing keys of a realm.
 
 use axum::Json;
 use raft_store_core::Abort;
@@ -14,7 +14,8 @@ use woad_identity::step::Step;
 
 use crate::call::{Call, ClusterCall, bad, not_found};
 
-/// One key for each of these algorithms. An RSA key takes some hundred ms, so the keys are made on a blocking thread.
+/// Generates one key for each algorithm. An RSA key takes a few hundred milliseconds, so this runs on a blocking
+/// thread.
 pub(super) async fn new_keys(call: &ClusterCall, algs: &[SigningAlg]) -> Result<Vec<GeneratedKey>, Problem> {
     let mut kids = Vec::new();
     for alg in algs {
@@ -25,17 +26,17 @@ pub(super) async fn new_keys(call: &ClusterCall, algs: &[SigningAlg]) -> Result<
     made.ok_or_else(|| Unavailable::from(NoRandomness).into())
 }
 
-/// A signing key, its public half.
+/// The public part of a signing key.
 #[derive(Serialize, JsonSchema)]
 struct KeyView {
     kid: String,
     alg: &'static str,
     state: &'static str,
     created_ms: u64,
-    /// When it began to sign; left out: when it was made, or not yet.
+    /// The time at which the key began signing; absent if it has signed since its creation or does not sign yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     signs_since_ms: Option<u64>,
-    /// When another key began to sign in its place.
+    /// The time at which another key replaced this one for signing.
     #[serde(skip_serializing_if = "Option::is_none")]
     replaced_ms: Option<u64>,
     public_jwk: Value,
@@ -70,7 +71,7 @@ async fn list_keys(call: &ClusterCall) -> Result<KeyList, Problem> {
     Ok(KeyList { keys: keys.await? })
 }
 
-/// Publishes the next signing key of an algorithm, or has it sign at once.
+/// Publishes the next signing key for an algorithm, or starts signing with it immediately.
 pub(crate) async fn rotate_key(call: Call<RotateKey>) -> Result<Json<KeyList>, Problem> {
     let alg = SigningAlg::by_name(&call.body.alg)
         .ok_or_else(|| bad("alg must be ES256 or RS256").of_kind("invalid-realm"))?;
@@ -86,12 +87,12 @@ pub(crate) async fn rotate_key(call: Call<RotateKey>) -> Result<Json<KeyList>, P
     list_keys(&call).await.map(Json)
 }
 
-/// Takes over keys of a former server.
+/// Imports the signing keys of a previous server.
 pub(crate) async fn import_keys(call: Call<ImportKeys>) -> Result<Json<KeyList>, Problem> {
     let refused = |why: String| bad(why).of_kind("invalid-keystore");
     let made = keys::read_keystore(&call.body.keystore.0).map_err(|fault| refused(fault.to_string()))?;
     let signs = call.body.signs.as_deref().map(Kid::parse).transpose();
-    let (realm, signs) = (call.realm_id()?, signs.map_err(|_| refused("signs is no id of a key".to_owned()))?);
+    let (realm, signs) = (call.realm_id()?, signs.map_err(|_| refused("signs is not a valid key ID".to_owned()))?);
     let imported = call.transact(|tx| {
         call.realm(tx)?;
         Ok(keys::import(tx, &realm, &made, signs.as_ref(), &call.caller).step()?)
@@ -100,7 +101,7 @@ pub(crate) async fn import_keys(call: Call<ImportKeys>) -> Result<Json<KeyList>,
     list_keys(&call).await.map(Json)
 }
 
-/// Makes a key for EdDSA.
+/// Generates a signing key for EdDSA.
 pub(crate) async fn allow_eddsa(call: Call) -> Result<Json<KeyList>, Problem> {
     let (realm, made) = (call.realm_id()?, new_keys(&call, &[SigningAlg::EdDsa]).await?);
     let allowed = call.transact(|tx| {
@@ -114,7 +115,7 @@ pub(crate) async fn allow_eddsa(call: Call) -> Result<Json<KeyList>, Problem> {
     list_keys(&call).await.map(Json)
 }
 
-/// Takes a key out of the set: no token that it signed counts any more.
+/// Removes a key from the key set, which invalidates every token that it signed.
 pub(crate) async fn withdraw_key(call: Call) -> Result<(), Problem> {
     let unknown = || not_found("signing key", "no-such-key");
     let (realm, kid) = (call.realm_id()?, Kid::parse(call.parameter(1)).map_err(|_| unknown())?);

@@ -1,4 +1,4 @@
-//! What a realm's mails say.
+//! Handlers for the email templates of a realm.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -12,24 +12,24 @@ use woad_identity::step::Step as _;
 
 use crate::call::{Call, ClusterCall};
 
-/// A text of a mail, without what it says.
+/// An email template, without its content.
 #[derive(Serialize, JsonSchema)]
 struct TextView {
     letter: &'static str,
     language: String,
-    /// Whether it is the realm's own.
+    /// Whether the realm has overridden the default template.
     replaced: bool,
-    /// When the mail is sent.
+    /// A description of when the email is sent.
     when: &'static str,
-    /// What the text can name.
+    /// The variables that the template can use.
     values: Vec<ValueView>,
 }
 
-/// A value that a text can name.
+/// A template variable.
 #[derive(Serialize, JsonSchema)]
 struct ValueView {
     name: &'static str,
-    /// Whether it may be missing, so that the text has to ask for it by `{% if … %}`.
+    /// Whether the variable may be missing, so that the template must test for it with `{% if … %}`.
     optional: bool,
 }
 
@@ -47,22 +47,22 @@ impl TextView {
     }
 }
 
-/// All texts of a realm.
+/// All email templates of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct TextList {
     letters: Vec<TextView>,
 }
 
-/// A text of a mail.
+/// An email template with its content.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct WholeText {
     #[serde(flatten)]
     of: TextView,
-    /// Subject and text, as a template.
+    /// The template source for the subject and body.
     text: String,
 }
 
-/// A mail as people would get it.
+/// An email as a user would receive it.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Preview {
     subject: String,
@@ -73,7 +73,7 @@ fn refused(error: TextError) -> Problem {
     DomainError::from(error).into()
 }
 
-/// The kind of mail and the language that the path names.
+/// Parses the email kind and the language in the request path.
 fn place(call: &ClusterCall) -> Result<Place, Problem> {
     Place::parse(call.parameter(1), call.parameter(2)).map_err(refused)
 }

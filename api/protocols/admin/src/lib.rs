@@ -1,10 +1,10 @@
-//! The administration API, which `woadctl` calls on the operations listener. It takes JSON, and answers with JSON or
-//! RFC 9457 problems.
+//! The admin API, which `woadctl` calls on the operations listener. It accepts JSON and responds with JSON or RFC 9457
+//! problem details.
 //!
-//! Callers are operators of the cluster: they can open the operations socket, or have the operator token. Requests that
-//! create something take an `Idempotency-Key`: if the same request is sent again within a day, the answer has the
-//! object that was made the first time. Only a client's secret and an administrator's link are left out then: they are
-//! shown once.
+//! Callers are cluster operators: they can open the operations socket or hold the operator token. Requests that create
+//! an object accept an `Idempotency-Key`: if the same request is repeated within a day, the response contains the
+//! object that the first request created. A client's secret and an administrator's link are omitted from such a
+//! response, because they are shown only once.
 
 mod answer;
 mod audit;
@@ -99,13 +99,13 @@ pub use woad_admin_api::backup::BackupStatus;
 /// The state that all handlers share. Cheap to clone.
 #[derive(Clone)]
 pub struct Admin {
-    /// Tells whether this node is a running member of a cluster, and makes a new cluster.
+    /// Reports whether this node is a running member of a cluster, and initialises a new cluster.
     pub lifecycle: Arc<dyn Lifecycle>,
-    /// The token for calls that don't come by the operations socket; `None`: all such calls are refused.
+    /// The token for requests that do not arrive on the operations socket. If `None`, all such requests are rejected.
     pub token: Option<OperatorToken>,
 }
 
-/// All routes. Each of them requires an operator.
+/// Returns all admin API routes. Every route requires an operator.
 #[must_use]
 pub fn routes() -> Routes<Admin> {
     let operations = [
@@ -337,7 +337,7 @@ fn with_vos(operations: Operations) -> Operations {
         .with(of_voms::MOVE_ISSUER, voms::people::move_issuer)
 }
 
-/// The whole API, with limits, log and metrics around it. Unknown paths are answered with a 404 problem.
+/// Builds the admin API router, wrapped in limits, logging and metrics. Unknown paths get a 404 problem.
 pub fn router(admin: Admin, metrics: Metrics) -> Router {
     edge::wrap(routes().into_router(admin), Shape::Problem, metrics)
 }

@@ -1,4 +1,4 @@
-//! What the administration asks of the node it runs in.
+//! The interface between the admin API and the node that it runs in.
 
 use std::sync::Arc;
 
@@ -10,44 +10,45 @@ use zeroize::Zeroizing;
 
 use crate::backups::Backups;
 
-/// A node that is a member of a cluster.
+/// A node that is a running member of a cluster.
 #[derive(Clone)]
 pub struct Running {
-    /// The replicated state, and what handlers need beside it.
+    /// The replicated state and the other services that handlers need.
     pub services: Services,
-    /// The cluster itself.
+    /// The interface for cluster operations.
     pub control: Arc<dyn ClusterControl>,
-    /// Backups; `None` where the store is none that could be copied.
+    /// The backup service; `None` if the store cannot be backed up.
     pub backups: Option<Arc<dyn Backups>>,
-    /// Findings that need an operator and do not concern the store.
+    /// Findings that need an operator's attention and do not concern the store.
     pub findings: Vec<Finding>,
 }
 
-/// Why no cluster was made or joined.
+/// An error that prevents creating or joining a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InitError {
-    /// This node is a member of a cluster, or is becoming one.
-    #[error("this node belongs to a cluster already")]
+    /// This node is already a member of a cluster, or is becoming one.
+    #[error("this node already belongs to a cluster")]
     Initialised,
-    /// Another reason, in words for an operator: a clock that is visibly wrong, a folder that can't be written. Must
-    /// hold no secret.
+    /// Any other failure, as a message for the operator, such as a clearly wrong clock or an unwritable directory. Must
+    /// not contain secrets.
     #[error("{0}")]
     Failed(String),
 }
 
-/// The node's life, implemented by the node.
+/// The node's lifecycle operations, implemented by the node.
 pub trait Lifecycle: Send + Sync {
-    /// The running member; `None` while this node belongs to no cluster, or is starting or stopping.
+    /// Returns the running member, or `None` while this node belongs to no cluster or is starting or stopping.
     fn running(&self) -> Option<Running>;
 
-    /// Whether it is on its way into service or out of it, so that a request may succeed in a moment.
+    /// Returns whether the node is starting or stopping, in which case a retry may succeed shortly.
     fn is_starting_or_stopping(&self) -> bool {
         false
     }
 
-    /// Makes a cluster of this node alone. The recovery bundle, JSON, is shown once and kept nowhere.
+    /// Creates a cluster with this node as its only member. Returns the recovery bundle as JSON, which is shown once
+    /// and not stored.
     fn init(&self) -> BoxFuture<'_, Result<Zeroizing<String>, InitError>>;
 
-    /// Joins the cluster whose member made this token.
+    /// Joins the cluster that issued this token.
     fn join(&self, token: Zeroizing<String>) -> BoxFuture<'_, Result<(), InitError>>;
 }

@@ -1,4 +1,4 @@
-//! How much the nodes log, changed while they run.
+//! Handlers that show and change the nodes' log levels at runtime.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -10,11 +10,11 @@ use crate::call::{Call, bad};
 use crate::cluster::everybody::everybody;
 use crate::question::Question;
 
-/// Without a number of seconds: long enough to see a fault again, too short to fill a disk.
+/// Default duration of a log level change: long enough to reproduce a problem, too short to fill a disk.
 const DEFAULT_SECONDS: u64 = 900;
 const MAX_SECONDS: u64 = 7 * 24 * 3600;
 
-/// What a node answers.
+/// A node's reply to a log level query.
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Told {
@@ -22,21 +22,21 @@ enum Told {
         level: String,
         until_ms: Option<u64>,
     },
-    /// Why it is no level.
+    /// The reason why the level is invalid.
     Refused(String),
 }
 
-/// How much a node logs.
+/// The log level of one node.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct NodeLevel {
     node: u64,
-    /// Null: it did not answer.
+    /// Null if the node did not respond.
     level: Option<String>,
-    /// When its configuration counts again; null: it does.
+    /// The time at which the configured level applies again; null if it applies now.
     until_ms: Option<u64>,
 }
 
-/// How much each node logs.
+/// The log level of every node.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct LogLevels {
     nodes: Vec<NodeLevel>,

@@ -1,4 +1,4 @@
-//! Operations: each endpoint with its handler. The OpenAPI document (3.1) is generated from the same declarations.
+//! Registers each endpoint with its handler. The OpenAPI 3.1 document is generated from the same declarations.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::call::{Call, ClusterCall, NodeCall};
 
 const DOCUMENT: &str = "/v1/openapi.json";
 
-/// All operations, as routes and as parts of the OpenAPI document.
+/// The registered operations, as routes and as entries in the OpenAPI document.
 pub(crate) struct Operations {
     routes: Routes<Admin>,
     document: Document,
@@ -39,8 +39,8 @@ impl Operations {
         self.reading(endpoint, handler)
     }
 
-    /// The same for an endpoint whose body the node parses as a type of the domain (`B`). Clients of the API don't have
-    /// that type and send `W` instead.
+    /// Adds a cluster operation whose body the node parses as a domain type (`B`). API clients do not have that type
+    /// and send `W` instead.
     pub(crate) fn reading<W, B, A, F, Fut>(self, endpoint: Endpoint<W>, handler: F) -> Self
     where
         W: 'static,
@@ -73,7 +73,7 @@ impl Operations {
         self.described::<Nothing, Nothing, A>(endpoint).routed(endpoint, answer)
     }
 
-    /// The same with a body.
+    /// Adds an operation that has a body and also works on a node that belongs to no cluster.
     pub(crate) fn of_node_with<B, A, F, Fut>(self, endpoint: &Endpoint<B>, handler: F) -> Self
     where
         B: DeserializeOwned + JsonSchema + Send + 'static,
@@ -114,22 +114,22 @@ impl Operations {
         self
     }
 
-    /// All routes, including the one that serves the OpenAPI document.
+    /// Returns all routes, including the one that serves the OpenAPI document.
     pub(crate) fn into_routes(self) -> Routes<Admin> {
         let error = json!({
-            "description": "What went wrong (RFC 9457)",
+            "description": "Problem details (RFC 9457)",
             "content": { "application/problem+json": { "schema": {
                 "type": "object",
                 "required": ["type", "title", "status", "detail"],
                 "properties": {
-                    "type": { "type": "string", "description": "urn:woad:problem: and a name that stays" },
+                    "type": { "type": "string", "description": "urn:woad:problem: followed by a stable name" },
                     "title": { "type": "string" },
                     "status": { "type": "integer" },
                     "detail": { "type": "string" },
                 },
             } } },
         });
-        let operator = "The operator token; on the operations socket none is needed";
+        let operator = "The operator token; not required on the operations socket";
         let security = json!({ "operator": { "type": "http", "scheme": "bearer", "description": operator } });
         let document: Arc<str> = self.document.finish("Woad: administration", &error, &security).into();
         let show = move |_: Admin, _: NodeCall| {

@@ -1,4 +1,4 @@
-//! Operations over the wire: what they do, and the problem that answers bad input.
+//! HTTP tests for admin operations: their effects, and the problems returned for invalid input.
 
 use axum::body::Body;
 use http::Request;
@@ -218,7 +218,7 @@ async fn a_create_that_is_sent_again_makes_nothing_twice() {
     assert_eq!(world.post("/v1/realms", realm).await.problem(), (409, "exists".to_owned()));
 }
 
-/// As the holder of the operator token, by TCP.
+/// Sends a request over TCP with the operator token.
 async fn by_token(world: &World, path: &str, key: &str, body: &str) -> crate::testing::Answer {
     let request = Request::builder().method("POST").uri(path).extension(Peer::Tcp("127.0.0.1:5".parse().unwrap()));
     let request = request.header("authorization", format!("Bearer {TOKEN}")).header("idempotency-key", key);
@@ -226,7 +226,7 @@ async fn by_token(world: &World, path: &str, key: &str, body: &str) -> crate::te
     world.send(request.unwrap()).await
 }
 
-/// An answer is given again to who got it first, in the realm it was given in.
+/// A response is replayed only to the operator who first received it, and only in the same realm.
 #[tokio::test]
 async fn a_remembered_create_is_its_operators_and_its_realms_alone() {
     let world = World::with_realm().await;
@@ -245,13 +245,13 @@ async fn a_remembered_create_is_its_operators_and_its_realms_alone() {
     assert!(id(&first) != id(&other) && id(&first) != id(&elsewhere));
     let again = by_token(&world, path, "k", body).await;
     assert_eq!((id(&again), again.json().get("client_secret")), (id(&other), None));
-    // What was made and is gone is not made again.
+    // A replay does not recreate an object that has been deleted.
     assert_eq!(world.call("DELETE", &format!("{path}/{}", id(&first)), &[], "").await.status, 204);
     let gone = world.call("POST", path, &[("idempotency-key", "k")], body).await;
     assert_eq!(gone.problem(), (404, "no-such-client".to_owned()));
 }
 
-/// Whatever an id holds, its place names it and nothing else.
+/// The `Location` path identifies exactly this client, whatever characters its ID contains.
 #[tokio::test]
 async fn a_client_is_found_where_its_creation_said() {
     let world = World::with_realm().await;
@@ -270,7 +270,7 @@ async fn a_client_is_found_where_its_creation_said() {
     }
 }
 
-/// Null in a change would neither set nor unset: an operator who means to take scopes away must hear of it.
+/// Null in an update would neither set nor unset a field. An operator who intends to remove scopes must get an error.
 #[tokio::test]
 async fn null_in_a_change_is_refused() {
     let world = World::with_realm().await;

@@ -1,4 +1,4 @@
-//! Recognises operators: by the operations socket or by the operator token.
+//! Authenticates operators by the operations socket or by the operator token.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::header::{AUTHORIZATION, WWW_AUTHENTICATE};
@@ -6,23 +6,23 @@ use http::{HeaderMap, HeaderValue, StatusCode};
 use subtle::ConstantTimeEq;
 use woad_http::{Peer, Problem};
 
-/// Shortest operator token, in characters: 192 bits in base64. The token gives access to the whole cluster.
+/// Minimum length of an operator token, in characters: 192 bits in base64. The token gives access to the whole cluster.
 const MIN_TOKEN: usize = 32;
 
-/// The token of operators who don't call by the operations socket. Only its digest is kept.
+/// The token for operators who do not use the operations socket. Only its digest is stored.
 #[derive(Clone)]
 pub struct OperatorToken([u8; 32]);
 
-/// The token is too short, and so could be guessed, or has characters other than visible ASCII.
+/// The token is short enough to be guessed, or contains characters other than visible ASCII.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("an operator token needs at least {MIN_TOKEN} characters, none of them blank")]
 pub struct TokenTooShort;
 
 impl OperatorToken {
-    /// Takes a configured token.
+    /// Validates a configured token and stores its digest.
     ///
     /// # Errors
-    /// [`TokenTooShort`].
+    /// [`TokenTooShort`] if the token is too short or is not visible ASCII.
     pub fn new(token: &str) -> Result<Self, TokenTooShort> {
         if token.len() < MIN_TOKEN || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(TokenTooShort);
@@ -35,14 +35,14 @@ impl OperatorToken {
     }
 }
 
-/// SHA-256 of some bytes.
+/// Computes the SHA-256 digest of `bytes`.
 pub(crate) fn sha256(bytes: &[u8]) -> [u8; 32] {
     let mut out = [0; 32];
     out.copy_from_slice(digest(&SHA256, bytes).as_ref());
     out
 }
 
-/// The name under which audit events record the operator who sent a request.
+/// Authenticates the operator who sent a request, and returns the name that audit events record.
 ///
 /// # Errors
 /// 401 when the caller is not an operator.

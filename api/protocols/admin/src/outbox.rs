@@ -1,4 +1,4 @@
-//! Messages that Woad sends.
+//! Handlers for the outbox, which holds the emails and webhooks that Woad sends.
 
 use axum::Json;
 use base64::Engine as _;
@@ -17,36 +17,37 @@ use woad_identity::step::{Step, Stop};
 use crate::answer::Created;
 use crate::call::{Call, ClusterCall, bad, not_found};
 
-/// Messages of a list, at most and by default.
+/// Maximum and default number of messages in a list.
 const PAGE: usize = 100;
-/// Bytes of a webhook's key, by the Standard Webhooks specification.
+/// Allowed length of a webhook key in bytes, according to the Standard Webhooks specification.
 const KEY: std::ops::RangeInclusive<usize> = 24..=64;
 
-/// A message.
+/// An outbox message.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct MessageView {
-    /// The same for every attempt; its receiver gets it too.
+    /// The message ID. It is the same for every attempt, and is also sent to the recipient.
     id: String,
-    /// Null: the cluster's own.
+    /// Null for a message of the cluster itself.
     realm: Option<String>,
     kind: &'static str,
     /// `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`.
     state: &'static str,
-    /// Since when it is in this state.
+    /// The time at which the message entered this state.
     since_ms: u64,
-    /// The mail address, or the server of a webhook.
+    /// The email address, or the server of a webhook.
     to: String,
-    /// What it is for.
+    /// The purpose of the message.
     about: String,
-    /// `revocation`, `urgent`, `notice`, `lifecycle` or `bulk`, in the order of sending; null: it was written by or beside 0.3.
+    /// `revocation`, `urgent`, `notice`, `lifecycle` or `bulk`, in sending order; null if the message was written by
+    /// release 0.3 or alongside it.
     priority: Option<&'static str>,
     created_ms: u64,
-    /// When it is tried next; null: it does not wait.
+    /// The time of the next attempt; null if the message is not waiting.
     next_ms: Option<u64>,
     attempts: u32,
-    /// What the receiver said last, or why it was not reached.
+    /// The recipient's last response, or the reason why it could not be reached.
     answer: String,
-    /// The node that sends it, or did so last.
+    /// The node that is sending the message, or that sent it last.
     node: Option<u64>,
 }
 
@@ -71,22 +72,22 @@ impl MessageView {
     }
 }
 
-/// The newest messages, the newest first.
+/// The most recent messages, newest first.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct MessageList {
     messages: Vec<MessageView>,
 }
 
-/// What a mail says.
+/// The content of an email.
 #[derive(Serialize, JsonSchema)]
 struct MailView {
     subject: String,
     text: String,
-    /// Empty: there is none.
+    /// Empty if the email has no HTML part.
     html: String,
 }
 
-/// What a webhook says.
+/// The content of a webhook request.
 #[derive(Serialize, JsonSchema)]
 struct WebhookView {
     url: String,
@@ -94,14 +95,14 @@ struct WebhookView {
     signed: bool,
 }
 
-/// A message with what it says.
+/// An outbox message with its content.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct WholeMessage {
     #[serde(flatten)]
     message: MessageView,
-    /// Null: it is no mail, or is deleted since it came to an end.
+    /// Null if the message is not an email, or if its content was deleted when it reached a final state.
     mail: Option<MailView>,
-    /// The same for a webhook.
+    /// Null if the message is not a webhook, or if its content was deleted when it reached a final state.
     webhook: Option<WebhookView>,
 }
 
@@ -138,11 +139,11 @@ fn found(read: &impl Read, id: MessageId) -> Result<MessageKey, Stop<Problem>> {
     Ok(outbox::find(read, id)?.ok_or_else(no_message)?)
 }
 
-/// The key in a secret as the Standard Webhooks specification writes it.
+/// Extracts the key from a secret in the format of the Standard Webhooks specification.
 fn key(secret: Option<&Secret>) -> Result<Vec<u8>, Problem> {
     let Some(Secret(text)) = secret else { return Ok(Vec::new()) };
     let key = text.trim().strip_prefix("whsec_").and_then(|text| BASE64_STANDARD.decode(text).ok());
-    let wrong = || bad("secret must be whsec_ and 24 to 64 bytes in base64").of_kind("invalid-message");
+    let wrong = || bad("secret must be whsec_ followed by 24 to 64 bytes in base64").of_kind("invalid-message");
     key.filter(|key| KEY.contains(&key.len())).ok_or_else(wrong)
 }
 
@@ -151,7 +152,7 @@ fn test_content(test: &TestMessage) -> Result<Content, Problem> {
         "An operator of Woad sent this message to see whether messages arrive. Nothing else has to be done.";
     let to = test.to.trim().to_owned();
     match kind(&test.kind)? {
-        Kind::Mail if test.secret.is_some() => Err(bad("secret is for webhooks alone")),
+        Kind::Mail if test.secret.is_some() => Err(bad("secret applies only to webhooks")),
         Kind::Mail => Ok(Content::Mail(Mail {
             to,
             subject: "Test of Woad's mail".to_owned(),

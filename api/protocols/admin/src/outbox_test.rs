@@ -1,4 +1,4 @@
-//! Messages over the wire.
+//! HTTP tests for outbox messages.
 
 use serde_json::json;
 

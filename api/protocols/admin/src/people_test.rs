@@ -1,4 +1,4 @@
-//! People over the wire: what operations do to them, and the problem that answers bad input.
+//! HTTP tests for user operations: their effects, and the problems returned for invalid input.
 
 use serde_json::{Value, json};
 
@@ -81,7 +81,7 @@ async fn people_come_in_pages_and_by_what_they_have() {
         assert_eq!(found["users"].as_array().unwrap().len(), count, "{query}");
     }
     assert_eq!(world.get(&format!("{USERS}?after=")).await.json()["users"].as_array().unwrap().len(), 3);
-    // What is not understood would leave everybody in the list.
+    // Ignoring an invalid filter would return all users.
     for bad in
         ["count=0", "count=501", "after=x", "name=a&email=b", "count=1&count=1", "emial=x", "email=", "email", "Name=a"]
     {
@@ -98,7 +98,7 @@ async fn fields_are_changed_one_by_one() {
     assert_eq!((&changed["display_name"], &changed["emails"]), (&json!("A"), &json!([])));
     assert_eq!(changed["name"]["given"], "Alice");
 
-    // A name in the path may be the one that is changed.
+    // The user name in the path can itself be changed.
     let renamed = world.call("PATCH", at, &[], r#"{"user_name":"alicia"}"#).await;
     assert_eq!(renamed.json()["user_name"], "alicia", "{}", renamed.text);
     let at = "/v1/realms/vo/users/name:alicia";
@@ -185,7 +185,7 @@ async fn an_import_brings_everything_at_once() {
         "certificates": [{"subject": "CN=Root,O=Grid", "issuer": "CN=CA,O=Grid", "label": "grid"}],
         "linked": [{"kind": "oidc", "issuer": "https://idp.example.org", "subject": "42"}],
     });
-    // The only administrator may not end.
+    // The only administrator cannot have an end time.
     let refused = world.post(USERS, &body.to_string()).await;
     assert_eq!(refused.problem(), (409, "last-administrator".to_owned()));
     assert_eq!(world.get(USERS).await.json()["users"], json!([]));
@@ -279,7 +279,7 @@ async fn a_password_is_set_under_the_policy_and_never_shown() {
     assert_eq!(nobody.problem(), (404, "no-such-user".to_owned()));
 }
 
-/// A fast hash of a request is kept: it must not be one of its password.
+/// A fast hash of the request is stored, so it must not cover the password.
 #[tokio::test]
 async fn a_create_is_known_again_by_everything_but_its_password() {
     let world = World::with_realm().await;

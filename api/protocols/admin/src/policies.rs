@@ -1,4 +1,4 @@
-//! Scope policies of a realm.
+//! Handlers for the scope policies of a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, Freshness, Read, Stored};
@@ -19,7 +19,7 @@ use crate::users::UserRef;
 const PARENTS_OPEN: &str = "a token for a parent directory still opens the denied path; set block_parents \
     (woadctl policy update --block-parents true) to deny those scopes too";
 
-/// A policy.
+/// A scope policy.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct PolicyView {
     id: u64,
@@ -27,7 +27,7 @@ pub(crate) struct PolicyView {
     pub(crate) policy: Policy,
     created_ms: u64,
     modified_ms: u64,
-    /// What `If-Match` of a change may name.
+    /// The policy's revision, for `If-Match`.
     revision: u64,
     /// Present if the policy denies less than it appears to.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -66,12 +66,12 @@ fn no_policy() -> Problem {
     not_found("scope policy", "no-such-policy")
 }
 
-/// The policy id in the path, its second parameter.
+/// Parses the policy ID, which is the second path parameter.
 fn policy_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
     call.parameter(1).parse().map(PolicyId).map_err(|_| no_policy())
 }
 
-/// Parses a policy's rule and matching, and finds the user or group that it names.
+/// Parses a policy's rule and matching mode, and resolves the user or group that it refers to.
 pub(crate) fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<PolicyFields, Stop<Problem>> {
     let bad = |detail: &str| bad(detail).of_kind("invalid-policy");
     let selector = match (&policy.user, &policy.group) {
@@ -118,7 +118,7 @@ pub(crate) async fn create(call: Call<Policy>) -> Result<Created<PolicyView>, Pr
     Ok(Created { location: Some(SHOW.at(&[realm.as_str(), &id.to_string()])), replayed, body })
 }
 
-/// A realm's policies.
+/// The scope policies of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct PolicyList {
     scope_policies: Vec<PolicyView>,

@@ -1,47 +1,49 @@
-//! What nodes ask each other. On the wire a question is text, the same in all releases, so that nodes of two versions
-//! understand each other in an upgrade. A node that doesn't know a question answers nothing.
+//! Queries that nodes send to each other. On the wire a query is text that is the same in all releases, so that nodes
+//! of two versions interoperate during an upgrade. A node that does not know a query returns no reply.
 
 use std::fmt;
 
 use raft_store_core::NodeId;
 use raft_store_core::cluster::ClusterControl;
 
-/// A question that one node asks all. [`parse`](Self::parse) reads what [`to_string`](ToString::to_string) writes.
+/// A query that one node sends to all members. [`parse`](Self::parse) reads what [`to_string`](ToString::to_string)
+/// writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question<'a> {
-    /// What became of a request that failed, by its reference.
+    /// Requests the record of a failed request, by its reference.
     FailedRequest(&'a str),
-    /// Some metrics, for a view of the whole cluster.
+    /// Requests selected metrics for the cluster-wide overview.
     Figures,
-    /// How much the node logs.
+    /// Requests the node's log level.
     LogLevel,
-    /// That it log more or less, as JSON.
+    /// Sets the node's log level. The argument is JSON.
     SetLogLevel(&'a str),
-    /// Which program it runs, and which one is installed.
+    /// Requests the running and the installed binary.
     Program,
-    /// That the node with this id restart as the installed program.
+    /// Tells the node with this ID to restart with the installed binary.
     RestartProgram(u64),
-    /// Its part of a support bundle.
+    /// Requests the node's part of a support bundle.
     Report,
-    /// A piece of its metrics for the same, from 0.
+    /// Requests a chunk of the node's metrics for a support bundle, by zero-based index.
     ReportedMetrics(usize),
-    /// How many requests came to it, where a realm limits these.
+    /// Requests the node's request counts for realms that have rate limits.
     Rates,
-    /// Which nodes of other clusters call it.
+    /// Requests the nodes of other clusters that call this node.
     ForeignCallers,
-    /// How the schedule of backups fares, if the node runs it.
+    /// Requests the status of scheduled backups, if the node runs them.
     BackupStatus,
-    /// What it sees at a place for backups, as JSON.
+    /// Requests what the node sees at a backup target. The argument is JSON.
     BackupPlace(&'a str),
 }
 
 impl<'a> Question<'a> {
-    /// Asks every member, this node included, and returns the answers of those that know something. Waits a second at most.
+    /// Sends the query to every member, including this node, and returns the replies of those that have one. Waits at
+    /// most one second.
     pub async fn ask(self, control: &dyn ClusterControl) -> Vec<(NodeId, String)> {
         control.ask(&self.to_string()).await
     }
 
-    /// `None`: a newer version's.
+    /// Parses a query. Returns `None` for an unknown query, which comes from a newer version.
     #[must_use]
     pub fn parse(text: &'a str) -> Option<Self> {
         Some(match text {
@@ -88,7 +90,7 @@ impl fmt::Display for Question<'_> {
 mod tests {
     use super::*;
 
-    /// Released nodes ask in these words.
+    /// Released versions send exactly these strings.
     #[test]
     fn questions_are_the_text_that_every_release_knows() {
         for (question, text) in [

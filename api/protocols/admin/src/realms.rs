@@ -1,4 +1,4 @@
-//! Realms and their keys.
+//! Handlers for realms.
 
 use axum::Json;
 use base64::Engine as _;
@@ -29,14 +29,14 @@ pub(crate) struct RealmView {
     display_name: String,
     created_ms: u64,
     settings: SettingsPatch,
-    /// What `If-Match` of a change may name.
+    /// The realm's revision, for `If-Match`.
     revision: u64,
 }
 
 impl RealmView {
     fn of(view: &View<'_>, realm: &Stored<Realms>) -> Result<Self, Abort> {
         let mut row = with_group_names(view, realm)?;
-        // Release 0.3 returned this setting as ids.
+        // Release 0.3 returned this setting as IDs.
         row.second_factor_groups.clone_from(&realm.row.second_factor_groups);
         Ok(Self {
             id: realm.key.to_string(),
@@ -61,7 +61,7 @@ fn host_names(hosts: &[String]) -> Result<Vec<HostName>, Problem> {
 
 fn new_realm(body: &CreateRealm<SettingsPatch>) -> Result<NewRealm, Problem> {
     let id = RealmId::parse(&body.id);
-    let id = id.map_err(|_| invalid("id: lower-case letters, digits and inner hyphens, at most 63"))?;
+    let id = id.map_err(|_| invalid("id must be at most 63 lower-case letters, digits and inner hyphens"))?;
     let issuer = Issuer::parse(&body.issuer).map_err(|error| invalid(error.to_string()))?;
     let mut hosts = host_names(&body.hosts)?;
     if hosts.is_empty() {
@@ -93,7 +93,7 @@ pub(crate) async fn create(call: Call<CreateRealm<SettingsPatch>>) -> Result<Cre
     Ok(Created { location: Some(woad_admin_api::realm::SHOW.at(&[id.as_str()])), replayed, body })
 }
 
-/// Realms in a list.
+/// A list of realms.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RealmList {
     realms: Vec<RealmView>,

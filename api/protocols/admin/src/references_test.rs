@@ -19,8 +19,8 @@ PATCH /clients/wiki/policies {"files":{"w.cedarschema":"entity page; action read
 POST /identity-managers {"id":"uni","preset":"oidc","untested":true,"settings":{"issuer":"https://idp.example","client_id":"woad","client_secret":"secret"}}
 "#;
 
-/// On each line: the requests that store a reference | the path and text that show it | the effect of deleting the target, which
-/// is `removed`, `kept`, or the text of the refusal. `$ID` is the target's id.
+/// Each line has: the requests that store a reference | the path and text that show it | the effect of deleting the
+/// target, which is `removed`, `kept`, or the text of the error. `$ID` is the target's ID.
 const TO_GROUPS: &str = r#"
 PATCH . {"settings":{"default_groups":"staff, ZEBRA"}} | . staff, zebra | realm setting default_groups
 PATCH . {"settings":{"registration_groups":"zebra"}} | . zebra | realm setting registration_groups
@@ -87,7 +87,7 @@ struct TargetRequests {
     kind: TargetKind,
     create: &'static str,
     path: &'static str,
-    /// The field with its name.
+    /// The field that holds the target's name, if it can be renamed.
     rename: Option<&'static str>,
 }
 
@@ -115,7 +115,7 @@ impl World {
         rows.map(|(_, key, value)| (key, value)).collect()
     }
 
-    /// The tables with a row that is not in `before` and contains one of the byte strings.
+    /// Returns the tables with a row that is not in `before` and contains one of the byte strings.
     fn tables_with(&self, before: &Rows, needles: &[&[u8]]) -> BTreeSet<TableId> {
         let contains = |bytes: &[u8]| {
             needles.iter().any(|needle| bytes.windows(needle.len()).any(|part| part.eq_ignore_ascii_case(needle)))
@@ -125,7 +125,7 @@ impl World {
         matching.map(|(key, _)| TableId(layout::id_of(key).unwrap())).collect()
     }
 
-    /// The random id of a user or group.
+    /// Returns the target's ID, which is random for a user or group.
     async fn target_id(&self, target: &TargetRequests) -> String {
         if target.rename.is_none() {
             return "zebra".to_owned();
@@ -146,7 +146,8 @@ impl World {
         assert!(self.rows() == before, "{request}");
     }
 
-    /// The reference follows the target to its new name, and a successor with the old name does not get it.
+    /// Checks that the reference follows the target to its new name, and does not pass to a new object with the old
+    /// name.
     async fn check_rename(&self, target: &TargetRequests, probe: &str, effect: &str) {
         let Some(field) = target.rename else { return };
         let (world, rename) = (self.fork(None).await, format!(r#"PATCH {} {{"{field}":"okapi"}}"#, target.path));

@@ -1,4 +1,4 @@
-//! People who apply for an account.
+//! Handlers for registration requests.
 
 use std::collections::BTreeMap;
 
@@ -20,59 +20,61 @@ use woad_identity::{DomainError, RequestId};
 use crate::call::{Call, ClusterCall, bad};
 use crate::users::{UserRef, parts};
 
-/// A registration.
+/// A registration request.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RegistrationView {
     id: String,
-    /// `new`: the address is not proved yet; `confirmed`: somebody has to decide; `approved` or `refused`.
+    /// `new` (the email address is not verified yet), `confirmed` (awaiting a decision), `approved` or `refused`.
     status: &'static str,
     user_name: String,
     given_name: String,
     family_name: String,
     email: String,
-    /// Whether the address was proved by the mailed link.
+    /// Whether the email address was verified through the emailed link.
     email_verified: bool,
-    /// Why they want to join.
+    /// The applicant's reason for joining.
     #[serde(skip_serializing_if = "String::is_empty")]
     notes: String,
-    /// What else the realm asks for, by the fields' names.
+    /// The additional fields that the realm requests, by field name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     values: BTreeMap<String, String>,
-    /// The subject of the certificate that they presented.
+    /// The subject of the certificate that the applicant presented.
     #[serde(skip_serializing_if = "Option::is_none")]
     certificate: Option<String>,
-    /// The full names of the groups that they want to join.
+    /// The full names of the groups that the applicant wants to join.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     groups: Vec<String>,
-    /// The id that the account has, or will have.
+    /// The ID that the account has, or will have.
     user: String,
     created_ms: u64,
-    /// When the status last changed.
+    /// The time of the last status change.
     changed_ms: u64,
-    /// What became of the last mail to them: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`, `dropped` or `replaced`.
+    /// The delivery state of the last email to the applicant: `waiting`, `under-way`, `in-doubt`, `sent`, `failed`,
+    /// `dropped` or `replaced`.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<&'static str>,
-    /// What the mail server said last.
+    /// The mail server's last response.
     #[serde(skip_serializing_if = "Option::is_none")]
     mail_answer: Option<String>,
-    /// Why it was refused.
+    /// The reason why the request was rejected.
     #[serde(skip_serializing_if = "String::is_empty")]
     reason: String,
-    /// Members who may be the same person. Only where one registration is shown.
+    /// Existing users who may be the applicant. Included only when a single request is shown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     similar: Vec<SimilarView>,
 }
 
-/// A member who may be the same person.
+/// An existing user who may be the applicant.
 #[derive(Serialize, JsonSchema)]
 struct SimilarView {
     user: String,
     user_name: String,
-    /// What is alike: `certificate`, `certificate-name` (from another authority), `address` or `name`.
+    /// The matching property: `certificate`, `certificate-name` (the same name from another certificate authority),
+    /// `address` or `name`.
     by: &'static str,
 }
 
-/// Registrations, the oldest first.
+/// A list of registration requests, oldest first.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RegistrationList {
     registrations: Vec<RegistrationView>,
@@ -108,7 +110,8 @@ fn none() -> Problem {
     DomainError::from(NoSuchRequest).into()
 }
 
-/// The registration that the path names: by its id, or by the user name or address in it. Of several the one that waits is meant.
+/// Finds the registration request that the path specifies by ID, user name or email address. If several match, the
+/// pending one is chosen.
 fn named(
     call: &ClusterCall,
     view: &View<'_>,
@@ -127,11 +130,11 @@ fn named(
     match <[_; 1]>::try_from(found) {
         Ok([one]) => Ok(one),
         Err(others) if others.is_empty() => Err(none().into()),
-        Err(_) => Err(bad("several registrations have this name or address: name one by its id").into()),
+        Err(_) => Err(bad("several registrations have this user name or email address: specify one by its ID").into()),
     }
 }
 
-/// Without a status: those that wait.
+/// Lists registration requests. Without a status filter, lists the pending requests.
 pub(crate) async fn list(call: Call) -> Result<Json<RegistrationList>, Problem> {
     let wanted = match call.text("status") {
         None => vec![RequestStatus::New, RequestStatus::Confirmed],
@@ -161,7 +164,7 @@ pub(crate) async fn show(call: Call) -> Result<Json<RegistrationView>, Problem> 
     shown.await.map(Json)
 }
 
-/// Changes the registration that the path names, and shows it.
+/// Changes the registration request in the path, and returns the updated request.
 async fn change(
     call: &ClusterCall,
     mut step: impl FnMut(

@@ -1,4 +1,4 @@
-//! Registrations over the wire.
+//! HTTP tests for registration requests.
 
 use serde_json::{Value, json};
 use woad_enrolment::letter::Fresh;
@@ -18,7 +18,7 @@ async fn world() -> World {
     world
 }
 
-/// Somebody applies with this user name.
+/// Submits a registration request with this user name.
 fn applies(world: &World, number: u8, name: &str) {
     let new = NewRegistration {
         user_name: name.into(),

@@ -1,4 +1,4 @@
-//! Roles of a realm.
+//! Handlers for the administrative roles of a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, Freshness, Read, View};
@@ -17,19 +17,19 @@ use crate::call::{Call, ClusterCall, bad};
 use crate::groups::GroupRef;
 use crate::users::UserRef;
 
-/// Roles that one answer lists.
+/// Maximum number of role assignments in one response.
 const MAX_LISTED: usize = 10_000;
-/// Records that are read at once.
+/// The number of records to read at a time.
 const PIECE: usize = 500;
 
-/// A role, and who has it: a person, everybody in a group, or a person by a group.
+/// A role and its holder: a user, all members of a group, or a user through a group.
 #[derive(Serialize, JsonSchema)]
 struct RoleView {
     role: &'static str,
-    /// The group that a manager manages.
+    /// The managed group, for the manager role.
     #[serde(skip_serializing_if = "Option::is_none")]
     of: Option<String>,
-    /// Its full name.
+    /// The full name of the managed group.
     #[serde(skip_serializing_if = "Option::is_none")]
     of_name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,7 +40,7 @@ struct RoleView {
     group: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     group_name: Option<String>,
-    /// Absent: never.
+    /// The expiry time; absent if the assignment never expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     ends_ms: Option<u64>,
 }
@@ -62,13 +62,13 @@ impl RoleView {
     }
 }
 
-/// Roles.
+/// A list of role assignments.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RoleList {
     roles: Vec<RoleView>,
 }
 
-/// The roles of a person, also those by a group, or of a group.
+/// Lists the roles of a group, or those of a user including roles held through a group.
 fn of_holder(seen: Seen<'_, impl Read>, holder: Holder) -> Result<RoleList, Abort> {
     let (held, user) = match holder {
         Holder::Person(id) => (seen.user(id)?.map_or_else(|| Ok(Vec::new()), |user| seen.roles_of(&user))?, Some(id)),
@@ -80,7 +80,7 @@ fn of_holder(seen: Seen<'_, impl Read>, holder: Holder) -> Result<RoleList, Abor
     Ok(RoleList { roles: held.into_iter().map(|held| RoleView::new(seen, held, user)).collect::<Result<_, _>>()? })
 }
 
-/// Every role that a person or a group was given; `None`: there are more than [`MAX_LISTED`].
+/// Lists every role granted to a user or a group. Returns `None` if there are more than [`MAX_LISTED`].
 fn of_realm(seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<Option<RoleList>, Abort> {
     let for_ever = |role| Held { role, ends_ms: 0, by: None };
     let mut all: Vec<(Held, Option<UserId>)> = Vec::new();
@@ -119,16 +119,16 @@ fn invalid(detail: impl Into<String>) -> Problem {
     bad(detail).of_kind("invalid-role")
 }
 
-/// The person or group that a request names.
+/// Resolves the user or group that a request specifies.
 fn holder(seen: Seen<'_, impl Read>, user: Option<&str>, group: Option<&str>) -> Result<Holder, Stop<Problem>> {
     Ok(match (user, group) {
         (Some(user), None) => Holder::Person(UserRef::lenient(user).find(seen)?.key.1),
         (None, Some(group)) => Holder::Group(GroupRef::lenient(group).find(seen)?.key.1),
-        _ => return Err(invalid("a role is for a user or for a group: name one of them").into()),
+        _ => return Err(invalid("a role is granted to a user or to a group: specify exactly one").into()),
     })
 }
 
-/// The role that a request names. `of` is the group that a manager manages.
+/// Resolves the role that a request specifies. `of` is the managed group, for the manager role.
 fn named(seen: Seen<'_, impl Read>, role: &str, of: Option<&str>) -> Result<Role, Stop<Problem>> {
     let of = of.map(|group| GroupRef::lenient(group).find(seen)).transpose()?.map(|group| group.key.1);
     Ok(Role::by_name(role, of).map_err(|unknown| invalid(unknown.to_string()))?)
@@ -152,7 +152,7 @@ async fn everybody(call: &ClusterCall) -> Result<RoleList, Problem> {
     let (services, who) = (&call.running.services, (&realm, &call.caller, Right::ReadRealm));
     let all = services.listings.whole_at(&services.store, &call.request, who, call.freshness(), of_realm);
     let all = all.await.map_err(Problem::from)?.ok_or(Unavailable::STARTING)?.answer;
-    all.ok_or_else(|| bad(format!("There are more than {MAX_LISTED} roles: name a user or a group")))
+    all.ok_or_else(|| bad(format!("There are more than {MAX_LISTED} roles: specify a user or a group")))
 }
 
 pub(crate) async fn grant(call: Call<GrantRole>) -> Result<Json<RoleList>, Problem> {

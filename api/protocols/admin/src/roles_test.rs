@@ -1,4 +1,4 @@
-//! Roles over the wire.
+//! HTTP tests for roles.
 
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ async fn with_people() -> World {
     world
 }
 
-/// Each role in short: its name, the group that a manager manages, the person, the group.
+/// Returns a summary of each role assignment: the role, the managed group, the user and the group.
 async fn listed(world: &World, query: &str) -> Vec<String> {
     let answer = world.get(&format!("{ROLES}{query}")).await.json();
     let told = |role: &Value| {

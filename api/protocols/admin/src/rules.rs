@@ -1,4 +1,4 @@
-//! Rules of use, and what a change of them would do.
+//! Handlers for the acceptable use policy (AUP), and for previewing the effect of a change to it.
 
 use axum::Json;
 use http::StatusCode;
@@ -15,12 +15,12 @@ use woad_identity::user::{self, Users};
 
 use crate::call::{Call, ClusterCall, bad};
 
-/// People who are counted: more would take longer than a request may.
+/// Maximum number of users to count. More would exceed the request's time limit.
 const MAX_COUNTED: usize = 250_000;
-/// People that are read at once.
+/// The number of users to read at a time.
 const PIECE: usize = 500;
 
-/// Rules of use.
+/// An acceptable use policy.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RulesView {
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -32,9 +32,9 @@ pub(crate) struct RulesView {
     validity_days: u32,
     reminder_days: Vec<u32>,
     created_ms: u64,
-    /// Since when this version counts.
+    /// The time at which this version took effect.
     since_ms: u64,
-    /// By when everybody has, or had, to sign it.
+    /// The deadline for all users to sign this version.
     sign_by_ms: u64,
 }
 
@@ -53,29 +53,29 @@ impl From<Rules> for RulesView {
     }
 }
 
-/// What a change would do.
+/// The effect that a change to the acceptable use policy would have.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Effect {
-    /// Whom the rules concern: everybody who may act, but for service accounts. Absent, as the two below: there are too many to be
-    /// counted.
+    /// The number of users to whom the policy applies: all active users except service accounts. Absent, like `stopped`
+    /// and `to_sign`, if there are too many users to count.
     #[serde(skip_serializing_if = "Option::is_none")]
     people: Option<usize>,
-    /// How many of them would be stopped at once, until they sign.
+    /// The number of users who would be blocked immediately until they sign.
     #[serde(skip_serializing_if = "Option::is_none")]
     stopped: Option<usize>,
-    /// How many would have to sign by `sign_by_ms`.
+    /// The number of users who would have to sign by `sign_by_ms`.
     #[serde(skip_serializing_if = "Option::is_none")]
     to_sign: Option<usize>,
     sign_by_ms: u64,
 }
 
 pub(crate) fn no_rules() -> Problem {
-    Problem::new(StatusCode::NOT_FOUND, "This realm has no rules of use").of_kind("no-rules")
+    Problem::new(StatusCode::NOT_FOUND, "This realm has no acceptable use policy").of_kind("no-rules")
 }
 
 pub(crate) fn patch(body: &SetRules) -> Result<RulesPatch, Problem> {
     let renewal = match (body.keep_signatures.unwrap_or_default(), body.sign_by_ms) {
-        (true, Some(_)) => return Err(bad("Only one of keep_signatures and sign_by_ms")),
+        (true, Some(_)) => return Err(bad("Specify only one of keep_signatures and sign_by_ms")),
         (true, None) => Renewal::Stay,
         (false, Some(0)) => Renewal::AtOnce,
         (false, Some(at)) => Renewal::By(at),
@@ -120,7 +120,7 @@ pub(crate) async fn effect(call: Call<SetRules>) -> Result<Json<Effect>, Problem
     let (realm, before, after, now) = planned.await?;
     let ClusterCall { running, caller, request, .. } = &*call;
     let who = (&realm, caller, Right::ReadPeople);
-    // For each person: whether they are stopped at once, and whether they have to sign soon.
+    // For each user: whether they are blocked immediately, and whether they must sign soon.
     let counted = walk::<Users, _>(
         &running.services.store,
         request,

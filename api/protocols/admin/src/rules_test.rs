@@ -1,4 +1,4 @@
-//! Rules of use over the wire.
+//! HTTP tests for the acceptable use policy.
 
 use raft_store_core::Timestamp;
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ async fn effect(world: &World, body: Value) -> [Value; 3] {
     ["people", "stopped", "to_sign"].map(|name| answer.json()[name].clone())
 }
 
-/// Who is stopped.
+/// Returns the names of the users who are blocked until they sign.
 async fn stopped(world: &World) -> Vec<String> {
     let answer = world.get(&format!("{RULES}/signatures")).await.json();
     let all = answer["signatures"].as_array().unwrap().iter().filter(|one| one["stopped"] == true);

@@ -1,4 +1,4 @@
-//! Scopes that a realm has of its own.
+//! Handlers for the custom scopes of a realm.
 
 use axum::Json;
 use raft_store_core::Stored;
@@ -13,7 +13,7 @@ use woad_identity::step::Step;
 use crate::answer::Created;
 use crate::call::{Call, ClusterCall, not_found};
 
-/// A scope.
+/// A custom scope.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RealmScopeView {
     id: u64,
@@ -73,7 +73,7 @@ pub(crate) async fn create(call: Call<RealmScope>) -> Result<Created<RealmScopeV
     Ok(Created { location: None, replayed, body: shown(&call, id).await? })
 }
 
-/// A realm's own scopes.
+/// The custom scopes of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct RealmScopeList {
     scopes: Vec<RealmScopeView>,

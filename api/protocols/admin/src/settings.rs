@@ -1,4 +1,4 @@
-//! Settings of the whole cluster.
+//! Handlers for cluster-wide settings.
 
 use axum::Json;
 use http::StatusCode;
@@ -13,17 +13,17 @@ use woad_identity::step::Step;
 
 use crate::call::{Call, ClusterCall};
 
-/// The settings that count.
+/// The current cluster settings.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SettingsView {
-    /// Zero: nothing was ever set.
+    /// Zero if the settings have never been changed.
     version: u64,
-    /// When this version was made; null: nothing was ever set.
+    /// The time at which this version was created; null if the settings have never been changed.
     changed_ms: Option<u64>,
-    /// The operator who made it; empty: the cluster itself.
+    /// The operator who created this version; empty if the cluster did.
     changed_by: String,
     settings: ClusterSettings,
-    /// What `If-Match` of a change may name.
+    /// The revision of the settings, for `If-Match`.
     revision: u64,
 }
 
@@ -45,9 +45,9 @@ impl SettingsView {
 struct VersionView {
     version: u64,
     changed_ms: u64,
-    /// The operator who made it; empty: the cluster itself.
+    /// The operator who created this version; empty if the cluster did.
     changed_by: String,
-    /// What it changed; null: the version before it is not kept any more.
+    /// The changes from the previous version; null if that version is no longer stored.
     changes: Option<Vec<Difference>>,
     settings: ClusterSettings,
 }
@@ -69,11 +69,11 @@ impl VersionView {
     }
 }
 
-/// The versions that are kept, the newest first.
+/// The stored versions of the settings, newest first.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct HistoryView {
     versions: Vec<VersionView>,
-    /// The newest version's: what `If-Match` of a change may name.
+    /// The revision of the newest version, for `If-Match`.
     revision: u64,
 }
 
@@ -115,7 +115,7 @@ pub(crate) async fn roll_back(call: Call<RollBack>) -> Result<Json<SettingsView>
     shown(&call, Freshness::AtLeast(done.await?.revision)).await
 }
 
-/// Lets the nodes look at the place of a schedule that is about to be set.
+/// Has the nodes verify the backup target of a schedule that is about to be saved.
 async fn look_at_place(call: &ClusterCall, edit: impl Fn(&mut ClusterSettings) + Sync) -> Result<(), Problem> {
     let Some(backups) = &call.running.backups else { return Ok(()) };
     let planned = call.read(|view| Ok(settings::new_place(view, &edit, &call.caller)?)).await?;
@@ -124,7 +124,7 @@ async fn look_at_place(call: &ClusterCall, edit: impl Fn(&mut ClusterSettings) +
     agreed.map_err(|why| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why).of_kind("place-not-usable"))
 }
 
-/// Sets the fields that a request names; null is a field's default.
+/// Sets the fields that a request specifies. Null resets a field to its default.
 fn apply(change: &UpdateSettings, settings: &mut ClusterSettings) {
     match &change.backup {
         None => {}

@@ -1,4 +1,4 @@
-//! The cluster's settings over the wire.
+//! HTTP tests for cluster settings.
 
 use serde_json::{Value, json};
 
@@ -29,7 +29,7 @@ async fn settings_change_field_by_field() {
     assert_eq!((&made["version"], &made["changed_by"]), (&json!(1), &json!("local:0")));
     assert_eq!((&made["settings"]["backup"], &world.get(PATH).await.json()), (&backup, &made));
 
-    // Null is the default, and what is not named stays.
+    // Null resets a field to its default, and omitted fields stay unchanged.
     let file = "/etc/woad/backup.credentials";
     let more = json!({ "backup": { "keep": null, "keep_for_seconds": 2_592_000, "credentials_file": file } });
     let more = patch(&world, &more).await.json();

@@ -1,6 +1,6 @@
-//! Answers from what this node knows, without asking the others (`stale=true`): for operators who look while there is no
-//! quorum. Only the endpoints that declare the parameter give them; none of these tells whether a token, a session or a code
-//! is still good.
+//! Stale reads (`stale=true`), which are served from this node's local state without contacting other nodes, so that
+//! operators can inspect the cluster while it has no quorum. Only endpoints that declare the parameter support them,
+//! and none of those reveals whether a token, session or code is still valid.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -9,22 +9,24 @@ use axum::response::Response;
 use http::HeaderValue;
 use http::header::AGE;
 
-/// The parameter's name.
+/// The name of the query parameter.
 pub(crate) const STALE: &str = "stale";
-/// What `Age` says of anything older, or of a node that has heard of no quorum since its start (RFC 9111 §1.2.2).
+/// The `Age` value for any older state, and for a node that has not heard from a quorum since it started (RFC 9111
+/// §1.2.2).
 const MOST: u64 = 1 << 31;
 
-/// How old the state is that an answer comes from. Unset: it is current.
+/// The age of the state that a response is based on. Unset if the state is current.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Age(Arc<OnceLock<Duration>>);
 
 impl Age {
-    /// Of several reads for one answer the first counts, whose state is the oldest.
+    /// Records the age of a read. If a response needs several reads, the first is kept, because its state is the
+    /// oldest.
     pub(crate) fn note(&self, age: Duration) {
         let _ = self.0.set(age);
     }
 
-    /// Says it in the answer (RFC 9111 §5.1).
+    /// Adds the `Age` header to the response (RFC 9111 §5.1).
     pub(crate) fn tell(&self, mut response: Response) -> Response {
         if let Some(age) = self.0.get() {
             response.headers_mut().insert(AGE, HeaderValue::from(age.as_secs().min(MOST)));

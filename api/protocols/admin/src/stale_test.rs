@@ -1,4 +1,4 @@
-//! What a node tells that is cut off from the others.
+//! Tests for the responses of a node that is partitioned from the others.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use raft_store_core::{Done, Freshness, Request, Store, StoreError};
 
 use crate::testing::World;
 
-/// Knows what was current 90 s ago, and hears of nothing more.
+/// A store backend whose state is 90 s old and that receives no further updates.
 struct CutOff(Arc<MemoryStore>);
 
 impl Backend for CutOff {

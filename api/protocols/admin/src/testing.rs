@@ -1,4 +1,5 @@
-//! A node with a store in memory and a fake cluster with fixed answers, and requests over its router.
+//! Test fixture: a node with an in-memory store and a fake cluster with fixed responses, plus helpers that send
+//! requests to its router.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,12 +23,11 @@ use crate::{Admin, InitError, Lifecycle, OperatorToken, Running};
 
 pub(crate) const TOKEN: &str = "operator-token-of-the-test-0123456789";
 
-/// Stands for a recovery bundle.
 fn bundle() -> Zeroizing<String> {
     Zeroizing::new("{\"format\":\"test\"}".to_owned())
 }
 
-/// Node 1 leads, node 2 follows; node 2 can't be removed.
+/// A cluster in which node 1 is the leader and node 2 is a follower that cannot be removed.
 struct FakeCluster;
 
 impl ClusterControl for FakeCluster {
@@ -163,7 +163,7 @@ impl Lifecycle for FakeNode {
 pub(crate) struct World {
     router: Router,
     pub(crate) store: Arc<MemoryStore>,
-    /// The Unix user who makes the calls.
+    /// The Unix user who sends the requests.
     pub(crate) uid: u32,
 }
 
@@ -178,7 +178,7 @@ impl Answer {
         serde_json::from_str(&self.text).unwrap_or_else(|_| panic!("no JSON: {}", self.text))
     }
 
-    /// Status and kind of a problem.
+    /// Returns the status and kind of a problem response.
     pub(crate) fn problem(&self) -> (u16, String) {
         assert_eq!(self.headers["content-type"], "application/problem+json", "{}", self.text);
         let kind = self.json()["type"].as_str().unwrap().to_owned();
@@ -187,13 +187,13 @@ impl Answer {
 }
 
 impl World {
-    /// A node without a cluster.
+    /// Creates a node without a cluster.
     pub(crate) fn fresh() -> Self {
         let memory = MemoryStore::new(Timestamp(1_800_000_000_000), woad_http::tables());
         Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory)
     }
 
-    /// A node without a cluster that will have this store.
+    /// Creates a node without a cluster, which uses this store once it is initialised.
     pub(crate) fn over(store: &Store, memory: Arc<MemoryStore>) -> Self {
         let metrics = Metrics::register(&Registry::new()).unwrap();
         let services = Services::new(store.clone(), metrics.clone());
@@ -202,7 +202,7 @@ impl World {
         Self { router: crate::router(Admin { lifecycle, token }, metrics), store: memory, uid: 0 }
     }
 
-    /// A node of a cluster.
+    /// Creates a node with an initialised cluster.
     pub(crate) async fn new() -> Self {
         let world = Self::fresh();
         assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
@@ -236,7 +236,7 @@ impl World {
         self.call("POST", path, &[], body).await
     }
 
-    /// Makes realm `vo`.
+    /// Creates a node with the realm `vo`.
     pub(crate) async fn with_realm() -> Self {
         let world = Self::new().await;
         let made = world.post("/v1/realms", r#"{"id":"vo","issuer":"https://iam.example.org/"}"#).await;
@@ -246,7 +246,7 @@ impl World {
 }
 
 impl World {
-    /// The id of the entry of a list that contains `text`.
+    /// Returns the ID of the list entry that contains `text`.
     pub(crate) async fn find_id(&self, list: &str, text: &str) -> String {
         let answer = self.get(list).await.json();
         let mut entries = answer.as_object().unwrap().values().filter_map(Value::as_array).flatten();
@@ -254,7 +254,7 @@ impl World {
         id.to_string().replace('"', "")
     }
 
-    /// Sends `METHOD PATH [BODY]`. A last segment `~TEXT` stands for an id: see [`Self::find_id`].
+    /// Sends `METHOD PATH [BODY]`. A final path segment `~TEXT` is replaced by an ID: see [`Self::find_id`].
     pub(crate) async fn request(&self, line: &str) -> Answer {
         let mut words = line.splitn(3, ' ');
         let (method, path, body) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap_or_default());
@@ -272,7 +272,7 @@ impl World {
         }
     }
 
-    /// A node with a copy of this state, whose next transaction has the revision `next`.
+    /// Creates a node with a copy of this state, whose next transaction has the revision `next`.
     pub(crate) async fn fork(&self, next: Option<raft_store_core::Revision>) -> Self {
         let revision = self.store.look(|view| Ok(view.position().applied)).unwrap();
         let memory = self.store.fork(next.unwrap_or(raft_store_core::Revision(revision.0 + 1)));

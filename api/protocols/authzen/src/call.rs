@@ -1,4 +1,4 @@
-//! A question of an application.
+//! Authenticates and parses a client's AuthZEN request.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -12,21 +12,21 @@ use woad_http::{
 };
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
-/// Bytes of a caller's request id that is sent back.
+/// The maximum length of a request ID that is echoed back, in bytes.
 const MAX_REQUEST_ID: usize = 256;
 
-/// A request with a client's token about itself. The token was verified after a `ReadIndex`, so whatever this node reads from then on
-/// has every change that was acknowledged before the request came.
+/// A request authenticated with a client's own token (client credentials grant). The token was verified after a
+/// `ReadIndex`, so all later reads on this node include every change that was acknowledged before the request arrived.
 pub(crate) struct AccessCall<B> {
     pub(crate) asker: Asker,
     pub(crate) request: Request,
-    /// Where people turn for help; empty: the realm names nobody.
+    /// The realm's support URL or email address; empty if it has none.
     pub(crate) contact: String,
     pub(crate) body: B,
     pub(crate) echo: Echo,
 }
 
-/// The caller's `X-Request-ID`.
+/// The caller's `X-Request-ID`, to be echoed in the response.
 #[derive(Clone)]
 pub(crate) struct Echo(Option<HeaderValue>);
 
@@ -55,7 +55,7 @@ async fn take<B: DeserializeOwned>(
     let not_own = || {
         Problem::new(
             StatusCode::FORBIDDEN,
-            "An application asks with a token about itself: use the client credentials grant",
+            "The access token must be the client's own: use the client credentials grant",
         )
     };
     let asker = Asker::new(&bearer.token, bearer.client).ok_or_else(not_own)?;

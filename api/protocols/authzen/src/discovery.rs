@@ -1,4 +1,4 @@
-//! Where the endpoints are.
+//! Endpoint paths and discovery documents.
 
 use axum::Json;
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ pub(crate) const EVALUATIONS: &str = "/access/v1/evaluations";
 pub(crate) const SEARCH_SUBJECT: &str = "/access/v1/search/subject";
 pub(crate) const SEARCH_ACTION: &str = "/access/v1/search/action";
 
-/// There is no search for resources: applications keep those.
+/// Serves the AuthZEN metadata. There is no resource search endpoint, because clients store their own resources.
 pub(crate) async fn decisions(_: Services, call: PublicCall) -> Json<Value> {
     let issuer = &call.realm.row.issuer;
     Json(json!({
@@ -22,7 +22,7 @@ pub(crate) async fn decisions(_: Services, call: PublicCall) -> Json<Value> {
     }))
 }
 
-/// Administrators set up the streams, so there is no endpoint that manages them.
+/// Serves the Shared Signals metadata. Administrators configure the streams, so there is no stream management endpoint.
 pub(crate) async fn signals(_: Services, call: PublicCall) -> Json<Value> {
     let issuer = &call.realm.row.issuer;
     Json(json!({

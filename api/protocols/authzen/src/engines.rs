@@ -1,4 +1,5 @@
-//! The compiled policies that this node keeps. One is used only in a view that names its revision, so none is ever out of date.
+//! This node's cache of compiled policies. An entry is used only with a view that has the same policy revision, so it
+//! is never stale.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,18 +10,18 @@ use woad_authorization::policy::{Asker, Engine};
 use woad_http::{Problem, Services, Unavailable};
 use woad_identity::{ClientId, RealmId};
 
-/// Applications whose policies are kept.
+/// The maximum number of clients whose policies are cached.
 const KEPT: usize = 1_000;
-/// How often a question waits for policies that are replaced again before it gets its turn.
+/// How many times a request retries when the policies are replaced again before it can use the compiled ones.
 const TRIES: usize = 4;
 
-/// Compiled policies, and the revision at which they came into force.
+/// Compiled policies, with the revision at which they took effect.
 type Compiled = (Revision, Arc<Engine>);
 
 #[derive(Default)]
 struct Engines {
     kept: RwLock<BTreeMap<(RealmId, ClientId), Compiled>>,
-    /// One is compiled at a time, and once however many wait for it.
+    /// Ensures that only one policy set is compiled at a time, and only once however many requests wait for it.
     compiling: tokio::sync::Mutex<()>,
 }
 
@@ -41,21 +42,21 @@ impl Engines {
             return Ok(());
         };
         let compiled = tokio::task::spawn_blocking(move || files.compile()).await.map_err(|_| Unavailable::NOT_NOW)?;
-        // They were checked when they were saved, perhaps by another release of Cedar.
+        // The policies were validated when they were saved, but possibly by another Cedar release.
         let engine = compiled.map_err(|why| {
-            Problem::new(http::StatusCode::SERVICE_UNAVAILABLE, format!("The policies have to be saved anew. {why}"))
+            Problem::new(http::StatusCode::SERVICE_UNAVAILABLE, format!("The policies must be saved again. {why}"))
         })?;
         let mut kept = self.kept.write();
         let evicted = (kept.len() >= KEPT).then(|| kept.pop_first());
         let replaced = kept.insert(asker.key().clone(), (revision, Arc::new(engine)));
-        // Freeing thousands of policies takes a while, and questions wait for the lock.
+        // Release the lock first: freeing thousands of policies is slow, and requests wait for the lock.
         drop(kept);
         drop((evicted, replaced));
         Ok(())
     }
 }
 
-/// Reads with the policies that are in force in the same view; `None`: the application has none.
+/// Runs `look` with the policies in effect in the same view. Returns `None` if the client has no policies.
 pub(crate) async fn with_engine<T: Send>(
     services: &Services,
     (asker, request): (&Asker, &Request),
@@ -63,7 +64,7 @@ pub(crate) async fn with_engine<T: Send>(
 ) -> Result<Option<T>, Problem> {
     let engines = services.memory::<Engines>();
     for attempt in 0..TRIES {
-        // Compiling may have used up the request's time.
+        // Compilation may have used up the original request's deadline.
         let again = (attempt != 0).then(|| Request::new(&*request.id));
         let seen = services.store.view(again.as_ref().unwrap_or(request), Freshness::Local, |view| {
             match asker.revision(view)? {
@@ -74,7 +75,7 @@ pub(crate) async fn with_engine<T: Send>(
         if let Some(answer) = seen.await?.answer {
             return Ok(answer);
         }
-        // In a task of its own: a caller who gives up must not waste the work.
+        // Compile in a separate task, so that the work is not lost if the caller disconnects.
         let compiled = tokio::spawn(Arc::clone(&engines).compile(services.clone(), asker.clone()));
         compiled.await.map_err(|_| Unavailable::NOT_NOW)??;
     }

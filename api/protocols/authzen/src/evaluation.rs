@@ -10,10 +10,10 @@ use crate::call::{AccessCall, bad};
 use crate::engines::with_engine;
 use crate::request::{Action, Parts, Subject};
 
-/// Questions of one request, which are answered from one state.
+/// The maximum number of evaluations in one request. All are decided against the same state.
 const MAX_EVALUATIONS: usize = 200;
 
-/// When a request's questions end.
+/// Determines when a batch stops evaluating.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Semantic {
@@ -35,7 +35,7 @@ struct Options {
     evaluations_semantic: Semantic,
 }
 
-/// Questions, with the parts that they share.
+/// A batch of evaluations, with the default values that they share.
 #[derive(Deserialize)]
 pub(crate) struct Several {
     subject: Option<Subject>,
@@ -46,7 +46,8 @@ pub(crate) struct Several {
     options: Option<Options>,
 }
 
-/// A permit has no `context`: an application may reject one that it does not understand.
+/// Builds the JSON for one decision. A permit has no `context`, because a client may reject a context that it does not
+/// understand.
 fn decision(decided: Result<(), Denial>, contact: &str) -> Value {
     let Err(denial) = decided else { return json!({ "decision": true }) };
     let mut context = json!(denial);
@@ -79,7 +80,7 @@ async fn decide(
         }
         Ok(answers)
     });
-    // Anybody may register a client: without policies it learns nothing, not even who exists.
+    // Anyone may register a client, so a client without policies must learn nothing, not even which users exist.
     let none = || vec![Err(Reason::NoPolicies.into()); if semantic.ends_at(false) { 1 } else { questions.len() }];
     Ok(decided.await?.unwrap_or_else(none).into_iter().map(|decided| decision(decided, contact)).collect())
 }
@@ -98,11 +99,12 @@ pub(crate) async fn several(services: Services, call: AccessCall<Several>) -> Re
     if evaluations.is_empty() {
         return one(services, AccessCall { asker, request, contact, body: defaults, echo }).await;
     }
-    // Each question gets a copy of the defaults.
+    // Each evaluation gets a copy of the defaults.
     let shared = json!([&defaults.resource, &defaults.context, &defaults.subject, &defaults.action]).to_string().len();
     if evaluations.len() > MAX_EVALUATIONS || shared * evaluations.len() > 4 * woad_http::limits::MAX_JSON_BYTES {
         return echo.answer(Err(bad(format!(
-            "A request has at most {MAX_EVALUATIONS} evaluations, and 4 MiB once each has its defaults"
+            "A request may have at most {MAX_EVALUATIONS} evaluations, and at most 4 MiB after the defaults \
+             are applied to each"
         ))));
     }
     let (all, semantic) =

@@ -1,6 +1,7 @@
-//! The OpenID AuthZEN Authorization API 1.0, by which applications ask who may do what, and the metadata of Shared Signals.
+//! The OpenID AuthZEN Authorization API 1.0, through which clients request access decisions, and the Shared Signals
+//! metadata.
 //!
-//! A refusal is a 200 with `decision: false`. Every other status is about the request itself.
+//! A denial is a 200 response with `decision: false`. Any other status concerns the request itself.
 
 mod call;
 mod discovery;
@@ -11,7 +12,7 @@ mod search;
 
 use woad_http::{Route, Routes, Services, Shape};
 
-/// Every route, with what it requires.
+/// Returns all routes, each with its access requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     Routes::new(Shape::Problem)

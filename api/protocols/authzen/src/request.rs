@@ -1,4 +1,4 @@
-//! The parts of a request. Members that are not known are ignored, as the standard asks.
+//! The members of an AuthZEN request. Unknown members are ignored, as the standard requires.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -7,10 +7,10 @@ use woad_http::Problem;
 
 use crate::call::bad;
 
-/// The one type of subjects.
+/// The only supported subject type.
 pub(crate) const USER: &str = "user";
 
-/// Its properties are ignored: what policies know of people comes from the state.
+/// The subject of an evaluation. Its properties are ignored: policies get user attributes from the store.
 #[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct Subject {
     #[serde(rename = "type")]
@@ -23,7 +23,7 @@ pub(crate) struct Action {
     name: String,
 }
 
-/// A question, or some of its parts.
+/// An evaluation request in which any member may be missing.
 #[derive(Clone, Deserialize)]
 pub(crate) struct Parts {
     pub(crate) subject: Option<Subject>,
@@ -37,14 +37,14 @@ pub(crate) fn required<T>(part: Option<T>, name: &str) -> Result<T, Problem> {
 }
 
 impl Subject {
-    /// The person's id; `None`: the subject is of another type.
+    /// Returns the user ID, or `None` if the subject is not a user.
     pub(crate) fn person(self) -> Result<Option<String>, Problem> {
         Ok(Some(required(self.id, "subject.id")?).filter(|_| self.kind == USER))
     }
 }
 
 impl Parts {
-    /// With those of `defaults` that it lacks.
+    /// Fills in the missing members from `defaults`.
     pub(crate) fn or(self, defaults: &Self) -> Self {
         Self {
             subject: self.subject.or_else(|| defaults.subject.clone()),

@@ -12,9 +12,9 @@ use crate::call::{AccessCall, bad};
 use crate::engines::with_engine;
 use crate::request::{Parts, USER, required};
 
-/// People of one page.
+/// The maximum number of users in one page.
 const MAX_RESULTS: usize = 1_000;
-/// After this time a page ends, with whom it has found and a token for the next.
+/// After this time a page is returned with the users found so far and a token for the next page.
 const LONGEST: Duration = Duration::from_secs(2);
 
 #[derive(Default, Deserialize)]
@@ -23,7 +23,7 @@ struct Page {
     limit: Option<usize>,
 }
 
-/// A question about everybody.
+/// An evaluation to run for every user.
 #[derive(Deserialize)]
 pub(crate) struct Search {
     #[serde(flatten)]

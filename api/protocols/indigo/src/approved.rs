@@ -1,4 +1,4 @@
-//! `/iam/api/approved`: the clients to which one gave access to one's data.
+//! `/iam/api/approved`: the clients that the caller has allowed to access their data.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -12,8 +12,8 @@ use crate::objects::text_of;
 use crate::operation::{Call, Empty, Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    let (list, show) = ("The clients to which one gave access", "A client to which one gave access");
-    let end = "Takes back the access that one gave a client, and ends its tokens";
+    let (list, show) = ("List the clients that you have approved", "Get a client that you have approved");
+    let end = "Revoke your consent for a client, and its tokens";
     all.with(&Operation::get("/iam/api/approved", list), all_of)
         .with(&Operation::get("/iam/api/approved/{client}", show), one)
         .with(&Operation::delete("/iam/api/approved/{client}", end), take_back)
@@ -22,7 +22,7 @@ pub(crate) fn operations(all: Operations) -> Operations {
         .with(&Operation::delete("/api/approved/{client}", end), take_back_as_before)
 }
 
-/// A client to which somebody gave access. Releases of INDIGO IAM differ in the names of the dates.
+/// A client that a user has approved. The date fields have different names in different INDIGO IAM releases.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ApprovedSite {
@@ -33,16 +33,16 @@ struct ApprovedSite {
     client_id: String,
     client_name: String,
     client_description: Option<String>,
-    /// When it was last allowed, as the next two say, too.
+    /// The time of the latest approval. `authorizationDate` and `accessDate` have the same value.
     creation_date: String,
     authorization_date: String,
     access_date: String,
-    /// When it ends by itself; null: when it is taken back.
+    /// The time at which the approval expires, or null if it lasts until revoked.
     timeout_date: Option<String>,
     allowed_scopes: Vec<String>,
 }
 
-/// A time to the second.
+/// Formats a timestamp with a precision of one second.
 fn second(ms: u64) -> String {
     text_of(ms - ms % 1000).replace(".000Z", "Z")
 }
@@ -95,7 +95,7 @@ async fn take_back(call: Call) -> Result<(), IamError> {
         let client = ClientId::parse(text).map_err(|_| unknown(text))?;
         Ok(consent::remove(tx, call.realm_id(), person, &client, &call.caller)?.into_inner())
     });
-    // Tokens of which nobody knew end as well: only then is the client told that there was nothing to take back.
+    // Commit first, so that tokens with no record are revoked too. Only then report that there was nothing to revoke.
     done.await?.answer.map_err(|_| unknown(text))
 }
 

@@ -1,4 +1,4 @@
-//! `GET /iam/audit/events`, which INDIGO IAM does not have: who did what in the realm, for its administrators.
+//! `GET /iam/audit/events`: the realm's audit log, for its administrators. INDIGO IAM does not have this endpoint.
 
 use axum::Json;
 use raft_store_core::{Timestamp, View};
@@ -17,24 +17,24 @@ use crate::operation::{Call, MemberCall, Operation, Operations, Page};
 const QUERY: &[&str] = &["person", "actor", "event", "since", "until", "address", "before", "count"];
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/audit/events", "Who did what").query(QUERY), search)
+    all.with(&Operation::get("/iam/audit/events", "Search the audit log").query(QUERY), search)
 }
 
-/// An event.
+/// An audit event.
 #[derive(Debug, Serialize, JsonSchema)]
 struct AuditEvent {
     number: u64,
     time: String,
-    /// What happened, to whom, and who did it; null when the text was erased.
+    /// The action, its target and its actor. Null if the event's content was erased.
     event: Value,
 }
 
-/// Events that were found, the newest first.
+/// The matching events, newest first.
 #[derive(Debug, Serialize, JsonSchema)]
 struct AuditEvents {
-    /// Perhaps none, although there are more: `next` tells.
+    /// May be empty even though more events match: check `next`.
     events: Vec<AuditEvent>,
-    /// What the next page needs as `before`; null: there is no more.
+    /// The value to pass as `before` for the next page, or null if there are no more events.
     next: Option<u64>,
 }
 
@@ -49,7 +49,7 @@ impl From<Found> for AuditEvents {
     }
 }
 
-/// A parameter that is given and not empty.
+/// Returns a parameter, if it is present and not empty.
 fn given<'a>(call: &'a MemberCall, name: &str) -> Option<&'a str> {
     call.text(name).filter(|text| !text.is_empty())
 }
@@ -61,7 +61,7 @@ fn time(call: &MemberCall, name: &str) -> Result<Option<Timestamp>, IamError> {
     at.map(|at| Some(Timestamp(at))).ok_or_else(wrong)
 }
 
-/// A person by id or user name. Somebody who was deleted is found by id alone.
+/// Resolves a user by ID or user name. A deleted user can be found only by ID.
 fn person(seen: Seen<'_, View<'_>>, text: &str) -> Result<UserId, Stop<IamError>> {
     if let Ok(id) = UserId::parse(text) {
         return Ok(id);

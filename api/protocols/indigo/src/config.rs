@@ -1,4 +1,4 @@
-//! `GET /iam/config/…`: what pages need to know before anybody has signed in.
+//! `GET /iam/config/…`: the configuration that pages need before a user has signed in.
 
 use axum::Json;
 use raft_store_core::Freshness;
@@ -12,18 +12,18 @@ use crate::operation::{Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
     let get = Operation::get;
-    all.public(&get("/iam/config/oidc/providers", "OpenID Connect providers to sign in with"), providers)
-        .public(&get("/iam/config/saml/shortcuts", "SAML identity providers to sign in with"), nothing)
-        .public(&get("/iam/config/saml/wayf-login-button", "The button for all other SAML providers"), button)
-        .public(&get("/iam/config/privacy-policy", "The privacy policy"), privacy_policy)
-        .public(&get("/iam/config/profile", "What people may change of themselves"), profile)
+    all.public(&get("/iam/config/oidc/providers", "List the OpenID Connect providers available for sign-in"), providers)
+        .public(&get("/iam/config/saml/shortcuts", "List the SAML identity provider shortcuts for sign-in"), nothing)
+        .public(&get("/iam/config/saml/wayf-login-button", "Get the sign-in button for all other SAML identity providers"), button)
+        .public(&get("/iam/config/privacy-policy", "Get the link to the privacy policy"), privacy_policy)
+        .public(&get("/iam/config/profile", "List the profile fields that users may edit"), profile)
         .public(
-            &get("/iam/config/lifecycle/account/read-only-end-time", "Whether end times are fixed"),
+            &get("/iam/config/lifecycle/account/read-only-end-time", "Check whether account end times are read-only"),
             read_only_end_time,
         )
 }
 
-/// A button of the sign-in page.
+/// A button on the sign-in page.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Button {
     text: String,
@@ -31,22 +31,22 @@ struct Button {
     visible: bool,
 }
 
-/// A page.
+/// A link to a page.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Link {
-    /// Empty: there is none.
+    /// The URL, or an empty string if there is none.
     url: String,
     text: &'static str,
 }
 
-/// What people may change of themselves.
+/// The profile fields that users may edit.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct Profile {
     editable_fields: Vec<&'static str>,
 }
 
-/// A provider at which people can sign in.
+/// A provider that users can sign in with.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct Provider {
@@ -70,7 +70,7 @@ async fn providers(services: Services, call: PublicCall) -> Result<Json<Vec<Prov
     Ok(Json(all.answer.into_iter().filter(|source| source.kind.is_oauth()).map(shown).collect()))
 }
 
-/// Each identity manager has a button of its own instead.
+/// Returns an empty list: each identity source has its own button instead.
 async fn nothing(_: Services, _: PublicCall) -> Result<Json<Vec<Button>>, IamError> {
     Ok(Json(Vec::new()))
 }
@@ -88,7 +88,7 @@ async fn privacy_policy(_: Services, call: PublicCall) -> Result<Json<Link>, Iam
     Ok(Json(Link { url: call.realm.row.privacy_url, text: "Privacy policy" }))
 }
 
-/// Of what people may change, the fields that INDIGO IAM's dashboard asks for.
+/// Returns those of the user-editable fields that INDIGO IAM's dashboard asks about.
 async fn profile(_: Services, call: PublicCall) -> Result<Json<Profile>, IamError> {
     let editable = call.realm.row.editable_fields();
     let fields = [("NAME", EditableField::Name), ("PICTURE", EditableField::Picture), ("SURNAME", EditableField::Name)];

@@ -1,5 +1,5 @@
-//! What INDIGO IAM's new dashboard sends about registrations, requests to join groups and rules of use, and what it reads of the
-//! answers.
+//! Replays the requests that INDIGO IAM's new dashboard sends for registrations, group requests and the AUP, and checks
+//! the response fields that it reads.
 
 use serde_json::{Value, json};
 use woad_identity::Caller;
@@ -8,19 +8,20 @@ use woad_test_realm::{NOW_MS, vo};
 
 use crate::testing::{ADMIN, By, CMS, PERSON, World};
 
-/// Who is at the browser.
+/// The user at the browser.
 #[derive(Clone, Copy, Debug)]
 enum Who {
-    /// Somebody who applies for an account.
+    /// An applicant for an account.
     Stranger,
     Member,
-    /// In the dashboard's admin mode.
+    /// An administrator in the dashboard's admin mode.
     Administrator,
 }
 use Who::{Administrator, Member, Stranger};
 
-/// `{shown}` in a path is the registration or request that the dashboard was shown last, `{member}` the member. `reads` has
-/// the values that it reads, by their places in the answer; null: any.
+/// One request and its expected response. In a path, `{shown}` is the registration or request that the dashboard last
+/// received, and `{member}` is the member. `reads` maps JSON pointers into the response to the values that the
+/// dashboard reads; null accepts any non-null value.
 struct Row {
     who: Who,
     method: &'static str,
@@ -91,7 +92,7 @@ fn rules_of_use() -> Vec<Row> {
     const AUP: &str = "/iam/aup";
     const URL: &str = "https://example.org/aup";
     const TIME: &str = "2027-01-15T08:00:00.000Z";
-    // Without a validity the form has no field for reminders.
+    // Without a validity period, the form has no field for reminders.
     let form =
         |days: u32, before: &str| json!({ "url": URL, "signatureValidityInDays": days, "aupRemindersInDays": before });
     let shown = |days: u32, before: &str| {
@@ -120,7 +121,7 @@ async fn the_new_dashboard_finds_what_it_reads() {
     let settings = SettingsPatch { registration: Some("approval".into()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
     world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
-    // Both go on with the tokens that they have when they have to sign rules: there are no new ones then.
+    // Both users keep using these tokens: once they have to sign the AUP, no new ones are issued.
     let administrator = world.token(Some(ADMIN), "openid scim:read scim:write iam:admin.read iam:admin.write", &[]);
     let member = world.token(Some(PERSON), "openid iam:self.write", &[]);
     let mut last = String::new();

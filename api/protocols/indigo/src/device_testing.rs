@@ -1,4 +1,4 @@
-//! Programs like `oidc-agent`, which register themselves and get their tokens by a device code.
+//! Test helpers for clients like `oidc-agent`, which register themselves and get their tokens through the device flow.
 
 use serde_json::json;
 use woad_identity::audience::Audience;
@@ -17,13 +17,13 @@ use crate::testing::{World, name_of};
 pub(crate) const DEVICE_SCOPES: &str = "openid offline_access";
 
 impl World {
-    /// Random bytes enough for a test: no two calls after a change give the same.
+    /// Returns bytes that are random enough for a test: they differ after every change to the store.
     fn draw<const N: usize>(&self, salt: u8) -> [u8; N] {
         let revision = self.revision().0.to_be_bytes();
         std::array::from_fn(|place| revision[place % 8] ^ salt.wrapping_add(u8::try_from(place / 8).unwrap()))
     }
 
-    /// A public client that registers itself while nobody is signed in.
+    /// Registers a public client dynamically, without a signed-in user.
     pub(crate) fn registers_itself(&self, name: &str) -> ClientId {
         let settings = SettingsPatch { client_registration: Some("anyone".to_owned()), ..SettingsPatch::default() };
         let patch = RealmPatch { settings, ..RealmPatch::default() };
@@ -44,7 +44,7 @@ impl World {
         id
     }
 
-    /// A device of such a client asks for a code, which somebody approves, and takes its tokens.
+    /// Runs the device flow for such a client: requests a code, approves it as the user, and redeems it for tokens.
     pub(crate) fn approves(&self, who: UserId, client: &ClientId) {
         let request = AuthorizationRequest::of_device(client, &[("scope".into(), DEVICE_SCOPES.into())]).unwrap();
         let seed = DeviceSeed { device_code: self.draw(4), user_codes: [5, 6, 7, 8].map(|salt| self.draw(salt)) };

@@ -1,4 +1,5 @@
-//! Second factors: `/iam/multi-factor-settings` and `/iam/authenticator-app`, whose answers and refusals are plain text.
+//! Multi-factor authentication: `/iam/multi-factor-settings`, and `/iam/authenticator-app`, whose errors are plain
+//! text.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -20,15 +21,15 @@ use crate::operation::{Call, Empty, Operation, Operations};
 const CODE: &[&str] = &["code"];
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/multi-factor-settings", "Which second factors one has"), own)
-        .with(&Operation::get("/iam/multi-factor-settings/{id}", "Which second factors somebody has"), of_account)
-        .with(&Operation::put("/iam/authenticator-app/add-secret", "A secret for one's first factor"), add_secret)
-        .with(&Operation::post("/iam/authenticator-app/enable", "Adds the app with that secret").query(CODE), enable)
-        .with(&Operation::post("/iam/authenticator-app/disable", "Removes one's app").query(CODE), disable)
-        .with(&Operation::delete("/iam/authenticator-app/reset/{id}", "Removes all factors of somebody"), reset)
+    all.with(&Operation::get("/iam/multi-factor-settings", "Get your own MFA settings"), own)
+        .with(&Operation::get("/iam/multi-factor-settings/{id}", "Get a user's MFA settings"), of_account)
+        .with(&Operation::put("/iam/authenticator-app/add-secret", "Generate an authenticator app secret for your first factor"), add_secret)
+        .with(&Operation::post("/iam/authenticator-app/enable", "Enable the authenticator app with that secret").query(CODE), enable)
+        .with(&Operation::post("/iam/authenticator-app/disable", "Disable your authenticator app").query(CODE), disable)
+        .with(&Operation::delete("/iam/authenticator-app/reset/{id}", "Remove all second factors of a user"), reset)
 }
 
-/// Which second factors somebody has.
+/// The second factors that a user has.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct MultiFactorSettings {
@@ -36,17 +37,17 @@ struct MultiFactorSettings {
     passkey_active: bool,
 }
 
-/// What is put into an authenticator app.
+/// The secret to enter into an authenticator app.
 #[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct SecretAndDataUri {
-    /// In base32.
+    /// The secret in base32.
     secret: String,
-    /// Its QR code, as the source of a picture.
+    /// The secret's QR code, as a data URI for an image.
     data_uri: String,
 }
 
-/// What was asked for, or a refusal in plain text.
+/// The successful response, or an error in plain text.
 struct OrText<A>(Result<A, NotChanged>);
 
 impl<A: Answer> Answer for OrText<A> {
@@ -143,7 +144,7 @@ async fn disable(call: Call) -> Result<OrText<Empty<200>>, IamError> {
     Ok(OrText(done.map(|()| Empty)))
 }
 
-/// Whoever has no factor is left as they are.
+/// Removes a user's second factors. A user who has none is left unchanged.
 async fn reset(call: Call) -> Result<Empty<200>, IamError> {
     let id = account(&call, 0)?;
     let done = call.transact(|tx| {

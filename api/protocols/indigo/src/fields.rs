@@ -1,4 +1,5 @@
-//! Labels and attributes as clients send them, by INDIGO IAM's rules, and its words for what is not there.
+//! Labels and attributes in requests, validated by INDIGO IAM's rules, and its messages for unknown accounts and
+//! groups.
 
 use std::borrow::Cow;
 
@@ -15,7 +16,7 @@ use crate::operation::MemberCall;
 pub(crate) const NAME: &str = "^[a-zA-Z][a-zA-Z0-9\\-_.]*$";
 const PREFIX: &str = "^((?!-)[A-Za-z0-9-]{1,63}(?<!-)\\.)+[A-Za-z]{2,6}$";
 
-/// Text. A number is taken as its text: the VOMS importer sends its ids so.
+/// A string that may also be sent as a number, as the VOMS importer does for its IDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Text(pub(crate) String);
 
@@ -72,10 +73,10 @@ impl JsonSchema for Text {
 /// An attribute to set.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub(crate) struct NewAttribute {
-    /// Begins with a letter.
+    /// The attribute's name. It must begin with a letter.
     #[serde(default)]
     name: Text,
-    /// Replaces the one that there is.
+    /// The value, which replaces any existing one.
     #[serde(default)]
     value: Text,
 }
@@ -83,18 +84,18 @@ pub(crate) struct NewAttribute {
 /// A label to set.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub(crate) struct NewLabel {
-    /// Whose label it is, as a domain name.
+    /// The label's namespace, as a domain name.
     #[serde(default)]
     prefix: Text,
-    /// Begins with a letter.
+    /// The label's name. It must begin with a letter.
     #[serde(default)]
     name: Text,
-    /// Replaces the one that there is.
+    /// The value, which replaces any existing one.
     #[serde(default)]
     value: Text,
 }
 
-/// A label; what is not set is left out.
+/// A label. Unset fields are omitted.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct LabelView {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -115,7 +116,7 @@ pub(crate) fn is_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(rest)
 }
 
-/// Whether it looks like a domain name whose last part has two to six letters.
+/// Returns whether the text looks like a domain name whose last part has two to six letters.
 fn is_prefix(text: &str) -> bool {
     let Some((labels, last)) = text.rsplit_once('.') else { return false };
     let label = |label: &str| {
@@ -130,7 +131,7 @@ fn is_prefix(text: &str) -> bool {
 const ONE_LINE: &str = "The string must not contain any new line or carriage return";
 
 impl NewAttribute {
-    /// The attribute, if INDIGO IAM would take it.
+    /// Validates the attribute as INDIGO IAM does.
     pub(crate) fn checked(self) -> Result<Attribute, IamError> {
         let Self { name: Text(name), value: Text(value) } = self;
         let fault = if name.trim().is_empty() {
@@ -152,7 +153,7 @@ impl NewAttribute {
 }
 
 impl NewLabel {
-    /// The label, if INDIGO IAM would take it.
+    /// Validates the label as INDIGO IAM does.
     pub(crate) fn checked(self) -> Result<Label, IamError> {
         let Self { prefix: Text(prefix), name: Text(name), value: Text(value) } = self;
         let fault = if name.trim().is_empty() {
@@ -176,7 +177,7 @@ impl NewLabel {
         }
     }
 
-    /// The label that the query or a form names.
+    /// Parses the label that the query or a form specifies.
     pub(crate) fn named(call: &MemberCall) -> Result<Label, IamError> {
         let text = |name: &str| Text(call.text(name).unwrap_or_default().to_owned());
         Self { prefix: text("prefix"), name: text("name"), value: Text::default() }.checked()
@@ -184,30 +185,30 @@ impl NewLabel {
 }
 
 impl NewAttribute {
-    /// The attribute that the query or a form names.
+    /// Parses the attribute that the query or a form specifies.
     pub(crate) fn named(call: &MemberCall) -> Result<Attribute, IamError> {
         let name = Text(call.text("name").unwrap_or_default().to_owned());
         Self { name, value: Text::default() }.checked()
     }
 }
 
-/// 404: nobody has this id.
+/// Returns the 404 error for an unknown user ID.
 pub(crate) fn no_account(id: &str) -> IamError {
     IamError::not_found(format!("Account not found for id '{id}'"))
 }
 
-/// 404: no group has this id.
+/// Returns the 404 error for an unknown group ID.
 pub(crate) fn no_group(id: &str) -> IamError {
     IamError::not_found(format!("Group not found for uuid: {id}"))
 }
 
-/// The person that a parameter of the path names. What is no id is nobody's.
+/// Parses the user ID in a path parameter. A malformed ID is reported as not found.
 pub(crate) fn account(call: &MemberCall, place: usize) -> Result<UserId, IamError> {
     let id = call.parameter(place);
     UserId::parse(id).map_err(|_| no_account(id))
 }
 
-/// The group that a parameter of the path names.
+/// Parses the group ID in a path parameter.
 pub(crate) fn group(call: &MemberCall, place: usize) -> Result<GroupId, IamError> {
     let id = call.parameter(place);
     GroupId::parse(id).map_err(|_| no_group(id))

@@ -1,4 +1,4 @@
-//! `/iam/group_requests`: members ask to join groups, and those who look after the groups decide.
+//! `/iam/group_requests`: members request to join groups, and group managers or administrators decide.
 
 use axum::Json;
 use raft_store_core::{Abort, Done, Read, Stored};
@@ -17,28 +17,28 @@ use crate::operation::{Call, Empty, ListOf, MemberCall, Operation, Operations, P
 
 const ALL: &str = "/iam/group_requests";
 const ONE: &str = "/iam/group_requests/{id}";
-/// Entries of a page that names no number. INDIGO IAM has ten, and its dashboard never asks for the next ones.
+/// Default page size. INDIGO IAM's is ten, and its dashboard never requests further pages.
 const USUAL: i64 = 100;
 
 pub(crate) fn operations(all: Operations) -> Operations {
     let query = &["username", "groupName", "status", "count", "startIndex"];
-    all.with(&Operation::get(ALL, "Requests to join groups that one may see").query(query), every)
-        .with(&Operation::post(ALL, "Asks to join a group"), create)
-        .with(&Operation::get(ONE, "One request"), show)
-        .with(&Operation::delete(ONE, "Takes a request back"), remove)
-        .with(&Operation::post("/iam/group_requests/{id}/approve", "Lets the person into the group"), approve)
+    all.with(&Operation::get(ALL, "List the group requests that you may see").query(query), every)
+        .with(&Operation::post(ALL, "Request to join a group"), create)
+        .with(&Operation::get(ONE, "Get a group request"), show)
+        .with(&Operation::delete(ONE, "Delete a group request"), remove)
+        .with(&Operation::post("/iam/group_requests/{id}/approve", "Approve a group request"), approve)
         .with(
-            &Operation::post("/iam/group_requests/{id}/reject", "Does not let the person in").query(&["motivation"]),
+            &Operation::post("/iam/group_requests/{id}/reject", "Reject a group request").query(&["motivation"]),
             reject,
         )
 }
 
-/// A request.
+/// A request to join a group.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct RequestView {
     uuid: String,
-    /// Who wants to join.
+    /// The ID of the user who wants to join.
     user_uuid: String,
     user_full_name: String,
     username: String,
@@ -47,18 +47,18 @@ struct RequestView {
     group_uuid: String,
     /// PENDING, APPROVED or REJECTED.
     status: &'static str,
-    /// Why they want to join.
+    /// The user's reason for joining.
     notes: String,
-    /// Why they were refused.
+    /// The reason for the rejection.
     #[serde(skip_serializing_if = "String::is_empty")]
     motivation: String,
-    /// In ms since 1970.
+    /// The creation time, in ms since 1970.
     creation_time: u64,
-    /// In ms since 1970.
+    /// The time of the last update, in ms since 1970.
     last_update_time: u64,
 }
 
-/// A request to be.
+/// A new request to join a group.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "NewGroupRequest")]
@@ -66,7 +66,7 @@ struct NewRequest {
     /// The group's full name, `a/b/c`.
     #[serde(default)]
     group_name: String,
-    /// Why one wants to join.
+    /// The reason for joining.
     #[serde(default)]
     notes: String,
 }
@@ -97,12 +97,12 @@ impl From<Shown> for RequestView {
     }
 }
 
-/// What is said of a request that is not there: a bad request, as in INDIGO IAM.
+/// Returns the error for an unknown request: 400, as in INDIGO IAM.
 fn unknown(call: &MemberCall) -> IamError {
     IamError::bad(format!("Group request with UUID [{}] does not exist", call.parameter(0)))
 }
 
-/// The id in the path; none stands for what can't be there.
+/// Parses the ID in the path. A malformed ID becomes one that cannot exist.
 fn id(call: &MemberCall) -> RequestId {
     RequestId::parse(call.parameter(0)).unwrap_or(RequestId([0; 16]))
 }
@@ -162,7 +162,7 @@ async fn create(call: Call<NewRequest>) -> Result<Json<RequestView>, IamError> {
     written(&call, done.await?).await
 }
 
-/// A request as a transaction has left it, for whoever made or changed it.
+/// Returns a request as a transaction left it, for the caller who created or changed it.
 async fn written(call: &MemberCall, done: Done<Stored<GroupRequests>>) -> Result<Json<RequestView>, IamError> {
     call.read_at(done.revision, |view| {
         let found = shown(view, call.realm_id(), done.answer.clone())?;

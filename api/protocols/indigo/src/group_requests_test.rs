@@ -1,4 +1,4 @@
-//! A request to join a group in INDIGO IAM's words.
+//! Tests of group requests in INDIGO IAM's format.
 
 use serde_json::{Value, json};
 
@@ -79,7 +79,7 @@ async fn who_may_see_a_request_decide_on_it_and_remove_it() {
         (By::Session(READER), 200, 403, 403),
         (By::Session(ADMIN), 200, 200, 204),
         (By::Client("openid"), 403, 403, 403),
-        // INDIGO IAM lets this one refuse people.
+        // INDIGO IAM lets this caller reject requests.
         (By::Client("iam:admin.read"), 200, 403, 403),
         (By::Client("iam:admin.write"), 200, 200, 204),
     ] {
@@ -93,7 +93,7 @@ async fn who_may_see_a_request_decide_on_it_and_remove_it() {
             let one = format!("{ALL}/{}", made["uuid"].as_str().unwrap());
             let answer = world.send(by, method, &format!("{one}{what}"), &[], "").await;
             assert_eq!(answer.status, status, "{method} {what} by {by:?}: {}", answer.text);
-            // The next caller finds none, and the person outside.
+            // Reset for the next caller: no request exists, and the user is not a member.
             world.call("DELETE", &one, &Value::Null).await;
             world.call("DELETE", &format!("/iam/account/{PERSON}/groups/{CMS}"), &Value::Null).await;
         }

@@ -1,4 +1,4 @@
-//! `GET /actuator/info`: the version, for people of the realm.
+//! `GET /actuator/info`: the server's version, for the realm's users.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -8,10 +8,10 @@ use woad_http::{IamError, VERSION};
 use crate::operation::{Call, Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/actuator/info", "The server's version"), show)
+    all.with(&Operation::get("/actuator/info", "Get the server's version"), show)
 }
 
-/// What runs here.
+/// Information about the server software.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Info {
     build: Build,

@@ -1,11 +1,11 @@
-//! INDIGO IAM's API, for the scripts and dashboards that speak to it: its own under `/iam`, and SCIM as it speaks it, at `/scim`
-//! ([`scim`]). Paths, bodies, statuses and texts are INDIGO IAM's.
+//! The INDIGO IAM API, for the scripts and dashboards that use it: its own endpoints under `/iam`, and its dialect of
+//! SCIM at `/scim` ([`scim`]). Paths, bodies, statuses and messages are INDIGO IAM's.
 //!
-//! Clients register at `/iam/api/client-registration`, too. That is the standard's registration (RFC 7591), which discovery names:
-//! it is in `woad-oauth`.
+//! Clients also register at `/iam/api/client-registration`. That is standard dynamic registration (RFC 7591), which
+//! discovery advertises, and is implemented in `woad-oauth`.
 //!
-//! Who may do what is decided in [`woad_identity::access`]. INDIGO IAM's rights `iam:admin.read`, `iam:admin.write`, "oneself",
-//! "manager of the group" and "reader" are rights there.
+//! Authorization is decided in [`woad_identity::access`]. INDIGO IAM's access levels `iam:admin.read`,
+//! `iam:admin.write`, "oneself", "manager of the group" and "reader" map to permissions there.
 
 mod account;
 mod approved;
@@ -54,7 +54,7 @@ use woad_http::{Routes, Services};
 
 use crate::operation::{Operation, Operations};
 
-/// Every route, with what it requires.
+/// Returns all routes, each with its requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let operations = [
@@ -77,6 +77,6 @@ pub fn routes() -> Routes<Services> {
         mail_health::operations,
     ];
     let all = operations.into_iter().fold(Operations::default(), |all, more| more(all));
-    let statistics = Operation::get("/stats", "How many people there are");
-    all.public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM's API")
+    let statistics = Operation::get("/stats", "Get the number of users");
+    all.public(&statistics, statistics::show).into_routes("/iam/openapi.json", "Woad: INDIGO IAM API")
 }

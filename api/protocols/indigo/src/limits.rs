@@ -1,12 +1,12 @@
-//! Every limit of this API that INDIGO IAM does not have, with its reason.
+//! The limits of this API that INDIGO IAM does not have, with their rationale.
 
-/// Clients, or refresh tokens, that are looked through for one list: each record is read.
+/// Maximum number of clients or refresh tokens scanned for one list. Every record is read.
 pub(crate) const MAX_LISTED: usize = 50_000;
-/// People that one bulk request of INDIGO IAM's clients makes or changes: each is a transaction, and may have a password.
+/// Maximum number of users that one bulk request creates or updates. Each is a transaction, and may include a password.
 pub(crate) const MAX_BULK: usize = 500;
 
-/// Everything above, for the configuration reference: name, value, reason.
+/// The limits above as rows of the configuration reference: name, value and rationale.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("INDIGO IAM's API: clients, or refresh tokens, looked through for a list", "50000", "each record is read"),
-    ("SCIM: operations of a bulk request at `/scim`", "500", "each is a transaction"),
+    ("INDIGO IAM API: clients or refresh tokens scanned for a list", "50000", "each record is read"),
+    ("SCIM: operations per bulk request at `/scim`", "500", "each is a transaction"),
 ];

@@ -1,4 +1,5 @@
-//! `GET /actuator/health/mail`: whether mails get out, in Spring Boot's form, for what watches INDIGO IAM.
+//! `GET /actuator/health/mail`: whether emails are being delivered, in Spring Boot's format, for monitoring that was
+//! set up for INDIGO IAM.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -14,10 +15,10 @@ use woad_identity::outbox;
 use crate::operation::{Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.public(&Operation::get("/actuator/health/mail", "Whether mails get out"), show)
+    all.public(&Operation::get("/actuator/health/mail", "Check whether emails are being delivered"), show)
 }
 
-/// `UP`, or `DOWN` with status 503.
+/// The health of email delivery: `UP`, or `DOWN` with status 503.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Health {
     status: &'static str,

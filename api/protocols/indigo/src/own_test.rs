@@ -1,4 +1,4 @@
-//! What people find of their own, and what their applications see of it.
+//! Tests of what users can see of their own data, and what their clients can see of it.
 
 use serde_json::json;
 use woad_identity::Caller;

@@ -1,4 +1,4 @@
-//! `POST /iam/password-update`, whose refusals are plain text.
+//! `POST /iam/password-update`, whose errors are plain text.
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
@@ -18,10 +18,10 @@ use crate::operation::{Call, Operation, Operations};
 const FIELDS: &[&str] = &["currentPassword", "updatedPassword"];
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::post("/iam/password-update", "Changes one's own password").query(FIELDS), update)
+    all.with(&Operation::post("/iam/password-update", "Change your own password").query(FIELDS), update)
 }
 
-/// 200 without a body, or a refusal in plain text.
+/// 200 without a body, or an error in plain text.
 enum Outcome {
     Done,
     Refused(StatusCode, String),
@@ -100,7 +100,8 @@ async fn update(call: Call) -> Result<Outcome, IamError> {
     })
 }
 
-/// Counts the attempt, before the password is verified: a token or an open session is no way around the delays.
+/// Counts the attempt before the password is verified, so that a token or an open session cannot bypass the sign-in
+/// delays.
 async fn begin(call: &Call, login: &str) -> Result<Result<Attempt, Throttled>, IamError> {
     let begun = call.transact(|tx| Ok(signin::begin(tx, call.realm_id(), login, None, &call.caller)?.into_inner()));
     Ok(begun.await?.answer)
@@ -108,7 +109,7 @@ async fn begin(call: &Call, login: &str) -> Result<Result<Attempt, Throttled>, I
 
 async fn hash(call: &Call, new: Zeroizing<String>) -> Result<PasswordHash, IamError> {
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
-    // What could be said of the password was said before: what is left is a lack of memory.
+    // The password was already validated, so the only remaining failure is a lack of memory.
     hashed.map_err(|_| PoolError::Broken.into())
 }
 
@@ -119,7 +120,7 @@ mod tests {
 
     use crate::testing::{ADMIN, By, MIRA, World};
 
-    /// Of everybody in the test realm.
+    /// The password of every user in the test realm.
     const PASSWORD: &str = "correct horse";
     const NEW: &str = "A longer one, 2 words";
 

@@ -1,6 +1,8 @@
-//! `/iam/password-reset`: a new password by a mailed link, for dashboards and scripts. People get the page of the link.
+//! `/iam/password-reset`: sets a new password through an emailed link, for dashboards and scripts. Users in a browser
+//! get the link's page instead.
 //!
-//! The link alone gives the right to set the password: it is checked in the transaction that does so, and no session stands for it.
+//! Only the link authorizes setting the password. It is checked in the transaction that sets it, and a session cannot
+//! replace it.
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
@@ -24,14 +26,14 @@ use crate::operation::{Call, Operation, Operations, SeeOther};
 const TOKEN: &str = "/iam/password-reset/token/{token}";
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    let ask = Operation::post("/iam/password-reset/token", "Mails a link by which a password is set").query(&["email"]);
+    let ask = Operation::post("/iam/password-reset/token", "Email a password reset link").query(&["email"]);
     all.anybody(&ask, self::ask)
-        .anybody(&Operation::head(TOKEN, "Whether a mailed link works"), look)
-        .anybody(&Operation::get(TOKEN, "The page of a mailed link"), show)
-        .anybody(&Operation::post("/iam/password-reset", "Sets a password by a mailed link"), reset)
+        .anybody(&Operation::head(TOKEN, "Check whether a password reset link is valid"), look)
+        .anybody(&Operation::get(TOKEN, "Redirect to the page of a password reset link"), show)
+        .anybody(&Operation::post("/iam/password-reset", "Set a password with a reset link's token"), reset)
 }
 
-/// An answer in plain text.
+/// A plain-text response.
 struct Told(StatusCode, String);
 
 impl Answer for Told {
@@ -51,7 +53,7 @@ fn told(status: StatusCode, text: impl Into<String>) -> Told {
     Told(status, text.into())
 }
 
-/// The answer is the same whether or not somebody has the address.
+/// Emails a reset link. The response is the same whether or not an account has the email address.
 async fn ask(call: Call) -> Result<Told, IamError> {
     let email = trimmed(call.text("email").unwrap_or_default());
     if !is_email(email) {
@@ -71,7 +73,7 @@ async fn ask(call: Call) -> Result<Told, IamError> {
     })
 }
 
-/// The link that a secret belongs to, as long as it works.
+/// Returns the link that a token belongs to, if it is still valid.
 async fn live(call: &Call<impl Sized>, token: &str) -> Result<Option<(TokenHash, link::LiveLink)>, IamError> {
     call.guard("link", token)?;
     let Some(hash) = TokenHash::of_presented(token) else { return Ok(None) };
@@ -88,14 +90,14 @@ async fn look(call: Call) -> Result<Told, IamError> {
     Ok(found.map_or_else(gone, |_| told(StatusCode::OK, "ok")))
 }
 
-/// Our own page has the form. It also says what to do if the link works no more.
+/// Redirects to our own page, which has the form and explains what to do if the link is no longer valid.
 async fn show(call: Call) -> Result<SeeOther, IamError> {
     let token = call.parameter(0);
     let is_one = TokenHash::of_presented(token).is_some();
     Ok(SeeOther(format!("/link/{}", if is_one { token } else { "-" })))
 }
 
-/// A new password, and the secret in the mailed link.
+/// A new password, and the token from the emailed link.
 #[derive(Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct Reset {
@@ -126,7 +128,7 @@ async fn reset(call: Call<Reset>) -> Result<Told, IamError> {
         return invalid("it must differ from the temporary one");
     }
     let hashed = call.services.passwords.hash(new, call.services.random()?).await?;
-    // What could be said of the password was said before: what is left is a lack of memory.
+    // The password was already validated, so the only remaining failure is a lack of memory.
     let new = hashed.map_err(|_| IamError::from(PoolError::Broken))?;
     let done = call.transact(|tx| Ok(link::redeem(tx, call.realm_id(), &hash, &new, &call.caller)?.into_inner()));
     if done.await?.answer.is_err() { no_link() } else { Ok(told(StatusCode::CREATED, "")) }
@@ -141,7 +143,7 @@ mod tests {
 
     use crate::testing::{By, MIRA, World};
 
-    /// As the test realm gives it to everybody.
+    /// The password of every user in the test realm.
     const OLD: &str = "correct horse";
     const NEW: &str = "A longer one, 2 words";
 
@@ -159,7 +161,7 @@ mod tests {
         (answer.status, answer.text)
     }
 
-    /// The secrets in the mails that wait.
+    /// Returns the tokens in the queued emails.
     fn mailed(world: &World) -> Vec<String> {
         let read = world.memory.look(|view| {
             let found = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
@@ -189,7 +191,7 @@ mod tests {
         let [token] = mailed(&world).try_into().unwrap();
         let body = |token: &str| format!(r#"{{"updatedPassword":"{NEW}","token":"{token}"}}"#);
         let made_up = "x".repeat(token.len());
-        // The session of the person whose password it is stands for nothing.
+        // Even the session of the password's owner grants nothing.
         for by in [By::Nobody, By::Session(MIRA)] {
             for wrong in [format!(r#"{{"updatedPassword":"{NEW}"}}"#), body(""), body(&made_up), body("x")] {
                 assert_eq!(reset(&world, by, &wrong).await, 400, "{wrong}");

@@ -1,15 +1,15 @@
-//! Every operation of this crate with who may call it, as INDIGO IAM has it: anybody who is not signed in, a person, the manager
-//! of the group, a reader and an administrator in a browser, and programs with tokens. Beside them the roles that INDIGO IAM does
-//! not have.
+//! The permission matrix of every operation in this crate, following INDIGO IAM: anonymous callers; a user, the group's
+//! manager, a reader and an administrator in a browser; and programs with tokens. It also covers the roles that INDIGO
+//! IAM does not have.
 
 use serde_json::{Value, json};
 
 use crate::testing::{ADMIN, AUDITOR, By, CLIENT_ADMIN, CMS, MANAGER, MIRA, PEOPLE_ADMIN, PERSON, READER, World};
 
-/// Who may call, by the columns of the table: person, manager, reader, auditor, the people's, the clients' and the realm's
-/// administrator; the scope that a program needs, which
-/// is none for what is one's own, or [`SELF`]. Nobody who is not signed in may. Where it would leave nothing for the next
-/// caller, the operation names what is not there.
+/// An operation and the callers that it admits. The columns are: user, group manager, reader, auditor, user
+/// administrator, client administrator and realm administrator. `scope` is the scope that a program needs, which is
+/// empty or [`SELF`] for the user's own data. Anonymous callers are always denied. An operation that would leave
+/// nothing for the next caller targets a resource that does not exist.
 struct Row {
     method: &'static str,
     path: &'static str,
@@ -38,7 +38,7 @@ fn rows() -> Vec<Row> {
         json!({ "rule": "PERMIT", "originClient": { "type": "ANY" }, "destinationClient": destination })
     };
     vec![
-        // First: further down Mira becomes a reader, whom the people's administrator can't change.
+        // These come first: further down Mira becomes a reader, whom the user administrator cannot change.
         row("PUT", "/iam/account/{mira}/endTime", [O, O, O, O, X, O, X], WRITE, 200, json!({ "endTime": null })),
         row("DELETE", "/iam/authenticator-app/reset/{mira}", [O, O, O, O, X, O, X], WRITE, 200, none()),
         row("GET", "/iam/multi-factor-settings", [X, X, X, X, X, X, X], "", 200, none()),
@@ -65,7 +65,7 @@ fn rows() -> Vec<Row> {
         row("GET", "/registration/list?status=APPROVED", [O, O, X, X, X, O, X], READ, 200, none()),
         row("POST", "/registration/approve/{nothing}", [O, O, O, O, X, O, X], WRITE, 404, none()),
         row("POST", "/registration/reject/{nothing}", [O, O, O, O, X, O, X], WRITE, 404, none()),
-        // There are no rules of use.
+        // The realm has no AUP.
         row("POST", "/iam/aup", [O, O, O, O, O, O, X], WRITE, 400, json!({})),
         row("PATCH", "/iam/aup", [O, O, O, O, O, O, X], WRITE, 404, json!({})),
         row("DELETE", "/iam/aup", [O, O, O, O, O, O, X], WRITE, 404, none()),
@@ -193,7 +193,8 @@ fn rows() -> Vec<Row> {
     ]
 }
 
-/// What a refusal says: without credentials, with a token that has too little, and in a browser.
+/// Returns the expected status and error code of a denial: without credentials, in a browser, or with insufficient
+/// scope.
 fn refusal(by: By) -> (u16, &'static str) {
     match by {
         By::Nobody => (401, "unauthorized"),
@@ -212,7 +213,8 @@ async fn each_operation_is_open_to_those_whom_indigo_iam_lets_in() {
         let path = path.replace(['{', '}'], "");
         let [person, manager, reader, auditor, people, clients, administrator] = row.people;
         let own = row.scope.is_empty() || row.scope == SELF;
-        // A token is judged by its scopes alone, whoever it is for; an administrator's without the scope is refused.
+        // A token is authorized only by its scopes, regardless of its user. An administrator's token without the scope
+        // is denied.
         for (by, may) in [
             (By::Nobody, false),
             (By::Session(PERSON), person),
@@ -233,7 +235,7 @@ async fn each_operation_is_open_to_those_whom_indigo_iam_lets_in() {
             let told = format!("{} {path} by {by:?}: {} {}", row.method, answer.status, answer.text);
             if may {
                 assert_eq!(answer.status, row.status, "{told}");
-                // What one call gave, the next one would find given already.
+                // Undo the change, which the next caller would otherwise find already applied.
                 if row.path.contains("authority=ROLE_READER") || row.path.contains("managed-groups/") {
                     let undo = if row.method == "POST" { "DELETE" } else { "POST" };
                     world.call(undo, &path, &Value::Null).await;
@@ -258,7 +260,7 @@ async fn the_table_has_every_operation() {
         |method: &str, path: &str| rows.iter().any(|row| row.method == method && template(row.path) == template(path));
     for (method, path, requires) in crate::routes().declared() {
         use woad_http::Requires::{Anyone, Public};
-        // Nobody but oneself may change one's password, whatever else they may do.
+        // Only the user can change their own password, regardless of other permissions.
         let is_other = matches!(requires, Public | Anyone) || path == "/iam/password-update";
         assert_eq!(told(method.as_str(), path), !is_other, "{method} {path}");
     }

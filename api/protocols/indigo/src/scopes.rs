@@ -1,4 +1,4 @@
-//! `/iam/api/scopes`: the scopes that a realm knows. Those of every installation come first, and their numbers never change.
+//! `/iam/api/scopes`: a realm's scopes. The system scopes come first, and their IDs never change.
 
 use axum::Json;
 use raft_store_core::{Abort, Read, Tx};
@@ -12,20 +12,20 @@ use woad_identity::step::{Step, Stop};
 
 use crate::operation::{Call, Empty, MemberCall, Operation, Operations};
 
-/// The number of a realm's own scope is this more than it has in the realm: room for later releases' system scopes.
+/// The offset added to the ID of a realm's custom scope. It leaves room for the system scopes of later releases.
 const OWN: u64 = 1_000;
-/// What follows the name of a scope with paths.
+/// The suffix of a scope that takes paths.
 const ANY_PATH: &str = ":/";
 
 pub(crate) fn operations(all: Operations) -> Operations {
     [("/iam/api/scopes", "/iam/api/scopes/{id}"), ("/api/scopes", "/api/scopes/{id}")].into_iter().fold(
         all,
         |all, (path, one)| {
-            all.with(&Operation::get(path, "The scopes that the realm knows"), list)
-                .with(&Operation::post(path, "Adds a scope"), create)
-                .with(&Operation::get(one, "A scope that the realm knows"), show)
-                .with(&Operation::put(one, "Says something else of a scope"), replace)
-                .with(&Operation::delete(one, "Removes a scope of the realm's own"), delete)
+            all.with(&Operation::get(path, "List the realm's scopes"), list)
+                .with(&Operation::post(path, "Create a scope"), create)
+                .with(&Operation::get(one, "Get a scope"), show)
+                .with(&Operation::put(one, "Update a scope"), replace)
+                .with(&Operation::delete(one, "Delete a custom scope"), delete)
         },
     )
 }
@@ -35,24 +35,25 @@ pub(crate) fn operations(all: Operations) -> Operations {
 #[serde(rename_all = "camelCase")]
 struct ScopeView {
     id: u64,
-    /// That of a scope with paths ends with `:/`.
+    /// The scope's name. It ends with `:/` if the scope takes paths.
     value: String,
     description: Option<String>,
-    /// Null.
+    /// Always null.
     icon: Option<String>,
-    /// Clients have it that are made without naming scopes.
+    /// Whether clients that are created without scopes get this scope.
     default_scope: bool,
-    /// Only an administrator can give it to a client.
+    /// Whether only an administrator can assign this scope to a client.
     restricted: bool,
-    /// False.
+    /// Always false.
     structured: bool,
 }
 
-/// What to say of a scope.
+/// The settings of a scope.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 struct ScopeBody {
-    /// Can't be changed. With `:/` at its end, paths follow, and whoever has one path has those below it.
+    /// The scope's name, which cannot be changed. If it ends with `:/`, the scope takes a path, and a path includes all
+    /// paths below it.
     value: Option<String>,
     description: Option<String>,
     default_scope: Option<bool>,
@@ -72,7 +73,7 @@ impl ScopeBody {
     }
 }
 
-/// Every scope with its number, and the one under which the realm keeps what it says of it.
+/// Returns every scope with its API ID, and the ID of the realm's own record for it, if there is one.
 fn known(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<RealmScopeId>)>, Abort> {
     let realm = call.realm_id();
     let own = realm_scope::list(read, realm)?.into_iter().map(|own| {
@@ -97,7 +98,7 @@ fn known(call: &MemberCall, read: &impl Read) -> Result<Vec<(ScopeView, Option<R
     Ok(all.collect())
 }
 
-/// The scope that the path names.
+/// Loads the scope whose ID is in the path.
 fn named(call: &MemberCall, read: &impl Read) -> Result<(ScopeView, Option<RealmScopeId>), Stop<IamError>> {
     let id = call.parameter(0).parse::<u64>().ok();
     let found = known(call, read)?.into_iter().find(|(scope, _)| Some(scope.id) == id);

@@ -28,7 +28,7 @@ async fn scopes_are_added_described_and_removed() {
     assert_eq!((status, &changed["restricted"], &changed["description"]), (200, &json!(true), &json!(null)));
     assert_eq!(world.change("PUT", &one, json!({ "value": "other" })).await.0, 400);
 
-    // What is said of a system scope stays with its number.
+    // Updating a system scope keeps its ID.
     let said = json!({ "value": "profile", "description": "Who you are" });
     let (status, profile) = world.change("PUT", &format!("{PATH}/2"), said).await;
     assert_eq!((status, &profile["id"], &profile["defaultScope"]), (200, &json!(2), &json!(false)));

@@ -1,4 +1,4 @@
-//! What answers look like, and what is wrong with bad requests.
+//! Tests of response formats, and of the errors for invalid requests.
 
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ async fn labels_and_attributes_are_set_shown_and_removed() {
     let found = world.get("/iam/account/find/bylabel?name=voms.test.id&value=123").await;
     assert_eq!((&found["totalResults"], &found["Resources"][0]["userName"]), (&json!(1), &json!("mira")));
     assert_eq!(world.get("/iam/account/find/bylabel?name=voms.test.id&value=124").await["totalResults"], 0);
-    // The dashboard names a label in a form, also where it is none.
+    // The dashboard specifies a label in a form, even if no such label exists.
     let form = [("content-type", "application/x-www-form-urlencoded")];
     let by = By::Client("iam:admin.write");
     for body in ["prefix=hr.cern&name=ignore", "prefix=&name=nothing"] {
@@ -78,7 +78,7 @@ async fn faults_are_told_in_indigo_iams_words() {
     let again =
         world.change("POST", &format!("/iam/account/{ADMIN}/authorities?authority=ROLE_ADMIN"), json!(null)).await;
     assert_eq!(again, (400, json!({ "error": bound })));
-    // SCIM's errors, where the answer is SCIM's.
+    // Endpoints with SCIM responses use SCIM errors.
     let bad = world.change("GET", "/iam/account/find/bygroup/x", json!(null)).await;
     assert_eq!((bad.0, &bad.1["status"], &bad.1["detail"]), (400, &json!("400"), &json!("Group does not exist: x")));
 }
@@ -102,7 +102,7 @@ async fn an_end_time_is_set_and_cleared() {
     assert_eq!(ends(), 0);
 }
 
-/// The calls of the script with which INDIGO IAM's users restore somebody whose account has ended.
+/// Replays the script that INDIGO IAM's operators use to restore a user whose account has expired.
 #[tokio::test]
 async fn whoever_is_restored_is_not_suspended_again() {
     let world = World::new();
@@ -177,7 +177,7 @@ async fn groups_are_made_described_and_found() {
     assert_eq!(managed["unmanagedGroups"].as_array().map(Vec::len), Some(2));
     let managers = world.get(&format!("/iam/group/{CMS}/group-managers")).await;
     assert_eq!(managers[0]["userName"], "max");
-    // Who joins a group is in those above, and who leaves one in none below.
+    // Joining a group also joins its parent groups, and leaving one also leaves its subgroups.
     let member = |group| format!("/iam/account/{ADMIN}/groups/{group}");
     assert_eq!(world.change("POST", &member(PROD), json!(null)).await.0, 201);
     assert_eq!(world.get(&format!("/iam/account/{ADMIN}/groups")).await["totalResults"], 2);
@@ -228,7 +228,7 @@ async fn each_schema_has_a_name_of_its_own() {
     let world = World::new();
     let document = world.send(By::Nobody, "GET", "/iam/openapi.json", &[], "").await.json();
     let names = document["components"]["schemas"].as_object().unwrap();
-    // Two types of one name get numbers, which would change with the next one.
+    // Two types with the same name get numeric suffixes, which would change when another is added.
     let numbered: Vec<&String> =
         names.keys().filter(|name| name.ends_with(|last: char| last.is_ascii_digit())).collect();
     assert!(names.len() > 20 && numbered.is_empty(), "{numbered:?}");

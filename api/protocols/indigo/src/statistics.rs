@@ -1,4 +1,4 @@
-//! `GET /stats`: how many people the realm has, for anybody, unless the realm keeps that to itself.
+//! `GET /stats`: the number of users in the realm. It is public unless the realm hides it.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -7,16 +7,16 @@ use woad_http::{IamError, PublicCall, RequestRejected, Services, Unavailable};
 use woad_identity::Caller;
 use woad_identity::access::{self, Right};
 
-/// How many people there are. Releases of INDIGO IAM differ in the names.
+/// The number of users. The field names differ between INDIGO IAM releases.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[expect(clippy::struct_field_names, reason = "INDIGO IAM names them so")]
+#[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
 pub(crate) struct Statistics {
-    /// With those who are suspended.
+    /// The number of users, including suspended ones.
     number_of_users: usize,
-    /// The same.
+    /// The same as `numberOfUsers`.
     total_users: usize,
-    /// Without them.
+    /// The number of users who are not suspended.
     active_users: usize,
 }
 
@@ -29,7 +29,7 @@ pub(crate) async fn show(services: Services, call: PublicCall) -> Result<Json<St
     let counted = services.listings.whole(&services.store, &request, who, |_, lists| {
         Ok(lists.users.suspended().map(|suspended| (lists.users.len(), lists.users.len() - suspended)))
     });
-    // A realm without people has no lists.
+    // A realm without users has no listings.
     let (total, active) = counted.await?.ok_or(Unavailable::STARTING)?.unwrap_or_default();
     Ok(Json(Statistics { number_of_users: total, total_users: total, active_users: active }))
 }

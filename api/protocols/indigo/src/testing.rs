@@ -1,4 +1,5 @@
-//! A realm with an administrator, a reader, the manager of a group and a plain person, and requests over the router.
+//! A test fixture: a realm with an administrator, a reader, a group manager and an ordinary user, and helpers that send
+//! requests through the router.
 
 use std::ops::Deref;
 
@@ -13,37 +14,37 @@ use woad_identity::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId};
 use woad_test_realm::{Answer, TestRealm, call, cheap_password, vo};
 
-/// People by what they may do.
+/// The test users, named after their roles.
 pub(crate) const ADMIN: UserId = UserId([0x1a; 16]);
 pub(crate) const READER: UserId = UserId([0x1b; 16]);
 pub(crate) const MANAGER: UserId = UserId([0x1c; 16]);
 pub(crate) const PERSON: UserId = UserId([0x1d; 16]);
-/// Whose account the tests look at and change.
+/// The user whose account the tests read and change.
 pub(crate) const MIRA: UserId = UserId([0x1e; 16]);
 pub(crate) const AUDITOR: UserId = UserId([0x1f; 16]);
 pub(crate) const PEOPLE_ADMIN: UserId = UserId([0x3a; 16]);
 pub(crate) const CLIENT_ADMIN: UserId = UserId([0x3b; 16]);
 const PEOPLE: [(UserId, &str); 5] =
     [(ADMIN, "ada"), (READER, "robin"), (MANAGER, "max"), (PERSON, "pat"), (MIRA, "mira")];
-/// People with roles that INDIGO IAM does not have; [`World::with_roles`] makes them.
+/// Users with roles that INDIGO IAM does not have. [`World::with_roles`] creates them.
 const WITH_ROLES: [(UserId, &str, Role); 3] = [
     (AUDITOR, "audrey", Role::Auditor),
     (PEOPLE_ADMIN, "pia", Role::PeopleAdministrator),
     (CLIENT_ADMIN, "cleo", Role::ClientAdministrator),
 ];
-/// `cms`, which [`MANAGER`] manages and [`MIRA`] is in, and `cms/prod` below it.
+/// The group `cms`, which [`MANAGER`] manages and [`MIRA`] is a member of, and its subgroup `cms/prod`.
 pub(crate) const CMS: GroupId = GroupId([0x2a; 16]);
 pub(crate) const PROD: GroupId = GroupId([0x2b; 16]);
 
-/// How a request says who makes it.
+/// The way in which a test request authenticates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum By {
     Nobody,
-    /// A person in a browser.
+    /// A user's browser session.
     Session(UserId),
     /// A client's own token with these scopes.
     Client(&'static str),
-    /// A person's token with these scopes.
+    /// A user's token with these scopes.
     Person(UserId, &'static str),
 }
 
@@ -91,7 +92,7 @@ impl World {
         Self { realm, router }
     }
 
-    /// The same with [`AUDITOR`], [`PEOPLE_ADMIN`] and [`CLIENT_ADMIN`].
+    /// Creates the fixture with the additional users [`AUDITOR`], [`PEOPLE_ADMIN`] and [`CLIENT_ADMIN`].
     pub(crate) fn with_roles() -> Self {
         let world = Self::new();
         for (id, name, role) in WITH_ROLES {
@@ -101,7 +102,7 @@ impl World {
         world
     }
 
-    /// Another client, which does not matter to the tests.
+    /// Creates another client, whose details do not matter to the tests.
     pub(crate) fn other_client(&self, id: &str) {
         let fields = ClientPatch {
             client_name: Some("Another".into()),
@@ -133,7 +134,7 @@ impl World {
         answer
     }
 
-    /// As an administrator's program.
+    /// Sends a request as a client with the admin scopes.
     pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Answer {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.send(By::Client("iam:admin.read iam:admin.write"), method, path, &[], &body).await
@@ -145,7 +146,7 @@ impl World {
         answer.json()
     }
 
-    /// Sends a change, and says how it was answered.
+    /// Sends a change, and returns the response's status and body.
     pub(crate) async fn change(&self, method: &str, path: &str, body: Value) -> (u16, Value) {
         let answer = self.call(method, path, &body).await;
         (answer.status, serde_json::from_str(&answer.text).unwrap_or(json!(answer.text)))

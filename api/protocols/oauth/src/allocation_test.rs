@@ -1,5 +1,5 @@
-//! Counts what a request allocates from the router inwards, on an in-memory store. Unlike times, allocations hardly
-//! vary from run to run. `make test` builds without optimisation, so a release build allocates at most as much.
+//! Counts the allocations of a request from the router inwards, on an in-memory store. Unlike timings, allocations
+//! hardly vary from run to run. `make test` builds without optimisation, so a release build allocates at most as much.
 
 use std::ops::RangeInclusive;
 
@@ -8,17 +8,17 @@ use tokio::runtime::{Builder, Runtime};
 
 use crate::testing::{Answer, World};
 
-/// A token by client credentials: number of allocations, and their bytes. Sending the request and reading its answer
-/// count as well. The number varies by one: the crypto provider first encodes an ES256 signature in 70 to 72 bytes, and
-/// copies it, with one more allocation, unless it has 72. Mostly it copies, and the figure includes that.
+/// The allocation budget (count, bytes) of a client credentials token request, including sending the request and
+/// reading the response. The count varies by one: the crypto provider first encodes an ES256 signature in 70 to 72
+/// bytes and copies it, with one more allocation, unless it has 72. It usually copies, and the budget includes that.
 const TOKEN: (u64, u64) = (186, 23_500);
-/// Introspection of that token.
+/// The allocation budget (count, bytes) for introspecting that token.
 const INTROSPECTION: (u64, u64) = (265, 26_200);
 
-/// Requests before the measured one, to fill caches and initialise lazy statics.
+/// The number of requests sent before the measured one, to fill caches and initialise lazy statics.
 const WARM: usize = 3;
 
-/// What one request allocates, after [`WARM`] equal ones.
+/// Measures the allocations of one request, after [`WARM`] identical requests.
 fn allocated(runtime: &Runtime, request: impl AsyncFn() -> Answer) -> AllocationInfo {
     for _ in 0..WARM {
         assert_eq!(runtime.block_on(request()).status, 200);
@@ -26,7 +26,7 @@ fn allocated(runtime: &Runtime, request: impl AsyncFn() -> Answer) -> Allocation
     measure(|| assert_eq!(runtime.block_on(request()).status, 200))
 }
 
-/// At most the figure, and at most a tenth below it: otherwise the figure is out of date.
+/// Returns the accepted range: at most the budget, and at most a tenth below it, or else the budget is out of date.
 const fn about(most: u64) -> RangeInclusive<u64> {
     most * 9 / 10 + 1..=most
 }

@@ -1,4 +1,4 @@
-//! Clients that hold keys instead of secrets, at each endpoint.
+//! Tests of client authentication with JWT assertions instead of secrets, at each endpoint.
 
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
 use axum::body::Body;
@@ -16,7 +16,7 @@ use crate::testing::{Answer, FORM, HOST_NAME, NOW_MS, OAuthError, World, send};
 
 pub(crate) const GRANT: &str = "grant_type=client_credentials&scope=openid";
 
-/// A service with a key of its own.
+/// A client with its own signing key.
 struct Service {
     key: EncodingKey,
     jwk: Value,
@@ -31,7 +31,7 @@ impl Service {
         Self { key: EncodingKey::from_ec_der(pair.to_pkcs8v1().unwrap().as_ref()), jwk }
     }
 
-    /// The parameters of an assertion.
+    /// Returns the form parameters of a client assertion.
     fn asserts(&self, client: &str, jti: &str) -> String {
         let claims = json!({
             "iss": client, "sub": client, "aud": format!("https://{HOST_NAME}/token"), "jti": jti,
@@ -65,7 +65,7 @@ async fn an_assertion_works_once_at_whichever_endpoint() {
         &json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": service.jwk.to_string()}),
     );
     let token = world.token("reader", "").await;
-    // That a client is used is written down once a day.
+    // The client's last use is recorded once a day.
     assert_eq!(post(&world, "/token", &format!("{GRANT}{}", service.asserts("signer", "first"))).await.status, 200);
     let endpoints = [
         ("/token", GRANT.to_owned()),
@@ -84,7 +84,7 @@ async fn an_assertion_works_once_at_whichever_endpoint() {
             assert!(answer.text.contains("was used before"), "{}", answer.text);
         }
     }
-    // Also where the request itself is refused.
+    // The assertion is consumed even if the request itself is rejected.
     let used = service.asserts("signer", "refused");
     let refused = post(&world, "/token", &format!("grant_type=refresh_token&refresh_token=x{used}")).await;
     assert_eq!(refused.error(), (400, "invalid_grant".to_owned()));
@@ -143,7 +143,7 @@ async fn wrong_assertions_are_slowed_down_as_wrong_secrets_are() {
         assert_eq!(from(home, &wrong).await, 401);
     }
     assert_eq!(from(home, &service.asserts("signer", "right too")).await, 200);
-    // Some are forgotten while this goes on.
+    // Some failures expire while this loop runs.
     let mut tries = 0;
     while from(elsewhere, &wrong).await != 429 {
         tries += 1;

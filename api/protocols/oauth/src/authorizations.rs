@@ -1,4 +1,5 @@
-//! `GET /authorizations?userid=…`: a person's groups and attributes, for systems that ask a web service for them.
+//! `GET /authorizations?userid=…`: returns a user's groups and attributes, for systems that query a web service for
+//! them.
 
 use axum::Json;
 use http::StatusCode;

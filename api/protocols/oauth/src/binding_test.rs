@@ -1,4 +1,4 @@
-//! Tokens that are bound to a key or a certificate.
+//! Tests of sender-constrained tokens, bound to a DPoP key or a client certificate.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -27,7 +27,7 @@ impl Key {
         hash(self.jwk.to_string().as_bytes())
     }
 
-    /// A proof for the token endpoint, but for these members of header and claims.
+    /// Returns a DPoP proof for the token endpoint, with these header and claim overrides.
     fn proof_with(&self, header: &Value, claims: &Value) -> String {
         static MADE: AtomicU32 = AtomicU32::new(0);
         let jti = MADE.fetch_add(1, Ordering::Relaxed).to_string();
@@ -47,7 +47,7 @@ impl Key {
 }
 
 impl World {
-    /// Posts a form with proofs, as the public client `app` or as another.
+    /// Posts a form with DPoP proofs, as the public client `app` or as a confidential client.
     async fn proving(&self, path: &str, client: &str, form: &str, proofs: &[&str]) -> Answer {
         let authorization = basic(client, &secret(client));
         let mut headers = vec![("content-type", FORM)];
@@ -56,7 +56,7 @@ impl World {
         self.call("POST", path, &headers, &format!("{form}&client_id={client}")).await
     }
 
-    /// The tokens of `app` or `web`, which redeems a code with a proof.
+    /// Redeems a code with a DPoP proof as `app` or `web`, and returns the token response.
     async fn bound(&self, client: &str, key: &Key) -> Value {
         let (query, scopes, more) = match client {
             "app" => (APP, "openid offline_access", format!("https://app.example/cb&code_verifier={VERIFIER}")),
@@ -161,7 +161,7 @@ async fn a_proof_is_used_up_also_where_nothing_else_is_written_but_not_by_strang
     world.change("web", json!({"reuse_refresh_token": true}));
     let form =
         format!("grant_type=refresh_token&refresh_token={}", text(&world.bound("web", &key).await, "refresh_token"));
-    // A client that proves who it is may change its key.
+    // A client that authenticates may change its key.
     let proof = Key::new().proof();
     assert_eq!(world.proving("/token", "web", &form, &[&proof]).await.status, 200);
     assert_eq!(world.proving("/token", "web", &form, &[&proof]).await.error(), (400, "invalid_dpop_proof".to_owned()));

@@ -1,4 +1,4 @@
-//! Documents that relying parties keep: with an `ETag` that is the same at every replica.
+//! Cacheable responses for documents that relying parties keep, with an `ETag` that is the same on every replica.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::response::{IntoResponse, Response};
@@ -7,10 +7,10 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue, StatusCode};
 
-/// Bytes of the digest in a tag: two documents of one URL never meet by chance.
+/// The number of digest bytes in an `ETag`: enough that two documents at one URL never collide by chance.
 const TAG_BYTES: usize = 16;
 
-/// The document, or 304 when the request names its tag.
+/// Returns the document, or 304 if the request's `If-None-Match` matches its `ETag`.
 pub(crate) fn respond(request: &HeaderMap, json: String, max_age_seconds: u32) -> Response {
     let digest = digest(&SHA256, json.as_bytes());
     let tag = BASE64_URL_SAFE_NO_PAD.encode(digest.as_ref().get(..TAG_BYTES).unwrap_or_default());
@@ -28,7 +28,7 @@ pub(crate) fn respond(request: &HeaderMap, json: String, max_age_seconds: u32) -
     response
 }
 
-/// RFC 9110 §13.1.2: weak comparison.
+/// Checks `If-None-Match` against the tag, using weak comparison (RFC 9110 §13.1.2).
 fn known(request: &HeaderMap, tag: &str) -> bool {
     let lists = request.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
     let mut tags = lists.flat_map(|list| list.split(',')).map(str::trim);

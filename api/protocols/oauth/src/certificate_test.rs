@@ -1,4 +1,4 @@
-//! What a connection's certificate is good for at the token endpoint: it proves a client, or stands for a person.
+//! Tests of TLS client certificates at the token endpoint: they authenticate a client or identify a user.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ pub(crate) fn data() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/pages/testdata")
 }
 
-/// The world of a client whose connection has the certificates of a file.
+/// Returns a fixture whose connections present the certificate chain in `file`.
 fn presenting(file: &str) -> World {
     let trust = Trust::open(&data().join("authorities"), EndedLists::Use, rustls::pki_types::UnixTime::now()).unwrap();
     let trust = Arc::new(trust);
@@ -55,7 +55,7 @@ async fn a_certificate_proves_the_client_that_it_names() {
         register(&world, "keyed", &json!({"token_endpoint_auth_method": "self_signed_tls_client_auth", "jwk": own}));
         let answer = post(&world, "/token", &format!("{GRANT}&client_id=keyed")).await;
         assert_eq!(answer.status, status, "{file}: {}", answer.text);
-        // Neither a secret nor the id alone will do, and a certificate does not stand for a secret.
+        // Neither a secret nor the client ID alone is enough, and a certificate does not replace a secret.
         assert_eq!(world.form("/token", "named", GRANT).await.status, 401);
         assert_eq!(post(&world, "/token", &format!("{GRANT}&client_id=reader")).await.status, 401);
     }
@@ -67,7 +67,7 @@ async fn a_certificate_proves_the_client_that_it_names() {
 const EXCHANGE: &str = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Atoken-exchange&client_id=cli\
                         &subject_token_type=urn%3Ax-woad%3Atoken-type%3Atls-certificate";
 
-/// As [`presenting`], with Anna, to whom Alice's certificate is linked, and the public client `cli`.
+/// Like [`presenting`], plus the user Anna, to whom Alice's certificate is linked, and the public client `cli`.
 fn of_anna(file: &str) -> World {
     let world = presenting(file);
     world.anna();
@@ -114,12 +114,12 @@ async fn other_certificates_give_none_and_the_answer_says_why() {
     }
 }
 
-/// Clients are named by the profile of their tokens.
+/// Each client is named after its token profile.
 const PROFILES: [&str; 4] = ["iam", "wlcg", "aarc", "kc"];
 
 #[tokio::test]
 async fn a_proxy_with_groups_gives_no_others_in_any_profile_nor_in_exchange() {
-    // Its attribute certificate names /test.vo and /test.vo/production.
+    // The proxy's attribute certificate lists `/test.vo` and `/test.vo/production`.
     let world = of_anna("../../../../tests/voms/proxies/vomsproxy_cserver.pem");
     for (id, name, parent) in
         [(1, "test.vo", None), (2, "production", Some(1)), (3, "secretary", Some(1)), (4, "payroll", None)]

@@ -1,4 +1,4 @@
-//! The client behind a request, proved.
+//! Authentication of the client that sent a request.
 
 use raft_store_core::{Abort, Done, Read, StoreError, Stored, Tx, TxDecision};
 use woad_http::{ClientCall, Code, OAuthError, REFUSED_SIGN_IN, Services};
@@ -7,22 +7,22 @@ use woad_identity::client::{AuthenticatedClient, ClientAuthError, authenticate, 
 use woad_identity::realm::{self, Realms};
 use woad_identity::refusal::RefusalKind;
 
-/// Why a request has no client.
+/// The reason why a request's client was not authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum NoClient {
-    /// It is not who it says, or may do nothing.
+    /// The client's credentials are wrong, or the client is not allowed to do anything.
     #[error(transparent)]
     Auth(#[from] ClientAuthError),
-    /// It is who it says, but the proof of its key counts for nothing.
+    /// The client is authenticated, but its DPoP proof is invalid.
     #[error(transparent)]
     Proof(#[from] DpopFault),
-    /// The realm is gone since the host was looked up.
-    #[error("realm is gone")]
+    /// The realm was deleted after the host was looked up.
+    #[error("realm no longer exists")]
     RealmGone,
 }
 
 impl NoClient {
-    /// Counts it for the realm's audit chain.
+    /// Counts the failure for the realm's audit chain.
     pub(crate) fn note(self, services: &Services, call: &ClientCall) {
         if matches!(self, Self::Proof(_)) {
             return;
@@ -34,11 +34,11 @@ impl NoClient {
         services.refusals.note(Some(&call.realm.key), RefusalKind::Client, subject, call.context.client());
     }
 
-    /// An unknown client and a wrong secret get the same answer. A fault of the assertion itself is named, as it says nothing
-    /// about the client. That a client is suspended is only said once its secret proved right.
+    /// Converts to an OAuth error. An unknown client and a wrong secret get the same response. An error in the
+    /// assertion itself is reported, as it reveals nothing about the client. Suspension is only disclosed after the
+    /// secret has been verified.
     ///
-    /// What was sent as the id of no client is not logged: it may be a secret in the wrong field, and it is as long as
-    /// its sender likes.
+    /// An unknown client ID is not logged: it may be a secret in the wrong field, and the sender controls its length.
     pub(crate) fn into_error(self, client_id: &str) -> OAuthError {
         if let Self::Proof(fault) = self {
             return OAuthError::new(Code::InvalidDpopProof, fault.to_string());
@@ -63,10 +63,10 @@ impl NoClient {
     }
 }
 
-/// Realm and client of a call.
+/// The realm and the authenticated client of a call.
 pub(crate) type Proved = (Stored<Realms>, AuthenticatedClient);
 
-/// Realm and client of a call, in the operation's own view. Refuses credentials that work only once.
+/// Authenticates the call's client in the operation's own view. Rejects single-use credentials.
 pub(crate) fn prove(read: &impl Read, call: &ClientCall) -> Result<Result<Proved, NoClient>, Abort> {
     let Some(realm) = realm::get(read, &call.realm.key)? else { return Ok(Err(NoClient::RealmGone)) };
     Ok(match authenticate(read, &realm.key, &call.credentials.presented())? {
@@ -78,7 +78,8 @@ pub(crate) fn prove(read: &impl Read, call: &ClientCall) -> Result<Result<Proved
     })
 }
 
-/// The same in a transaction that notes that the credentials were used, where they work only once, and the proof of a key.
+/// Authenticates the call's client in a transaction, which records the use of single-use credentials and of the DPoP
+/// proof.
 fn prove_once(tx: &mut Tx<'_>, call: &ClientCall) -> Result<Result<Proved, NoClient>, Abort> {
     let Some(realm) = realm::get(tx, &call.realm.key)? else { return Ok(Err(NoClient::RealmGone)) };
     let client = match authenticate_once(tx, &realm, &call.credentials.presented())? {
@@ -94,14 +95,15 @@ fn prove_once(tx: &mut Tx<'_>, call: &ClientCall) -> Result<Result<Proved, NoCli
     Ok(possession.map(|possession| (realm, client.holding(possession))).map_err(NoClient::from))
 }
 
-/// Whether this answer uses up what the call has presented. An assertion always is. A proof of a key is used up only if the request
-/// succeeds: otherwise anybody could cause writes by sending proofs in the name of a public client.
+/// Returns whether this result consumes the credentials that the call presented. An assertion is always consumed. A
+/// DPoP proof is consumed only if the request succeeds: otherwise anyone could cause writes by sending proofs in the
+/// name of a public client.
 fn uses_up<T, E>(call: &ClientCall, answer: &Result<T, E>) -> bool {
     call.credentials.work_once() || (call.works_once() && answer.is_ok())
 }
 
-/// Runs an operation of the call's client in one transaction. Credentials that work only once are used up in it; if the
-/// operation writes nothing, in a second one.
+/// Authenticates the call's client and runs an operation in one transaction. Single-use credentials are consumed in
+/// that transaction or, if the operation writes nothing, in a second one.
 pub(crate) async fn act<T: Send, E: From<NoClient> + Send>(
     services: &Services,
     call: &ClientCall,
@@ -134,8 +136,8 @@ pub(crate) async fn act<T: Send, E: From<NoClient> + Send>(
     Ok(done)
 }
 
-/// Runs an operation that only reads, for credentials that work only once: they are used up in the same transaction. Callers
-/// put it on the heap, so that other requests don't have to have room for it.
+/// Runs a read-only operation for a client with single-use credentials, which are consumed in the same transaction.
+/// Callers box the future, so that other requests do not have to reserve space for it.
 pub(crate) async fn look_once<T: Send, E: From<NoClient> + Send>(
     services: &Services,
     call: &ClientCall,

@@ -1,4 +1,4 @@
-//! Requests as programs in use send them, each of which has to get in.
+//! Compatibility tests: requests as real-world clients send them, all of which must be accepted.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -23,7 +23,7 @@ async fn post(world: &World, path: &str, authorization: Option<&str>, form: &str
     world.call("POST", path, &headers, form).await
 }
 
-/// `JupyterHub` posts its secret unless it is told otherwise.
+/// `JupyterHub` sends its secret in the form unless configured otherwise.
 #[tokio::test]
 async fn a_secret_is_taken_in_header_and_form_whichever_of_them_is_registered() {
     let world = World::new();
@@ -71,7 +71,7 @@ async fn a_public_client_may_say_that_its_secret_is_empty() {
     }
 }
 
-/// RFC 6749 §2.3.1 wants both halves of Basic encoded as in a form; most programs send them as they are.
+/// RFC 6749 §2.3.1 requires both halves of Basic credentials to be form-encoded; most clients send them unencoded.
 #[tokio::test]
 async fn basic_is_understood_encoded_and_as_it_is() {
     let world = World::new();
@@ -95,7 +95,8 @@ async fn basic_is_understood_encoded_and_as_it_is() {
     }
 }
 
-/// OpenID Connect Core §3.1.3.7 (7): without another word from the client it is RS256, whatever signs access tokens.
+/// OpenID Connect Core §3.1.3.7 (7): unless the client registers another algorithm, ID tokens use RS256, whatever
+/// algorithm signs access tokens.
 #[tokio::test]
 async fn id_tokens_are_signed_as_relying_parties_expect() {
     let world = World::with_people();
@@ -123,7 +124,7 @@ async fn what_people_allowed_a_client_counts_again_when_it_is_enabled() {
     assert_eq!(world.introspect(refreshed.json()["access_token"].as_str().unwrap()).await["active"], true);
 }
 
-/// OpenID Connect Core §5.3: the token of the sign-in opens userinfo, for whomever else it is.
+/// OpenID Connect Core §5.3: the access token from a sign-in is valid for userinfo, whatever its audience.
 #[tokio::test]
 async fn userinfo_takes_a_token_for_any_audience() {
     let world = World::with_people();
@@ -135,7 +136,7 @@ async fn userinfo_takes_a_token_for_any_audience() {
     assert_eq!((told.status, &told.json()["preferred_username"]), (200, &json!("anna")), "{}", told.text);
 }
 
-/// Programs that put the issuer, which ends in `/`, before a path that begins with one.
+/// Some clients join the issuer, which ends in `/`, with a path that begins with `/`.
 #[tokio::test]
 async fn public_documents_are_found_under_a_doubled_first_slash() {
     let world = World::new();
@@ -149,7 +150,8 @@ async fn public_documents_are_found_under_a_doubled_first_slash() {
     }
 }
 
-/// `oidc-token --aud` names another audience each time; a `resource` binds (RFC 8707 §2.2).
+/// `oidc-token --aud` requests a different audience each time, whereas a `resource` restricts later tokens (RFC 8707
+/// §2.2).
 #[tokio::test]
 async fn only_a_resource_binds_later_tokens() {
     let world = World::with_people();

@@ -1,5 +1,5 @@
-//! What requests cost: reads of the state, and what their transactions come to. Exact, and the same on every machine: who
-//! changes a number here changes what every such request costs.
+//! Tests of the cost of requests: their state reads and the size of their transactions. The numbers are exact and the
+//! same on every machine: changing one here means that every such request has a different cost.
 
 use raft_store_core::memory::{Reads, Written};
 use serde_json::Value;
@@ -19,7 +19,7 @@ async fn revoke(world: &World, token: &str) -> Answer {
     world.form("/revoke", "reader", &format!("token={token}")).await
 }
 
-/// A world where each request was sent before: its keys are parsed.
+/// Returns a fixture that has already served each request once, so that its keys are parsed.
 async fn warm() -> World {
     let world = World::with_people();
     let mine = world.token("reader", "").await;
@@ -37,7 +37,7 @@ async fn warm() -> World {
     world
 }
 
-/// What a request reads.
+/// Counts the reads of a request.
 async fn reads(world: &World, request: impl Future<Output = Answer>) -> Reads {
     let before = world.memory.reads();
     let answer = request.await;
@@ -46,7 +46,7 @@ async fn reads(world: &World, request: impl Future<Output = Answer>) -> Reads {
     Reads { keys: after.keys - before.keys, ranges: after.ranges - before.ranges }
 }
 
-/// What the one transaction of a request comes to.
+/// Returns the size of a request's single transaction.
 async fn written(world: &World, request: impl Future<Output = Answer>) -> Written {
     let before = world.revision();
     let answer = request.await;
@@ -55,7 +55,7 @@ async fn written(world: &World, request: impl Future<Output = Answer>) -> Writte
     world.memory.written()
 }
 
-/// Each transaction reads the apply position, which is one key; a view does so only after something was written.
+/// Each transaction reads the apply position, which is one key; a view does so only after a write.
 #[tokio::test]
 async fn a_request_reads_this_many_keys_and_ranges() {
     let world = warm().await;
@@ -103,7 +103,7 @@ async fn a_transaction_has_this_many_guards_mutations_events_and_bytes() {
     assert_eq!(came, expected);
 }
 
-/// A person with many applications and machines signs in as fast as one with few.
+/// A user with many clients and machines signs in as fast as a user with few.
 #[tokio::test]
 async fn a_refresh_family_begins_with_as_many_reads_however_many_there_are() {
     let world = warm().await;

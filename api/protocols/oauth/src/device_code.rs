@@ -1,4 +1,5 @@
-//! `POST /devicecode` (RFC 8628 §3.1): a program without a browser asks for its codes.
+//! The device authorization endpoint, `POST /devicecode` (RFC 8628 §3.1): a client without a browser requests a device
+//! code and a user code.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -16,7 +17,7 @@ use woad_identity::{Caller, ClientId, realm};
 use crate::client::NoClient;
 use crate::token::of_decision;
 
-/// Why there are no codes.
+/// The reason why a device authorization request failed.
 #[derive(Debug, thiserror::Error)]
 enum DeviceCodeError {
     #[error(transparent)]
@@ -50,7 +51,7 @@ impl DeviceCodeError {
     }
 }
 
-/// RFC 8628 §3.2.
+/// The device authorization response (RFC 8628 §3.2).
 #[derive(Serialize)]
 struct Codes<'a> {
     device_code: &'a str,
@@ -109,8 +110,8 @@ async fn ask(services: &Services, call: &ClientCall) -> Result<Response, DeviceC
     Ok(Codes::respond(&call.realm.row.issuer, &begun))
 }
 
-/// Answers once the codes are on a quorum's disks, so that every node knows them. A client needs no credentials here, but
-/// wrong ones are refused.
+/// Handles the request, responding once the codes are on a quorum's disks, so that every node knows them. A client
+/// needs no credentials here, but wrong ones are rejected.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "device codes")?;

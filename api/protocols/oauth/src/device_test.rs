@@ -1,4 +1,4 @@
-//! Devices over HTTP: from the codes to the tokens, and every error in between (RFC 8628 §3.5).
+//! HTTP-level tests of the device flow: from the codes to the tokens, and every error in between (RFC 8628 §3.5).
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ fn text(body: &Value, name: &str) -> String {
 }
 
 impl World {
-    /// As [`World::with_people`]; `web` and `app` use device codes.
+    /// Like [`World::with_people`], with the device code grant enabled for `web` and `app`.
     fn with_devices() -> Self {
         let world = Self::with_people();
         for client in ["web", "app"] {
@@ -34,7 +34,7 @@ impl World {
         world
     }
 
-    /// Posts a form without credentials beside those in it.
+    /// Posts a form with no credentials other than those in the form.
     async fn plain(&self, path: &str, form: &str) -> Answer {
         self.call("POST", path, &[(CONTENT_TYPE.as_str(), FORM)], form).await
     }
@@ -47,7 +47,7 @@ impl World {
         answer.json()
     }
 
-    /// Anna answers the code that a device shows.
+    /// Approves or denies, as Anna, the user code that a device displays.
     fn answer(&self, codes: &Value, allows: bool) {
         let code = UserCode::parse(&text(codes, "user_code")).unwrap();
         let hash = TokenHash::of_presented(self.sign_in().split_once('=').unwrap().1).unwrap();
@@ -107,7 +107,7 @@ async fn a_device_gets_its_tokens() {
     }
 }
 
-/// The rows about devices of the bad-input catalogue.
+/// Covers the device rows of the bad-input catalogue.
 #[tokio::test]
 async fn every_error_of_a_poll_has_its_code() {
     let world = World::with_devices();
@@ -164,7 +164,7 @@ async fn who_may_not_ask_is_told_why() {
     assert_eq!(world.revision(), before, "a refusal writes nothing");
 }
 
-/// Programs give up at any error but `authorization_pending` and `slow_down`.
+/// Clients give up on any error other than `authorization_pending` and `slow_down`.
 #[tokio::test]
 async fn without_a_quorum_a_device_is_told_to_ask_again() {
     let mut world = World::with_devices();

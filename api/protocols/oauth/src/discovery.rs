@@ -1,4 +1,4 @@
-//! `GET /.well-known/openid-configuration` and its twin of RFC 8414.
+//! Provider metadata: `GET /.well-known/openid-configuration` and its RFC 8414 equivalent.
 
 use axum::response::Response;
 use raft_store_core::{Freshness, Read};
@@ -8,10 +8,10 @@ use woad_identity::realm_scope;
 
 use crate::cached;
 
-/// How long relying parties may keep the document: as long as INDIGO IAM keeps it itself.
+/// How long relying parties may cache the document: as long as INDIGO IAM caches it itself.
 const MAX_AGE_SECONDS: u32 = 300;
 
-/// From this replica's state: goes on without a quorum.
+/// Serves the document from this replica's local state, so it works without a quorum.
 pub(crate) async fn handle(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
     let request = call.context.request();
     let realm = &call.realm;

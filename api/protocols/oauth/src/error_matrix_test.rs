@@ -1,4 +1,4 @@
-//! The errors that clients act on, each with its status, code and headers.
+//! Tests of the errors that clients act on, each with its status, error code and headers.
 
 use std::time::Duration;
 
@@ -31,7 +31,8 @@ fn text<'a>(body: &'a Value, name: &str) -> &'a str {
     body[name].as_str().unwrap_or_else(|| panic!("no {name} in {body}"))
 }
 
-/// The token with `alg` saying in several spellings that it is not signed: without a signature, and with the old one.
+/// Returns variants of the token with `alg` set to several spellings of `none`, each without a signature and with the
+/// original one.
 fn unsigned(token: &str) -> Vec<String> {
     let parts: Vec<&str> = token.split('.').collect();
     let mut header: Value = serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(parts[0]).unwrap()).unwrap();
@@ -44,7 +45,7 @@ fn unsigned(token: &str) -> Vec<String> {
     all
 }
 
-/// Makes `fts`, which exchanges tokens where a policy permits it.
+/// Creates the client `fts`, which exchanges tokens where a policy permits it.
 fn with_fts(world: &World) {
     let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token", "client_credentials"];
     register(world, "fts", &json!({"grant_types": grants, "scope": "openid offline_access"}));
@@ -61,7 +62,7 @@ fn permit_exchanges(world: &World) {
     world.decided(|tx| create(tx, &vo(), &policy, &Caller::system()));
 }
 
-/// Lets anybody register clients.
+/// Allows anonymous client registration.
 fn open_registration(world: &World) {
     let settings = SettingsPatch { client_registration: Some("anyone".to_owned()), ..SettingsPatch::default() };
     let patch = RealmPatch { settings, ..RealmPatch::default() };
@@ -100,7 +101,7 @@ async fn an_unsigned_token_counts_nowhere() {
     }
 }
 
-/// RFC 6749 §5.2 wants the status and the challenge.
+/// RFC 6749 §5.2 requires the status and the challenge.
 #[tokio::test]
 async fn an_assertion_at_fault_is_an_invalid_client() {
     let world = World::new();
@@ -265,7 +266,7 @@ async fn whoever_registers_too_many_clients_is_told_when_to_go_on() {
     assert_eq!(refused.header("retry-after"), "8");
 }
 
-/// RFC 6749 §5.1 says so of tokens; the rest tells as much about people and clients.
+/// RFC 6749 §5.1 requires this for tokens; the other responses reveal as much about users and clients.
 #[tokio::test]
 async fn no_answer_about_a_client_or_person_may_be_stored() {
     let world = World::with_people();

@@ -1,11 +1,11 @@
-//! Bad input, and the answer it gets.
+//! Tests of the responses to invalid input.
 
 use axum::body::Body;
 use http::Request;
 
 use crate::testing::{FORM, HOST_NAME, OAuthError, World, basic, secret, send};
 
-/// Statuses and `error` of token requests as `reader`.
+/// Checks the status and `error` of token requests sent as `reader`.
 #[tokio::test]
 async fn token_requests_are_refused_with_their_code() {
     let world = World::new();

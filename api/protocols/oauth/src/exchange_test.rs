@@ -1,4 +1,4 @@
-//! Token exchange as FTS does it, and what is refused.
+//! Tests of token exchange as FTS performs it, and of rejected exchanges.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -20,14 +20,14 @@ pub(crate) fn claims(token: &Value) -> Value {
 }
 
 impl World {
-    /// As [`World::with_people`], with `fts`, which may exchange every token.
+    /// Like [`World::with_people`], plus the client `fts`, which may exchange any token.
     pub(crate) fn with_fts() -> Self {
         let world = Self::with_people();
         world.fts("openid offline_access storage.read:/");
         world
     }
 
-    /// Makes `fts`.
+    /// Creates the client `fts` and its exchange policy.
     pub(crate) fn fts(&self, scopes: &str) {
         let grants = ["urn:ietf:params:oauth:grant-type:token-exchange", "refresh_token"];
         let fields = ClientPatch {

@@ -1,4 +1,4 @@
-//! OpenID Federation 1.0: our entity configuration, and explicit registration.
+//! OpenID Federation 1.0: the realm's entity configuration, and explicit client registration.
 
 use axum::response::{IntoResponse as _, Response};
 use http::StatusCode;
@@ -17,14 +17,14 @@ use woad_identity_sources::federation::{STATEMENT_TYPE, own};
 
 use crate::register::error::Refused;
 
-/// Bytes of a request, which may be a whole chain.
+/// The maximum size in bytes of a request, which may be a whole trust chain.
 const MAX_REQUEST: usize = 64 * 1024;
 
 fn no_member() -> OAuthError {
-    OAuthError::new(Code::InvalidRequest, "This realm is in no OpenID Federation").with_status(StatusCode::NOT_FOUND)
+    OAuthError::new(Code::InvalidRequest, "This realm is not part of an OpenID Federation").with_status(StatusCode::NOT_FOUND)
 }
 
-/// The realm's key. It gets one when it first needs it.
+/// Returns the realm's federation key, generating it on first use.
 async fn key(services: &Services, context: &RequestContext, realm: &Stored<Realms>) -> Result<EntityKey, OAuthError> {
     let request = context.request();
     if let Some(key) =
@@ -42,7 +42,7 @@ fn signed(key: &EntityKey, typ: &str, claims: &Value) -> Result<Response, OAuthE
     Ok(([(CONTENT_TYPE, format!("application/{typ}"))], jwt).into_response())
 }
 
-/// `GET /.well-known/openid-federation`.
+/// Handles `GET /.well-known/openid-federation`.
 pub(crate) async fn configuration(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
     let realm = &call.realm;
     if realm.row.federation_anchors.is_empty() && realm.row.federation_authorities.is_empty() {
@@ -61,11 +61,12 @@ fn refusal(why: NoMember) -> Response {
         NoMember::Store(error) => return Refused::from(error).into_response(),
         NoMember::Random(error) => return Refused::from(error).into_response(),
     };
-    tracing::info!(reason = words, "client registration refused");
+    tracing::info!(reason = words, "client registration rejected");
     OAuthError::new(code, words).into_response()
 }
 
-/// `POST /iam/api/oid-fed/client-registration`. Of a chain only the first statement is read: the others are fetched anew.
+/// Handles `POST /iam/api/oid-fed/client-registration`. Only the first statement of a trust chain is read; the others
+/// are fetched again.
 pub(crate) async fn register(services: Services, mut call: AnyoneCall) -> Result<Response, OAuthError> {
     if call.realm.row.federation_anchors.is_empty() {
         return Err(no_member());

@@ -1,4 +1,4 @@
-//! The way of a token: issued, verified by others, introspected, revoked.
+//! Tests of a token's life cycle: issuance, verification by other parties, introspection and revocation.
 
 use jsonwebtoken::jwk::JwkSet;
 use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
@@ -145,7 +145,7 @@ async fn discovery_is_the_realms_and_can_be_kept() {
     assert_eq!(body["token_endpoint"], format!("https://{HOST_NAME}/token"));
     let routes = crate::routes();
     let served: Vec<&str> = routes.declared().map(|(_, path, _)| path).collect();
-    // The end of a session is a page, and pages are another crate's.
+    // The end-session endpoint is a page, and pages are served by another crate.
     let ours = |name: &str| name.ends_with("_endpoint") && name != "end_session_endpoint";
     for (name, url) in body.as_object().unwrap().iter().filter(|(name, _)| ours(name)) {
         let path = url.as_str().unwrap().strip_prefix(&format!("https://{HOST_NAME}")).unwrap();

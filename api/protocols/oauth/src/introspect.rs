@@ -1,4 +1,4 @@
-//! `POST /introspect` (RFC 7662).
+//! The token introspection endpoint, `POST /introspect` (RFC 7662).
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -14,7 +14,7 @@ use woad_identity::token::{InactiveBecause, IntrospectRefused, Introspection, in
 
 use crate::client::{NoClient, Proved, look_once, prove};
 
-/// Why nothing is said.
+/// The reason why an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 enum IntrospectError {
     #[error(transparent)]
@@ -35,10 +35,11 @@ impl IntrospectError {
     }
 }
 
-/// What this node can say of a token.
+/// The result of looking up a token on this node.
 enum Said {
     Own(Introspection),
-    /// Its issuer is asked. The client that asks us sees only tokens for itself, or all.
+    /// The token's issuer must be queried. If the second field holds the calling client's ID, that client sees only
+    /// tokens with itself as audience; otherwise it sees all.
     Foreign(Box<Trusted>, Option<String>),
 }
 
@@ -51,7 +52,7 @@ fn answer(
     if client.method() == AuthMethod::None {
         return Ok(Err(IntrospectError::PublicClient));
     }
-    // Services that only ask about tokens are in use, too.
+    // A service that only introspects tokens also counts as in use.
     if use_is_due(client.record(), read.now()) {
         services.uses.note(&realm.key, Whose::Client(client.id().clone()));
     }
@@ -65,7 +66,7 @@ fn answer(
     Ok(said.map(Said::Own).map_err(IntrospectError::from))
 }
 
-/// Reads linearizably: no replica calls a token active that another has revoked.
+/// Handles the request with a linearizable read, so that no replica reports a token as active that another has revoked.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let missing = || OAuthError::new(Code::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing)?;

@@ -1,4 +1,4 @@
-//! What belongs to one realm or client is of no use to another.
+//! Tests of isolation: what belongs to one realm or client is of no use to another.
 
 use serde_json::Value;
 
@@ -7,7 +7,8 @@ use crate::testing::{Answer, FORM, HOST_NAME, OAuthError, World, basic, secret};
 const GRANT: &str = "grant_type=client_credentials";
 const OTHER: &str = "other.example";
 
-/// Two realms with the very same signing keys; `reader` and `watcher` exist in both, `local` only at home.
+/// Creates two realms with identical signing keys. `reader` and `watcher` exist in both, `local` only in the home
+/// realm.
 fn world() -> World {
     let world = World::new();
     world.realm("other", OTHER);
@@ -34,7 +35,7 @@ async fn a_client_is_known_in_its_own_realm_alone() {
     }
 }
 
-/// Though the keys are the same ones, the issuer is not.
+/// The keys are identical, but the issuers differ.
 #[tokio::test]
 async fn a_token_counts_in_its_own_realm_alone() {
     let world = world();
@@ -43,7 +44,7 @@ async fn a_token_counts_in_its_own_realm_alone() {
     let active = async |host| at(&world, host, "/introspect", "watcher", &format!("token={token}")).await.text;
     assert!(active(HOST_NAME).await.contains("\"active\":true"));
     assert_eq!(active(OTHER).await, r#"{"active":false}"#);
-    // The namesake there can't revoke it either.
+    // The client of the same name in the other realm cannot revoke it either.
     assert_eq!(at(&world, OTHER, "/revoke", "reader", &format!("token={token}")).await.status, 200);
     assert!(active(HOST_NAME).await.contains("\"active\":true"));
     assert_eq!(at(&world, HOST_NAME, "/revoke", "reader", &format!("token={token}")).await.status, 200);
@@ -66,8 +67,7 @@ async fn a_realms_documents_name_that_realm_alone() {
     }
 }
 
-/// An empty list asks for nothing in particular, so it gives what asking for none gives; no form of
-/// asking gives more than the client holds.
+/// An empty scope list is treated like no `scope` parameter. No form of request yields more scopes than the client has.
 #[tokio::test]
 async fn no_way_of_asking_widens_the_scope() {
     let world = world();
@@ -108,7 +108,7 @@ async fn no_way_of_asking_widens_the_scope() {
     }
 }
 
-/// The answer, the claims and the truth agree, whatever was asked.
+/// The response, the claims and the actual lifetime agree, whatever was requested.
 #[tokio::test]
 async fn no_way_of_asking_lengthens_a_token() {
     let world = world();
@@ -138,7 +138,7 @@ fn claims(answer: &Answer) -> Value {
     serde_json::from_slice(&base64::prelude::BASE64_URL_SAFE_NO_PAD.decode(part).unwrap()).unwrap()
 }
 
-/// Descriptions are printable ASCII without quotes, inside JSON, whatever was sent.
+/// Error descriptions are printable ASCII without quotes, inside JSON, whatever was sent.
 #[tokio::test]
 async fn no_error_repeats_input_that_could_be_markup() {
     let world = world();

@@ -7,7 +7,7 @@ use woad_identity::keys::jwks;
 
 use crate::cached;
 
-/// From this replica's state: goes on without a quorum.
+/// Serves the keys from this replica's local state, so it works without a quorum.
 pub(crate) async fn handle(services: Services, call: PublicCall) -> Result<Response, OAuthError> {
     let request = call.context.request();
     let realm = &call.realm;

@@ -1,5 +1,5 @@
-//! OAuth 2.0 and OpenID Connect provider: discovery, keys, authorization, device codes, token, userinfo, introspection,
-//! revocation, registration of clients.
+//! OAuth 2.0 and OpenID Connect provider: the discovery, JWKS, authorization, device authorization, token, userinfo,
+//! introspection, revocation and dynamic client registration endpoints.
 
 mod authorizations;
 mod authorize;
@@ -65,7 +65,7 @@ pub use register::MAX_METADATA;
 use woad_http::{Route, Routes, Services, Shape, edge};
 use woad_identity::federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
-/// Every route, with what it requires.
+/// Returns all routes of the provider, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     Routes::new(Shape::OAuth)
@@ -74,11 +74,11 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/jwk", jwk::handle).with_cors())
         .with(Route::get(CONFIGURATION_PATH, federation::configuration).with_cors())
         .with(Route::post(REGISTRATION_PATH, federation::register))
-        // See `edge::DOUBLED`.
+        // Aliases with a doubled leading slash: see `edge::DOUBLED`.
         .with(Route::get("//.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("//.well-known/oauth-authorization-server", discovery::handle).with_cors())
         .with(Route::get("//jwk", jwk::handle).with_cors())
-        // Never open to scripts of other origins: a cookie counts here.
+        // `/authorize` must never allow CORS, because it authenticates the user by cookie.
         .with(Route::get("/authorize", authorize::show))
         .with(Route::post("/authorize", authorize::submit))
         .with(Route::get("/userinfo", userinfo::handle).with_cors())
@@ -96,14 +96,15 @@ pub fn routes() -> Routes<Services> {
         .with(Route::put("/iam/api/client-registration/{client}", register::replace).with_cors())
         .with(Route::delete("/iam/api/client-registration/{client}", register::remove).with_cors())
         .with(Route::post("/iam/api/client-registration/{client}/redeem", register::redeem).with_cors())
-        // What old versions of `oidc-agent` and INDIGO IAM call it.
+        // The path used by old versions of `oidc-agent` and INDIGO IAM.
         .with(Route::post("/register", register::create).with_cors())
         .with(Route::get("/register/{client}", register::show).with_cors())
         .with(Route::put("/register/{client}", register::replace).with_cors())
         .with(Route::delete("/register/{client}", register::remove).with_cors())
 }
 
-/// The whole provider, with limits, log and metrics around it; unknown paths are answered as well.
+/// Builds the provider's router, wrapped in the limit, logging and metrics middleware. It also responds to unknown
+/// paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
     edge::wrap(routes().into_router(services), Shape::OAuth, metrics)

@@ -1,4 +1,4 @@
-//! What people's tokens are worth: from the code to the end of everything.
+//! Tests of user tokens, from the authorization code to revocation.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use woad_test_realm::vo;
 use crate::people_testing::{APP, CHALLENGE, VERIFIER, WEB, WEB_SCOPES, web_basic};
 use crate::testing::{ANNA, Answer, FORM, OAuthError, World};
 
-/// How many present one code or token at once.
+/// The number of concurrent requests that present the same code or token.
 const AT_ONCE: usize = 50;
 
 fn text<'a>(body: &'a Value, name: &str) -> &'a str {
@@ -113,7 +113,7 @@ async fn a_code_is_good_for_its_client_redirect_and_verifier() {
     assert_eq!(world.redeem(&late, "").await.error(), (400, "invalid_grant".to_owned()));
 }
 
-/// A public client names itself in the form; whoever has a secret must use it.
+/// A public client identifies itself in the form; a client that has a secret must use it.
 #[tokio::test]
 async fn each_client_authenticates_in_its_own_way() {
     let world = World::with_people();
@@ -180,7 +180,7 @@ async fn of_many_uses_of_a_code_at_once_one_succeeds_and_nothing_of_it_lives_on(
     assert_eq!(world.introspect(text(&body, "access_token")).await, json!({"active": false}));
 }
 
-/// Many refreshes at once of one token leave one family state.
+/// Many concurrent refreshes with one token leave the family in a single state.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_uses_of_a_refresh_token_at_once_leave_one_successor() {
     let world = Arc::new(World::with_people());
@@ -209,7 +209,7 @@ async fn a_public_clients_token_is_good_once() {
     assert_eq!(world.introspect(text(&second, "access_token")).await, json!({"active": false}));
 }
 
-/// What was asked for can't be had: nothing is used up for it, or the next try would count as a theft.
+/// A request that cannot be satisfied consumes nothing; otherwise the retry would be treated as token theft.
 #[tokio::test]
 async fn a_token_that_would_be_too_large_costs_neither_code_nor_refresh_token() {
     let world = World::with_people();
@@ -273,7 +273,7 @@ async fn a_refresh_token_is_good_for_its_client_and_for_no_more() {
     assert_eq!(text(&whole, "scope"), WEB_SCOPES, "a narrower token does not narrow the grant");
 }
 
-/// From the moment that a suspension was answered.
+/// Applies from the time that the suspension is acknowledged.
 #[tokio::test]
 async fn nothing_of_a_suspended_person_counts() {
     let world = World::with_people();

@@ -1,4 +1,4 @@
-//! A person with a browser, and clients that let people sign in.
+//! Test helpers: a user with a browser, and clients that sign users in.
 
 use http::header::{CONTENT_TYPE, COOKIE};
 use serde_json::Value;
@@ -26,8 +26,8 @@ pub(crate) const APP: &str = "response_type=code&client_id=app&redirect_uri=http
                               &code_challenge=E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM&code_challenge_method=S256";
 
 impl World {
-    /// As [`World::new`], with Anna and the clients `web` and `other` (Basic), `app` (public) and `native` (public, on
-    /// loopback).
+    /// Like [`World::new`], plus the user Anna and the clients `web` and `other` (Basic), `app` (public) and `native`
+    /// (public, on loopback).
     pub(crate) fn with_people() -> Self {
         let world = Self::new();
         world.anna();
@@ -57,12 +57,12 @@ impl World {
         self.realm.client("vo", &new);
     }
 
-    /// Anna signs in; answers the `Cookie` header of her browser.
+    /// Signs Anna in and returns her browser's `Cookie` header.
     pub(crate) fn sign_in(&self) -> String {
         format!("__Host-woad={}", self.session().reveal())
     }
 
-    /// Anna approves these scopes on the consent page; returns the URL that her browser is sent to.
+    /// Approves these scopes as Anna on the consent page, and returns the URL that her browser is redirected to.
     pub(crate) fn consent(&self, cookie: &str, query: &str, scopes: &str, remember: Remember) -> String {
         let pairs: Vec<_> = form_urlencoded::parse(query.as_bytes()).into_owned().collect();
         let request = AuthorizationRequest::parse(&pairs).unwrap().request;
@@ -82,13 +82,13 @@ impl World {
         sent.as_str().to_owned()
     }
 
-    /// Follows a client's link.
+    /// Sends an authorization request, as a browser that follows a client's link does.
     pub(crate) async fn authorize(&self, query: &str, cookie: Option<&str>) -> Answer {
         let headers: Vec<(&str, &str)> = cookie.map(|cookie| (COOKIE.as_str(), cookie)).into_iter().collect();
         self.call("GET", &format!("/authorize?{query}"), &headers, "").await
     }
 
-    /// A code for `web` or `app`, by a remembered approval.
+    /// Returns a code for `web` or `app`, obtained through a remembered consent.
     pub(crate) async fn code(&self, cookie: &str, query: &str, scopes: &str) -> String {
         self.consent(cookie, query, scopes, Remember::UntilRevoked);
         self.authorize(query, Some(cookie)).await.parameter("code").unwrap()
@@ -136,7 +136,7 @@ impl World {
     }
 }
 
-/// The Basic credentials of `web`.
+/// Returns the Basic credentials of `web`.
 pub(crate) fn web_basic() -> String {
     basic("web", &secret("web"))
 }

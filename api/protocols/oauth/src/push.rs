@@ -1,4 +1,5 @@
-//! `POST /par` (RFC 9126): a client pushes its authorization request before it sends the browser.
+//! The pushed authorization request endpoint, `POST /par` (RFC 9126): a client pushes its authorization request before
+//! it redirects the browser.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -13,16 +14,16 @@ use woad_identity::client::{AuthMethod, FetchedKeys};
 
 use crate::client::{NoClient, Proved, act};
 
-/// Why the request is not kept.
+/// The reason why a pushed request is not stored.
 #[derive(Debug, thiserror::Error)]
 enum PushError {
     #[error(transparent)]
     Client(#[from] NoClient),
     #[error(transparent)]
     Request(#[from] RequestFault),
-    #[error("request_uri can't be pushed")]
+    #[error("request_uri must not be part of a pushed request")]
     RequestUri,
-    #[error("no requests are pushed until the cluster's upgrade is finalised")]
+    #[error("pushed authorization requests are unavailable until the cluster's upgrade is finalised")]
     NotYet,
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -51,7 +52,7 @@ impl PushError {
     }
 }
 
-/// The form as a request. It need not name the client that it authenticates.
+/// Parses the form as an authorization request. The form need not contain the ID of the authenticated client.
 fn sent(call: &ClientCall) -> Result<Sent, RequestFault> {
     let others = call.form.parameters().iter().filter(|(name, _)| name != "client_id").cloned();
     let own = ("client_id".to_owned(), call.credentials.client_id.clone());
@@ -88,7 +89,7 @@ async fn push(services: &Services, call: &ClientCall) -> Result<String, PushErro
     act(services, call, |tx, proved| keep(services, tx, proved, (&sent, fetched.as_ref()), &random)).await?.answer
 }
 
-/// Answers once the request is on a quorum's disks, so that the browser may come to any node.
+/// Handles the request, responding once it is on a quorum's disks, so that the browser may arrive at any node.
 pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "pushed requests")?;

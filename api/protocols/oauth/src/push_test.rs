@@ -1,4 +1,4 @@
-//! Requests that are pushed or signed, and answers that are posted.
+//! Tests of pushed and signed authorization requests, and of `form_post` responses.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::people_testing::{APP, WEB, WEB_SCOPES};
 use crate::signing_testing::{Key, with};
 use crate::testing::{Answer, FORM, HOST_NAME, NOW_MS, OAuthError, World};
 
-/// Anna has allowed `web` for good; with her browser's cookie.
+/// Returns a fixture in which Anna has given `web` consent until revoked, and her browser's cookie.
 fn allowed() -> (World, String) {
     let world = World::with_people();
     let cookie = world.sign_in();
@@ -25,7 +25,7 @@ impl World {
         self.patch_client(client, &serde_json::from_value(fields).unwrap());
     }
 
-    /// Pushes a request of `web`; returns the query for the browser.
+    /// Pushes a request as `web` and returns the query string for the browser.
     async fn push(&self, form: &str) -> String {
         let answer = self.form("/par", "web", form).await;
         assert_eq!((answer.status, &answer.json()["expires_in"]), (201, &json!(90)), "{}", answer.text);

@@ -1,4 +1,4 @@
-//! Limits that a realm sets, and whom they stop.
+//! Tests of a realm's rate limits and of the callers they apply to.
 
 use axum::body::Body;
 use http::Request;
@@ -19,7 +19,7 @@ impl World {
         self.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
     }
 
-    /// `app` refreshes at an address.
+    /// Refreshes a token as `app` from an IP address.
     async fn refresh_from(&self, address: &str, token: &str) -> Answer {
         let peer = Peer::Tcp(format!("{address}:4711").parse().unwrap());
         let request = Request::post("/token").header(HOST, HOST_NAME).header(CONTENT_TYPE, FORM).extension(peer);
@@ -46,7 +46,7 @@ async fn nobody_uses_up_the_requests_of_a_public_clients_other_users() {
     assert_eq!(good.status, 200, "{}", good.text);
 }
 
-/// That a client is used is written down with its first token of a day.
+/// A client's last use is recorded with its first token of the day.
 #[tokio::test]
 async fn a_persons_limit_holds_for_a_clients_first_token_of_the_day() {
     let world = World::with_fts();

@@ -1,4 +1,4 @@
-//! `POST /revocations`: the signed list of what was revoked, for clients that may introspect.
+//! `POST /revocations`: the signed revocation list, for clients that may introspect tokens.
 
 use axum::response::{IntoResponse, Response};
 use http::header::CONTENT_TYPE;
@@ -11,7 +11,7 @@ use woad_identity::token::{NoRevocations, revocations};
 
 use crate::client::{NoClient, Proved, look_once, prove};
 
-/// Why there is no list.
+/// The reason why the revocation list is not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 enum Refused {
     #[error(transparent)]
@@ -37,7 +37,8 @@ fn page(
     Ok(revocations(view, realm, &services.keys, client, from)?.map_err(Refused::from))
 }
 
-/// Reads linearizably: the list has every revocation that any replica has acknowledged.
+/// Handles the request with a linearizable read, so that the list has every revocation that any replica has
+/// acknowledged.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let since = call.form.get("since").map_or(Ok(0), str::parse);
     let since =

@@ -1,4 +1,4 @@
-//! `POST /revoke` (RFC 7009).
+//! The token revocation endpoint, `POST /revoke` (RFC 7009).
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
@@ -23,7 +23,8 @@ fn evaluate(
     })
 }
 
-/// 200 once the revocation is on a quorum's disks; at once if the token is unknown, already dead, or another client's.
+/// Responds with 200 once the revocation is on a quorum's disks, or immediately if the token is unknown, is already
+/// invalid, or belongs to another client.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     let missing = || OAuthError::new(Code::InvalidRequest, "Missing parameter: token");
     let token = call.form.get("token").ok_or_else(missing)?;

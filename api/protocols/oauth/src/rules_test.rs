@@ -1,4 +1,4 @@
-//! What applications get of people who have to sign rules of use.
+//! Tests of what clients receive for users who must sign the acceptable use policy.
 
 use serde_json::json;
 use woad_identity::rules::{self, Renewal, RulesPatch};

@@ -1,4 +1,4 @@
-//! A client's key, and what it signs with it.
+//! Test helpers: a client's signing key, and the JWTs it signs.
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
@@ -20,7 +20,7 @@ impl Key {
         Self { pair, jwk }
     }
 
-    /// A JWT, whatever its header says.
+    /// Signs a JWT with this key, whatever algorithm its header specifies.
     pub(crate) fn sign(&self, header: &Value, claims: &Value) -> String {
         let signed = [header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
         let signature = self.pair.sign(&SystemRandom::new(), signed.as_bytes()).unwrap();
@@ -28,7 +28,7 @@ impl Key {
     }
 }
 
-/// An object with other members; `null` takes one away.
+/// Merges `others` into a JSON object; a `null` value removes the field.
 pub(crate) fn with(mut object: Value, others: &Value) -> Value {
     let members = object.as_object_mut().unwrap();
     members.extend(others.as_object().unwrap().clone());

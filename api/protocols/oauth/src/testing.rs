@@ -1,4 +1,4 @@
-//! A realm with clients on a store in memory, and requests over its router.
+//! Test fixture: a realm with clients on an in-memory store, and requests through its router.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ pub(crate) struct World {
     pub(crate) realm: TestRealm,
     pub(crate) registry: Registry,
     pub(crate) router: Router,
-    /// Who was active at the router.
+    /// The user and client activity recorded by the router.
     pub(crate) uses: Arc<Uses>,
 }
 
@@ -31,9 +31,9 @@ impl Deref for World {
     }
 }
 
-/// The errors of RFC 6749, section 5.2.
+/// Access to the error responses of RFC 6749 §5.2.
 pub(crate) trait OAuthError {
-    /// Status and `error`.
+    /// Returns the status and the `error` field.
     fn error(&self) -> (u16, String);
 }
 
@@ -43,7 +43,7 @@ impl OAuthError for Answer {
     }
 }
 
-/// The secret of a client.
+/// Returns a client's secret.
 pub(crate) fn secret(client: &str) -> String {
     woad_test_realm::secret(client).reveal().to_owned()
 }
@@ -53,8 +53,8 @@ pub(crate) fn basic(client: &str, secret: &str) -> String {
 }
 
 impl World {
-    /// Realm `vo` with these clients: `reader` (Basic), `poster` (secret in the form), `watcher` (may introspect),
-    /// `idle` (may not use client credentials).
+    /// Creates the realm `vo` with these clients: `reader` (Basic), `poster` (secret in the form), `watcher` (may
+    /// introspect), `idle` (may not use client credentials).
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let registry = Registry::new();

@@ -1,4 +1,4 @@
-//! What callers see when no quorum answers.
+//! Tests of the responses while there is no quorum.
 
 use std::time::Duration;
 
@@ -62,8 +62,9 @@ async fn a_revocation_of_unknown_outcome_is_never_a_success_nor_a_failure() {
     }
 }
 
-/// store.md 1: a refusal leaves the node only if it is known to hold. Within the grace a client whose secret was renewed
-/// elsewhere, or that was made there, is told to ask again, and one that was disabled before gets no token.
+/// store.md 1: a node returns a rejection only if it is known to be correct. Within the grace period, a client that was
+/// created or had its secret rotated on another node is told to retry, and a client that was disabled earlier gets no
+/// token.
 #[tokio::test]
 async fn within_the_grace_nobody_is_refused_for_good_and_nobody_disabled_is_served() {
     let mut world = World::new();
@@ -80,7 +81,7 @@ async fn within_the_grace_nobody_is_refused_for_good_and_nobody_disabled_is_serv
     }
     let headers = [("authorization", &*basic("reader", "renewed-elsewhere")), ("content-type", FORM)];
     assert_eq!(world.call("POST", "/token", &headers, GRANT).await.status, 503);
-    // What is wrong whatever the state is refused at once.
+    // A request that is invalid in any state is rejected immediately.
     for form in ["grant_type=password", "grant_type=client_credentials&scope=a%22"] {
         assert_eq!(world.form("/token", "reader", form).await.status, 400, "{form}");
     }
@@ -88,7 +89,8 @@ async fn within_the_grace_nobody_is_refused_for_good_and_nobody_disabled_is_serv
     assert_eq!(world.call("POST", "/token", &headers, GRANT).await.status, 401, "no credentials at all");
 }
 
-/// Codes, refresh tokens and requests are never decided from old state, nor is an unknown outcome called a refusal.
+/// Codes, refresh tokens and authorization requests are never decided from stale state, and an unknown outcome is never
+/// reported as a rejection.
 #[tokio::test]
 async fn nobody_signs_in_without_a_quorum() {
     let mut world = World::with_people();

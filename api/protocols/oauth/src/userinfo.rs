@@ -1,4 +1,4 @@
-//! `/userinfo` (OpenID Connect Core §5.3).
+//! The userinfo endpoint, `/userinfo` (OpenID Connect Core §5.3).
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -8,7 +8,7 @@ use woad_http::{BearerError, Code, OAuthError, Services, Shape, UserinfoCall};
 use woad_identity::keys::SignError;
 use woad_identity::token::{UserinfoRefused, userinfo};
 
-/// Why nothing is told.
+/// The reason why no claims are returned.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum UserinfoError {
     #[error(transparent)]
@@ -24,7 +24,7 @@ impl IntoResponse for UserinfoError {
         let error = match self {
             Self::Store(error) => return OAuthError::from(error).into_response(),
             Self::Refused(UserinfoRefused::NoKey(_)) | Self::Sign(_) => {
-                tracing::error!(reason = %self, "userinfo could not be signed");
+                tracing::error!(reason = %self, "failed to sign the userinfo response");
                 return OAuthError::new(Code::TemporarilyUnavailable, "Userinfo can't be signed now").into_response();
             }
             Self::Refused(UserinfoRefused::Inactive(_)) => BearerError::Invalid,
@@ -35,8 +35,8 @@ impl IntoResponse for UserinfoError {
     }
 }
 
-/// From this replica's state, which has seen all that was acknowledged before the request came: the token was verified
-/// in a linearizable view a moment ago.
+/// Returns the claims from this replica's local state, which includes everything acknowledged before the request
+/// arrived: the token has just been verified in a linearizable view.
 pub(crate) async fn handle(services: Services, UserinfoCall(call): UserinfoCall) -> Result<Response, UserinfoError> {
     let request = call.incoming.context.request();
     let (realm, token, keys) = (&call.realm, &call.bearer.token, &services.keys);

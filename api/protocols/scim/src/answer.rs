@@ -1,4 +1,4 @@
-//! Answers that are no refusals.
+//! Successful responses.
 
 use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_TYPE, ETAG, HeaderName, LOCATION};
@@ -8,43 +8,43 @@ use serde_json::{Map, Value};
 
 use woad_scim_resources::render::tag;
 
-/// The media type of every answer with a body.
+/// The media type of every response with a body.
 pub(crate) const MEDIA: HeaderValue = HeaderValue::from_static("application/scim+json");
-/// Says that an earlier request made this.
+/// The header that indicates that an earlier request created this resource.
 pub(crate) const REPLAYED: HeaderName = HeaderName::from_static("idempotency-replayed");
 
-/// A body.
+/// Builds a response with a JSON body.
 pub(crate) fn json(status: StatusCode, body: &Value) -> Response {
     (status, [(CONTENT_TYPE, MEDIA)], body.to_string()).into_response()
 }
 
-/// A resource with its entity tag.
+/// Builds a response with a resource and its entity tag.
 pub(crate) fn resource(status: StatusCode, body: Map<String, Value>, revision: Revision) -> Response {
     let mut response = json(status, &Value::Object(body));
     set(&mut response, ETAG, &tag(revision));
     response
 }
 
-/// 201 with the resource and where it is.
+/// Builds a 201 response with the resource and its location.
 pub(crate) fn created(body: Map<String, Value>, revision: Revision, location: &str) -> Response {
     let mut response = resource(StatusCode::CREATED, body, revision);
     set(&mut response, LOCATION, location);
     response
 }
 
-/// 304: the caller has it already.
+/// Builds a 304 response: the caller already has this version.
 pub(crate) fn not_modified(revision: Revision) -> Response {
     let mut response = StatusCode::NOT_MODIFIED.into_response();
     set(&mut response, ETAG, &tag(revision));
     response
 }
 
-/// 204.
+/// Builds a 204 response.
 pub(crate) fn none() -> Response {
     StatusCode::NO_CONTENT.into_response()
 }
 
-/// Sets a header. Tags and locations hold nothing that a header may not.
+/// Sets a header. Entity tags and locations contain only characters that are valid in a header.
 fn set(response: &mut Response, name: HeaderName, value: &str) {
     if let Ok(value) = HeaderValue::from_str(value) {
         response.headers_mut().insert(name, value);

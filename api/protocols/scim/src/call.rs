@@ -1,4 +1,5 @@
-//! Requests with a valid access token, or with an identity manager's key. What either allows, [`woad_identity::access`] decides.
+//! Requests with a valid access token or an identity source's key. [`woad_identity::access`] decides what either
+//! allows.
 
 use bytes::Bytes;
 use http::Method;
@@ -25,24 +26,24 @@ use crate::manager::{self, Manager};
 use crate::patch::{self, Operation};
 use crate::{input, json};
 
-/// What a request has presented.
+/// The credential that a request presented.
 enum Presented {
     Token(Box<Bearer>),
     Key(Manager),
 }
 
-/// A request and who makes it.
+/// An authenticated SCIM request and its caller.
 pub(crate) struct Call {
     presented: Presented,
-    /// The token as the caller whose rights are checked.
+    /// The caller whose permissions are checked, derived from the credential.
     pub(crate) caller: Caller,
-    /// The realm's id.
+    /// The realm's ID.
     pub(crate) realm: RealmId,
-    /// The protocol's base URL.
+    /// The SCIM base URL.
     pub(crate) base: String,
-    /// Method, URI and headers.
+    /// The method, URI and headers.
     pub(crate) parts: http::request::Parts,
-    /// The query.
+    /// The query parameters.
     pub(crate) query: Form,
     context: woad_http::RequestContext,
     parameters: Vec<String>,
@@ -72,22 +73,22 @@ impl Call {
         Ok(Self { presented, caller, realm: realm.key, base, parts, query, context, parameters, body })
     }
 
-    /// The token, its client and its person; `None` at an identity manager's address.
+    /// Returns the access token with its client and user; `None` on an identity source's endpoint.
     pub(crate) fn bearer(&self) -> Option<&Bearer> {
         if let Presented::Token(bearer) = &self.presented { Some(bearer) } else { None }
     }
 
-    /// The identity manager at whose address the request is.
+    /// Returns the identity source whose endpoint received the request.
     pub(crate) const fn manager(&self) -> Option<&Manager> {
         if let Presented::Key(manager) = &self.presented { Some(manager) } else { None }
     }
 
-    /// The same, to write in its name.
+    /// Returns that identity source as a writer, for making changes on its behalf.
     pub(crate) fn supplier(&self, read: &impl Read) -> Result<Option<Supplier>, Abort> {
         self.manager().map(|_| Supplier::of(read, &self.realm, &self.caller)).transpose()
     }
 
-    /// The client or the identity manager, for the log.
+    /// Returns the ID of the client or the identity source, for the log.
     fn sender(&self) -> &str {
         match &self.presented {
             Presented::Token(bearer) => bearer.token.client.as_str(),
@@ -95,23 +96,23 @@ impl Call {
         }
     }
 
-    /// An identity manager has one right for all that it does.
+    /// Returns the permission to check: an identity source has a single permission for everything that it does.
     const fn right(&self, usual: Right) -> Right {
         if self.manager().is_some() { Right::Supply } else { usual }
     }
 
-    /// The request as the store knows it.
+    /// Returns the request context for the store.
     pub(crate) fn request(&self) -> raft_store_core::Request {
         self.context.request()
     }
 
-    /// The parameter in the path; empty if the route has none.
+    /// Returns the path parameter; empty if the route has none.
     pub(crate) fn parameter(&self) -> &str {
         self.parameters.first().map_or("", String::as_str)
     }
 
-    /// The body as a resource of this type. Errors in it are reported only to callers who have the right; others are
-    /// refused.
+    /// Parses the body as a resource of this type. Errors in it are reported only to callers who have the permission;
+    /// others are denied access.
     pub(crate) async fn resource(
         &self,
         services: &Services,
@@ -132,7 +133,7 @@ impl Call {
         read
     }
 
-    /// The body as PATCH operations on a resource of this type. Errors are reported as in `resource`.
+    /// Parses the body as PATCH operations on a resource of this type. Errors are reported as in `resource`.
     pub(crate) async fn operations(
         &self,
         services: &Services,
@@ -146,49 +147,49 @@ impl Call {
         Ok(operations)
     }
 
-    /// The body as a strict JSON object.
+    /// Parses the body strictly as a JSON object.
     pub(crate) fn json(&self) -> Result<Map<String, Value>, Fault> {
         Ok(json::parse(&self.body)?)
     }
 
-    /// `If-Match` and `If-None-Match`.
+    /// Parses `If-Match` and `If-None-Match`.
     pub(crate) fn conditions(&self) -> Result<Conditions, Fault> {
         Ok(Conditions::of(&self.parts.headers)?)
     }
 
-    /// `attributes` and `excludedAttributes` of the query.
+    /// Returns the query's `attributes` and `excludedAttributes`.
     pub(crate) fn names(&self) -> Names {
         Names::of_query(self.query.get("attributes"), self.query.get("excludedAttributes"))
     }
 
-    /// Whether the query has this parameter, even if it is empty.
+    /// Returns whether the query has this parameter, even if it is empty.
     pub(crate) fn has_parameter(&self, name: &str) -> bool {
         let query = self.parts.uri.query().unwrap_or_default();
         query.split('&').any(|pair| pair.split('=').next() == Some(name))
     }
 
-    /// The request's `Idempotency-Key`, if it has one. `content` must be the same when the request is sent again.
+    /// Returns the request's `Idempotency-Key`, if it has one. `content` must be the same when the request is retried.
     pub(crate) fn idempotency_key(&self, content: Map<String, Value>) -> Result<Option<Key>, Fault> {
         let (who, content) = (self.caller.name(), Value::Object(content).to_string());
         Ok(Key::of(&self.parts.headers, self.realm.as_str(), who, self.parts.uri.path(), content.as_bytes())?)
     }
 
-    /// Whether the caller has a right.
+    /// Checks that the caller has a permission.
     pub(crate) fn may(&self, read: &impl Read, right: Right) -> Result<Allowed<'_>, Abort> {
         access::may(read, &self.realm, &self.caller, self.right(right))
     }
 
-    /// What the caller may see.
+    /// Checks a permission and returns read access to what the caller may see.
     pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, right: Right) -> Result<Seen<'a, R>, Abort> {
         access::see(read, &self.realm, &self.caller, self.right(right))
     }
 
-    /// The realm, read in the transaction that depends on its settings.
+    /// Loads the realm in the transaction that depends on its settings.
     pub(crate) fn realm(&self, tx: &Tx<'_>) -> Result<Stored<Realms>, Stop<Fault>> {
         Ok(realm::get(tx, &self.realm)?.ok_or(Fault::Bearer(BearerError::Invalid))?)
     }
 
-    /// Reads at this freshness.
+    /// Runs a read at this freshness.
     pub(crate) async fn view<A: Send>(
         &self,
         services: &Services,
@@ -207,7 +208,8 @@ impl Call {
         services.transact(&self.request(), steps).await
     }
 
-    /// Creates a resource with this id, for which it takes this right, unless an earlier request with the same `Idempotency-Key` did.
+    /// Creates a resource with this ID, which requires this permission, unless an earlier request with the same
+    /// `Idempotency-Key` already did.
     pub(crate) async fn create<'c>(
         &'c self,
         services: &Services,
@@ -225,7 +227,7 @@ impl Call {
     }
 }
 
-/// The base URL of SCIM in a realm, or of one of its identity managers.
+/// Returns the SCIM base URL of a realm, or of one of its identity sources.
 pub(crate) fn base_of(realm: &Stored<Realms>, manager: Option<&ManagerId>) -> String {
     let base = discovery::endpoint(&realm.row.issuer, "/scim/v2");
     match manager {

@@ -1,5 +1,5 @@
-//! What the provider offers (RFC 7644 §4). Open to all: it says nothing of anybody, and a client may need it before it
-//! has a token. A filter is refused, as that section has it.
+//! The service provider configuration endpoints (RFC 7644 §4). They are public: they reveal nothing about any user, and
+//! a client may need them before it has a token. A filter is rejected, as that section specifies.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -11,7 +11,7 @@ use crate::call::base_of;
 use crate::fault::Fault;
 use crate::{answer, manager};
 
-/// Anyone's request for a document.
+/// An unauthenticated request for a discovery document.
 pub(crate) struct DocumentCall {
     base: String,
     parameter: String,
@@ -26,7 +26,7 @@ impl Requirement<Services> for DocumentCall {
         let manager = manager::named(&incoming, &mut parameters)?;
         let query = incoming.query().map_err(Fault::from)?;
         if query.has("filter") {
-            return Err(Fault::status(StatusCode::FORBIDDEN, "What is offered is not filtered").into());
+            return Err(Fault::status(StatusCode::FORBIDDEN, "Discovery endpoints do not support filters").into());
         }
         Ok(Self {
             base: base_of(&realm, manager.as_ref()),
@@ -35,29 +35,29 @@ impl Requirement<Services> for DocumentCall {
     }
 }
 
-/// `/ServiceProviderConfig`.
+/// Handles `GET /ServiceProviderConfig`.
 pub(crate) async fn config(_: Services, call: DocumentCall) -> Response {
     answer::json(StatusCode::OK, &service_provider_config(&call.base))
 }
 
-/// `/Schemas`.
+/// Handles `GET /Schemas`.
 pub(crate) async fn schemas(_: Services, call: DocumentCall) -> Response {
     list(&SCHEMAS.map(|schema| schema_json(schema, &call.base)))
 }
 
-/// `/Schemas/{id}`.
+/// Handles `GET /Schemas/{id}`.
 pub(crate) async fn schema(_: Services, call: DocumentCall) -> Result<Response, Fault> {
     let named = |schema: &&&Schema| schema.id.eq_ignore_ascii_case(&call.parameter);
     let schema = SCHEMAS.iter().find(named).ok_or_else(Fault::not_found)?;
     Ok(answer::json(StatusCode::OK, &schema_json(schema, &call.base)))
 }
 
-/// `/ResourceTypes`.
+/// Handles `GET /ResourceTypes`.
 pub(crate) async fn resource_types(_: Services, call: DocumentCall) -> Response {
     list(&TYPES.map(|kind| kind.json(&call.base)))
 }
 
-/// `/ResourceTypes/{id}`.
+/// Handles `GET /ResourceTypes/{id}`.
 pub(crate) async fn resource_type(_: Services, call: DocumentCall) -> Result<Response, Fault> {
     let kind = TYPES.iter().find(|kind| kind.name == call.parameter).ok_or_else(Fault::not_found)?;
     Ok(answer::json(StatusCode::OK, &kind.json(&call.base)))

@@ -7,7 +7,7 @@ use woad_identity::step::Stop;
 
 use crate::fault::Fault;
 
-/// A condition can't be read.
+/// A conditional header cannot be parsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0} must be * or a list of entity tags")]
 pub(crate) struct MalformedCondition(&'static str);
@@ -15,13 +15,13 @@ pub(crate) struct MalformedCondition(&'static str);
 /// The tags in a conditional header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Condition {
-    /// Whatever there is.
+    /// `*`, which matches any version.
     Any,
-    /// One of these.
+    /// A list of tags, one of which must match.
     OneOf(Vec<String>),
 }
 
-/// The conditions of a request (RFC 9110 §13.1).
+/// The preconditions of a request (RFC 9110 §13.1).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Conditions {
     if_match: Option<Condition>,
@@ -29,10 +29,10 @@ pub(crate) struct Conditions {
 }
 
 impl Conditions {
-    /// `If-Match` and `If-None-Match`.
+    /// Parses `If-Match` and `If-None-Match`.
     ///
     /// # Errors
-    /// See [`MalformedCondition`].
+    /// When a header is neither `*` nor a list of entity tags.
     pub(crate) fn of(headers: &HeaderMap) -> Result<Self, MalformedCondition> {
         Ok(Self {
             if_match: Condition::of(headers, &IF_MATCH, "If-Match")?,
@@ -40,23 +40,23 @@ impl Conditions {
         })
     }
 
-    /// Refuses a change of a resource that does not meet the conditions. Its revision is read only if there are any.
+    /// Rejects a change to a resource that does not meet the preconditions. Its revision is read only if there are any.
     pub(crate) fn check(&self, revision: impl FnOnce() -> Result<Revision, Abort>) -> Result<(), Stop<Fault>> {
         let is_free = self.if_match.is_none() && self.if_none_match.is_none();
         if is_free || self.allow_change(revision()?) { Ok(()) } else { Err(Fault::precondition().into()) }
     }
 
-    /// Whether `If-Match` lets a request go on.
+    /// Returns whether `If-Match` allows the request to proceed.
     pub(crate) fn matches(&self, revision: Revision) -> bool {
         self.if_match.as_ref().is_none_or(|condition| condition.holds(revision))
     }
 
-    /// Whether the caller has this already, by `If-None-Match`.
+    /// Returns whether `If-None-Match` shows that the caller already has this revision.
     pub(crate) fn is_known(&self, revision: Revision) -> bool {
         self.if_none_match.as_ref().is_some_and(|condition| condition.holds(revision))
     }
 
-    /// Whether a change may be made.
+    /// Returns whether the preconditions allow a change.
     pub(crate) fn allow_change(&self, revision: Revision) -> bool {
         self.matches(revision) && !self.is_known(revision)
     }
@@ -82,7 +82,7 @@ impl Condition {
         if tags.is_empty() { Err(MalformedCondition(name)) } else { Ok(Some(Self::OneOf(tags))) }
     }
 
-    /// Whether a resource of this revision is named. Weak comparison: we have no other tags.
+    /// Returns whether the condition matches this revision. The comparison is weak, since all our tags are weak.
     fn holds(&self, revision: Revision) -> bool {
         match self {
             Self::Any => true,
@@ -91,7 +91,7 @@ impl Condition {
     }
 }
 
-/// The text between the quotes of a tag.
+/// Returns the text between the quotes of an entity tag.
 fn opaque(tag: &str) -> Option<&str> {
     let quoted = tag.strip_prefix("W/").unwrap_or(tag);
     let inner = quoted.strip_prefix('"')?.strip_suffix('"')?;

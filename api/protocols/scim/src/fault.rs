@@ -1,4 +1,4 @@
-//! Turns every refusal into its SCIM error response (RFC 7644 §3.12).
+//! Converts every error into its SCIM error response (RFC 7644 §3.12).
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
@@ -17,14 +17,14 @@ use crate::input::InputError;
 use crate::json::JsonError;
 use crate::patch::PatchError;
 
-/// An error response.
+/// An error of a SCIM request, which converts into a response.
 #[derive(Debug)]
 pub(crate) enum Fault {
-    /// An error of SCIM itself.
+    /// A SCIM protocol error.
     Scim(ScimError),
     /// The access token is missing, invalid, or does not allow the request.
     Bearer(BearerError),
-    /// The HTTP request was refused: its path, method, size, media type and the like.
+    /// The HTTP request was rejected because of its path, method, size, media type or the like.
     Refused(RequestRejected),
 }
 
@@ -39,22 +39,22 @@ impl IntoResponse for Fault {
 }
 
 impl Fault {
-    /// An error without `scimType`.
+    /// Creates an error without a `scimType`.
     pub(crate) fn status(status: StatusCode, detail: impl Into<String>) -> Self {
         Self::Scim(ScimError::new(status, detail))
     }
 
-    /// 400 with a `scimType`.
+    /// Creates a 400 error with a `scimType`.
     pub(crate) fn bad(kind: ScimType, detail: impl Into<String>) -> Self {
         Self::Scim(ScimError::new(StatusCode::BAD_REQUEST, detail).of_type(kind))
     }
 
-    /// There is no such resource.
+    /// Creates the error for a resource that does not exist.
     pub(crate) fn not_found() -> Self {
         Self::status(StatusCode::NOT_FOUND, "There is no such resource")
     }
 
-    /// The resource's version does not meet the condition in `If-Match` or `If-None-Match`.
+    /// Creates the error for a resource whose version does not meet the condition in `If-Match` or `If-None-Match`.
     pub(crate) fn precondition() -> Self {
         Self::status(StatusCode::PRECONDITION_FAILED, "The resource was changed meanwhile")
     }

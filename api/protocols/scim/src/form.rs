@@ -1,6 +1,6 @@
-//! What clients send beyond the schemas, brought into their form where it can mean only one thing: `"True"`, a list of
-//! one or a lone value in the other's place, text for an object that is its `value`, fields that nobody filled in.
-//! What no schema declares is left out and noted.
+//! Normalises input that deviates from the schemas, where it can have only one meaning: `"True"` for a boolean, a
+//! one-element list for a single value or the reverse, a string for an object with that `value`, and fields that were
+//! left blank. Anything that no schema declares is dropped and recorded as ignored.
 
 use serde_json::{Map, Value};
 use woad_identity::user::is_web_address;
@@ -8,7 +8,7 @@ use woad_scim_resources::schema::{Attribute, Kind, Mutability};
 
 use crate::ignored::Ignored;
 
-/// All values of an attribute.
+/// Normalises all values of an attribute.
 pub(crate) fn all(attribute: &'static Attribute, value: Value, ignored: &mut Ignored) -> Value {
     match named(attribute, value, ignored) {
         Value::Array(mut values) if attribute.multi => {
@@ -24,8 +24,8 @@ pub(crate) fn all(attribute: &'static Attribute, value: Value, ignored: &mut Ign
     }
 }
 
-/// Whether a value should be an address on the web, or have one, and is none, such as a picture in the form of a URL. No
-/// record can hold it, and nobody is kept out for it: it is left out and noted.
+/// Returns whether a value should be or contain a web URL but does not, such as a picture embedded in a URL. No record
+/// can hold it, and it must not stop the user from being provisioned, so it is dropped and recorded as ignored.
 pub(crate) fn is_no_address(attribute: &Attribute, value: &Value) -> bool {
     match (attribute.kind, value) {
         (Kind::Reference(["external"]), Value::String(url)) => !url.is_empty() && !is_web_address(url),
@@ -37,7 +37,7 @@ pub(crate) fn is_no_address(attribute: &Attribute, value: &Value) -> bool {
     }
 }
 
-/// The same of values that are only named, to be removed: each may have any part alone.
+/// Normalises values that only identify what to remove, so that each may consist of any single sub-attribute.
 pub(crate) fn named(attribute: &'static Attribute, value: Value, ignored: &mut Ignored) -> Value {
     match value {
         value if !attribute.multi => one(attribute, value, ignored),
@@ -47,7 +47,7 @@ pub(crate) fn named(attribute: &'static Attribute, value: Value, ignored: &mut I
     }
 }
 
-/// One value of an attribute, be it one of several.
+/// Normalises one value of an attribute, even if the attribute is multi-valued.
 pub(crate) fn one(attribute: &'static Attribute, value: Value, ignored: &mut Ignored) -> Value {
     let Kind::Complex(_) = attribute.kind else { return plain(attribute, value) };
     match value {
@@ -61,7 +61,7 @@ pub(crate) fn one(attribute: &'static Attribute, value: Value, ignored: &mut Ign
             let mut out = Map::new();
             for (name, value) in fields {
                 match attribute.sub(current(attribute, &name)) {
-                    // What is sent of it is dropped anyway.
+                    // Values sent for a read-only sub-attribute are dropped anyway.
                     Some(sub) if sub.is_read_only() => {}
                     Some(sub) => {
                         out.insert(sub.name.to_owned(), all(sub, value, ignored));
@@ -75,7 +75,8 @@ pub(crate) fn one(attribute: &'static Attribute, value: Value, ignored: &mut Ign
     }
 }
 
-/// SCIM 1.1 had another name for a manager's id; some templates of today have it still.
+/// Maps a legacy sub-attribute name to the current one. SCIM 1.1 had another name for a manager's ID, which some
+/// templates still use.
 fn current<'a>(attribute: &Attribute, name: &'a str) -> &'a str {
     if attribute.name == "manager" && name.eq_ignore_ascii_case("managerId") { "value" } else { name }
 }
@@ -84,15 +85,15 @@ fn plain(attribute: &Attribute, value: Value) -> Value {
     match (attribute.kind, value) {
         (Kind::Boolean, Value::String(text)) if text.eq_ignore_ascii_case("true") => true.into(),
         (Kind::Boolean, Value::String(text)) if text.eq_ignore_ascii_case("false") => false.into(),
-        // Where there must be a text, as in a name, it is taken as it stands, or not at all.
+        // A required string, such as a name, is not trimmed: it is accepted as sent, or not at all.
         (Kind::String, Value::String(text)) if !attribute.required && !attribute.case_exact => text.trim().into(),
         (_, value) => value,
     }
 }
 
-/// Whether one of several values holds nothing but what kind of value it would be.
+/// Returns whether a value of a multi-valued attribute is empty apart from `type` and `primary`.
 pub(crate) fn is_blank(attribute: &Attribute, value: &Value) -> bool {
-    // Who names no member means one nevertheless.
+    // An empty member reference is not blank: the client still meant to specify a member.
     if attribute.sub("value").is_some_and(|sub| sub.mutability == Mutability::Immutable) {
         return false;
     }

@@ -1,4 +1,4 @@
-//! Entry points for the fuzz targets of `tests/fuzz`. No part of the crate's interface.
+//! Entry points for the fuzz targets in `tests/fuzz`. Not part of the crate's public interface.
 
 use http::HeaderMap;
 use serde_json::{Map, Value};
@@ -11,13 +11,13 @@ use crate::etag::Conditions;
 use crate::ignored::Ignored;
 use crate::{input, json, patch};
 
-/// Bytes that a filter may have.
+/// The maximum size of a filter in bytes.
 pub const MAX_FILTER_BYTES: usize = woad_scim_resources::limits::MAX_FILTER_BYTES;
 
-/// A type of resource.
+/// A SCIM resource type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resource {
-    /// A person.
+    /// A user.
     User,
     /// A group.
     Group,
@@ -32,32 +32,32 @@ impl Resource {
     }
 }
 
-/// A filter as it is written again.
+/// Parses a filter and formats it again.
 #[must_use]
 pub fn filter(text: &str) -> Option<String> {
     filter::parse(text).ok().map(|syntax| syntax.to_string())
 }
 
-/// Whether the filter holds of a resource; `None` when it is none over this type.
+/// Returns whether the filter matches a resource; `None` if it is not a valid filter for this type.
 #[must_use]
 pub fn filter_matches(of: Resource, text: &str, resource: &Map<String, Value>) -> Option<bool> {
     let filter = Filter::resolve(&filter::parse(text).ok()?, of.kind()).ok()?;
     Some(filter.matches(resource))
 }
 
-/// The type of resource that a body stands for.
+/// Parses a body as a resource of this type.
 ///
 /// # Errors
-/// Why it was refused.
+/// The reason why the body was rejected.
 pub fn resource(of: Resource, body: &[u8]) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
     input::resource(of.kind(), body, &mut Ignored::default()).map_err(|error| error.to_string())
 }
 
-/// A resource after a PATCH.
+/// Applies a PATCH body to a resource, and returns the result.
 ///
 /// # Errors
-/// Why it was refused.
+/// The reason why the PATCH was rejected.
 pub fn patched(of: Resource, body: &[u8], mut resource: Map<String, Value>) -> Result<Map<String, Value>, String> {
     let body = json::parse(body).map_err(|error| error.to_string())?;
     let operations = patch::parse(of.kind(), body, &mut Ignored::default()).map_err(|error| error.to_string())?;
@@ -65,25 +65,25 @@ pub fn patched(of: Resource, body: &[u8], mut resource: Map<String, Value>) -> R
     Ok(resource)
 }
 
-/// Attributes that no client may write, by name.
+/// Lists the names of the attributes that no client may write.
 #[must_use]
 pub fn read_only(of: Resource) -> Vec<&'static str> {
     of.kind().attributes().filter(|attribute| attribute.is_read_only()).map(|attribute| attribute.name).collect()
 }
 
-/// Whether a name leads to an attribute.
+/// Returns whether a path resolves to an attribute.
 #[must_use]
 pub fn names_attribute(of: Resource, text: &str) -> bool {
     path::resolve(of.kind(), text).is_ok()
 }
 
-/// Whether a `.search` body is understood.
+/// Returns whether a `.search` body is valid.
 #[must_use]
 pub fn search(body: &[u8]) -> bool {
     json::parse(body).is_ok_and(|body| Query::of_body(body).is_ok())
 }
 
-/// Whether the conditions of a request are understood, and let this revision be changed.
+/// Returns whether a request's preconditions allow changing this revision; `None` if they are malformed.
 #[must_use]
 pub fn conditions(headers: &HeaderMap, revision: u64) -> Option<bool> {
     Conditions::of(headers).ok().map(|conditions| conditions.allow_change(raft_store_core::Revision(revision)))

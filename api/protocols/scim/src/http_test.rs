@@ -1,4 +1,4 @@
-//! The wire: what each operation answers, and what it refuses.
+//! HTTP-level tests: the response of each operation, and the requests that it rejects.
 
 mod bad_input;
 mod groups;

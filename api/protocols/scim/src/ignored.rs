@@ -1,14 +1,14 @@
-//! What clients send that no schema declares. It is left out, as RFC 7644 §3.3 allows, and never in silence: the log
-//! names it, and a metric counts it.
+//! Tracks attributes that clients send but no schema declares. They are dropped, as RFC 7644 §3.3 allows, but never
+//! silently: the log names them and a metric counts them.
 
 use woad_http::Metrics;
 use woad_scim_resources::path::cut;
 use woad_scim_resources::schema::ResourceType;
 
-/// Names that one line of the log holds.
+/// The maximum number of names in one log line.
 const NAMES: usize = 20;
 
-/// The attributes of one request that no schema declares.
+/// The undeclared attributes of one request.
 #[derive(Debug, Default)]
 pub(crate) struct Ignored {
     names: Vec<String>,
@@ -16,7 +16,7 @@ pub(crate) struct Ignored {
 }
 
 impl Ignored {
-    /// Notes an attribute or a schema by its name or path.
+    /// Records an attribute or a schema by its name or path.
     pub(crate) fn add(&mut self, name: &str) {
         self.count += 1;
         if self.names.len() < NAMES {
@@ -24,7 +24,7 @@ impl Ignored {
         }
     }
 
-    /// Tells the operator, if there is anything to tell.
+    /// Logs and counts the ignored attributes, if there are any.
     pub(crate) fn report(self, kind: &ResourceType, client: &str, metrics: &Metrics) {
         if self.count > 0 {
             metrics.scim_ignored(kind.name, self.count);

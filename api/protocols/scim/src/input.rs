@@ -1,5 +1,5 @@
-//! What clients send, checked against the schemas and brought into their form: names as declared, no `null`, no empty
-//! list, nothing read-only, and nothing that no schema declares.
+//! Validates client input against the schemas and normalises it: names are spelled as declared, and `null`, empty
+//! lists, read-only attributes and undeclared attributes are removed.
 
 use serde_json::{Map, Value};
 use woad_scim_resources::path::{self, Named, Place, cut};
@@ -8,45 +8,45 @@ use woad_scim_resources::schema::{Attribute, Kind, ResourceType};
 use crate::form;
 use crate::ignored::Ignored;
 
-/// Why a resource, or a value of it, was refused. Names attributes, never values.
+/// The reason that a resource or one of its values was rejected. Messages name attributes, never values.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum InputError {
-    /// `schemas` is missing, or does not name the resource's own schema, once.
-    #[error("schemas must be a list that names {0}, once")]
+    /// `schemas` is missing, or does not list the resource's own schema exactly once.
+    #[error("schemas must be a list that contains {0} exactly once")]
     Schemas(&'static str),
-    /// A path stands where an attribute's name should.
-    #[error("{0} is a path, and a resource has names of attributes: send the attribute with all its values")]
+    /// A path appears where an attribute name is expected.
+    #[error("{0} is a path, but a resource takes attribute names: send the attribute with all its values")]
     Path(String),
-    /// The value has another type.
-    #[error("{0} has a value of the wrong type: it is {1}")]
+    /// The value has the wrong type.
+    #[error("{0} has a value of the wrong type: expected {1}")]
     Type(String, &'static str),
-    /// A value is missing.
+    /// A required value is missing.
     #[error("{0} is required")]
     Missing(String),
-    /// It is there twice: with the schema's URN, and without.
-    #[error("{0} is there twice")]
+    /// The attribute appears twice: with and without the schema's URN.
+    #[error("{0} is given twice")]
     Twice(String),
-    /// There are more values than any record holds.
+    /// The attribute has more values than any record can hold.
     #[error("{0} has too many values")]
     TooMany(&'static str),
 }
 
 impl InputError {
-    /// The value of this attribute is not what it should be.
+    /// Returns the error for a value that does not have this attribute's type.
     fn mistyped(attribute: &Attribute) -> Self {
         let wanted = match attribute.kind {
             _ if attribute.multi => "a list",
             Kind::String => "text",
             Kind::Boolean => "true or false",
-            Kind::Integer => "a whole number",
-            Kind::DateTime => "a time",
+            Kind::Integer => "an integer",
+            Kind::DateTime => "a timestamp",
             Kind::Reference(_) => "a URI",
             Kind::Complex(_) => "an object",
         };
         Self::Type(attribute.name.to_owned(), wanted)
     }
 
-    /// The same, with the attribute whose sub-attribute it names.
+    /// Prefixes the sub-attribute name in the error with the name of its parent attribute.
     fn within(self, attribute: &Attribute) -> Self {
         let path = |name: String| format!("{}.{name}", attribute.name);
         match self {
@@ -58,7 +58,7 @@ impl InputError {
     }
 }
 
-/// Checks a whole resource.
+/// Validates and normalises a complete resource.
 ///
 /// # Errors
 /// See [`InputError`].
@@ -84,7 +84,7 @@ pub(crate) fn resource(
     }
 }
 
-/// Puts what stands under a name in a body where the schemas have it.
+/// Inserts a top-level member of a request body at the position that the schemas define for it.
 fn put(
     kind: &'static ResourceType,
     out: &mut Map<String, Value>,
@@ -99,7 +99,7 @@ fn put(
             _ => return Err(InputError::Type(schema.id.to_owned(), "an object")),
         };
         for (name, value) in fields {
-            // Some clients take an extension for a resource of its own, with schemas.
+            // Some clients treat an extension as a resource of its own and give it `schemas`.
             if !name.eq_ignore_ascii_case("schemas") {
                 put(kind, out, &format!("{}:{name}", schema.id), value, ignored)?;
             }
@@ -111,7 +111,7 @@ fn put(
         Ok(Named::Attribute { place, sub: None }) => {
             place.among(out, |fields| insert(fields, place.attribute, value, ignored))
         }
-        // As some clients name the parts of an object: `name.givenName`.
+        // Some clients use dotted names for the parts of an object: `name.givenName`.
         Ok(Named::Attribute { place, sub: Some(sub) }) if place.attribute.is_loose() => place.among(out, |fields| {
             let mut parts = match fields.remove(place.attribute.name) {
                 Some(Value::Object(parts)) => parts,
@@ -154,7 +154,7 @@ fn insert(
     Ok(())
 }
 
-/// The resource's own schema must be named. Extensions speak for themselves, and others are ignored.
+/// Checks that the resource's own schema is listed. Extensions need not be listed, and unknown schemas are ignored.
 fn check_schemas(kind: &ResourceType, schemas: Option<&Value>, ignored: &mut Ignored) -> Result<(), InputError> {
     let all = schemas.and_then(Value::as_array).ok_or(InputError::Schemas(kind.core.id))?;
     let mut core = 0;
@@ -169,7 +169,7 @@ fn check_schemas(kind: &ResourceType, schemas: Option<&Value>, ignored: &mut Ign
     if core == 1 { Ok(()) } else { Err(InputError::Schemas(kind.core.id)) }
 }
 
-/// All values of an attribute; `None`: it is unassigned (RFC 7643 §2.5).
+/// Validates the complete value of an attribute. Returns `None` if the attribute is unassigned (RFC 7643 §2.5).
 ///
 /// # Errors
 /// See [`InputError`].
@@ -190,13 +190,13 @@ pub(crate) fn assigned(attribute: &'static Attribute, value: Value) -> Result<Op
             let value = one(attribute, value)?;
             Ok(value.as_object().is_some_and(|fields| !fields.is_empty()).then_some(value))
         }
-        // A text without characters says as much as none.
+        // An empty string is equivalent to no value.
         (_, Value::String(text)) if text.is_empty() && !attribute.required && !attribute.is_secret() => Ok(None),
         (_, value) => one(attribute, value).map(Some),
     }
 }
 
-/// Values to add to an attribute that has several: a list of them, or one.
+/// Validates the values to add to a multi-valued attribute, given as a list or as a single value.
 ///
 /// # Errors
 /// See [`InputError`].
@@ -207,7 +207,7 @@ pub(crate) fn values(attribute: &'static Attribute, value: Value) -> Result<Vec<
     }
 }
 
-/// One value of an attribute.
+/// Validates a single value of an attribute.
 ///
 /// # Errors
 /// See [`InputError`].
@@ -229,7 +229,7 @@ pub(crate) fn one(attribute: &'static Attribute, value: Value) -> Result<Value, 
     if fits { Ok(value) } else { Err(InputError::mistyped(attribute)) }
 }
 
-/// The sub-attributes of a value, which need not be all that are required.
+/// Validates the sub-attributes of a complex value. Required sub-attributes may be missing.
 ///
 /// # Errors
 /// See [`InputError`].
@@ -239,7 +239,7 @@ pub(crate) fn fields(attribute: &'static Attribute, value: Value) -> Result<Map<
     };
     let mut out = Map::new();
     for (name, value) in fields {
-        // Others were noted when the request was read.
+        // Unknown sub-attributes were already recorded when the request was parsed.
         let Some(sub) = attribute.sub(&name).filter(|sub| !sub.is_read_only()) else { continue };
         if let Some(value) = assigned(sub, value).map_err(|error| error.within(attribute))? {
             out.insert(sub.name.to_owned(), value);

@@ -1,4 +1,5 @@
-//! Strict JSON: no repeated name in any case, bounded depth. `serde_json` alone keeps the last of two.
+//! Strict JSON parsing: no duplicate keys (compared case-insensitively) and a bounded depth. On its own, `serde_json`
+//! keeps the last of two duplicate keys.
 
 use std::fmt;
 
@@ -7,17 +8,17 @@ use serde_json::{Map, Value};
 
 use crate::limits::MAX_JSON_DEPTH;
 
-/// Why bytes are no object. Never what they hold.
+/// The position at which parsing a JSON object failed. Never includes the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("malformed JSON object, or one with a repeated name or too deep, at line {line}, column {column}")]
+#[error("the JSON object is malformed, has a duplicate key or is nested too deeply at line {line}, column {column}")]
 pub(crate) struct JsonError {
-    /// From 1; 0: nothing was sent.
+    /// The 1-based line, or 0 if the input is empty.
     pub(crate) line: usize,
-    /// From 1.
+    /// The 1-based column.
     pub(crate) column: usize,
 }
 
-/// Parses an object. A byte order mark before it is passed over (RFC 8259 §8.1).
+/// Parses a JSON object, skipping a leading byte order mark (RFC 8259 §8.1).
 ///
 /// # Errors
 /// See [`JsonError`].
@@ -39,7 +40,7 @@ struct Strict {
 
 impl Strict {
     fn deeper<E: Error>(self) -> Result<Self, E> {
-        if self.depth == MAX_JSON_DEPTH { Err(E::custom("too deep")) } else { Ok(Self { depth: self.depth + 1 }) }
+        if self.depth == MAX_JSON_DEPTH { Err(E::custom("nested too deeply")) } else { Ok(Self { depth: self.depth + 1 }) }
     }
 }
 
@@ -97,7 +98,7 @@ impl<'de> Visitor<'de> for Strict {
         let mut out = Map::new();
         while let Some(name) = map.next_key::<String>()? {
             if !names.insert(name.to_ascii_lowercase()) {
-                return Err(A::Error::custom("repeated name"));
+                return Err(A::Error::custom("duplicate key"));
             }
             out.insert(name, map.next_value_seed(inner)?);
         }

@@ -1,15 +1,15 @@
-//! SCIM 2.0 at `/scim/v2`: RFC 7643, RFC 7644, and cursors by RFC 9865.
+//! SCIM 2.0 at `/scim/v2`: RFC 7643, RFC 7644, and cursor pagination as in RFC 9865.
 //!
-//! `scim:read` reads and `scim:write` writes. Without either, a user's token can still read that user's own record at
-//! `/Me`; with `iam:self.write`, it can change that record, and the groups that the user manages. The three documents
-//! of RFC 7644 §4 and `/openapi.json` are open to all. `/Bulk` is not offered.
+//! The scope `scim:read` allows reading and `scim:write` allows writing. Without either, a user's token can still read
+//! that user's own record at `/Me`; with `iam:self.write`, it can change that record, and the groups that the user
+//! manages. The three documents of RFC 7644 §4 and `/openapi.json` are public. `/Bulk` is not supported.
 //!
-//! Attributes that no schema declares are ignored in a resource or a PATCH, and named in the log; a filter, `sortBy` or
-//! `attributes` that names one is refused. Only read-only attributes are ignored without a trace, as RFC 7644 §3.5.1
-//! has it.
+//! Attributes that no schema declares are ignored in a resource or a PATCH, and are logged; a filter, `sortBy` or
+//! `attributes` that refers to one is rejected. Only read-only attributes are ignored silently, as RFC 7644 §3.5.1
+//! specifies.
 //!
-//! Schemas, filters, lists and the resources themselves are in [`woad_scim_resources`]. SCIM as INDIGO IAM speaks it, at `/scim`,
-//! is in the crate `woad-indigo`.
+//! Schemas, filters, lists and the resources themselves are in [`woad_scim_resources`]. INDIGO IAM's SCIM dialect, at
+//! `/scim`, is in the crate `woad-indigo`.
 
 mod answer;
 mod call;
@@ -48,7 +48,7 @@ mod testing;
 use axum::Router;
 use woad_http::{Route, Routes, Services, Shape, edge};
 
-/// Every route, with what it requires.
+/// Returns all routes, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     Routes::new(Shape::Scim)
@@ -80,7 +80,8 @@ pub fn routes() -> Routes<Services> {
         .with(Route::delete("/scim/v2/Me", me::delete))
 }
 
-/// The same at the address of each identity manager, where its keys count, and it sees its own people and groups alone.
+/// Returns the same routes under the base URL of each identity source. There, the source authenticates with its keys
+/// and sees only its own users and groups.
 #[must_use]
 pub fn routes_of_managers() -> Routes<Services> {
     Routes::new(Shape::Scim)
@@ -107,7 +108,8 @@ pub fn routes_of_managers() -> Routes<Services> {
         .with(Route::delete("/scim/v2/idm/{manager}/Groups/{id}", groups::delete_one))
 }
 
-/// The router of the whole protocol, with limits, log and metrics around it. It answers unknown paths as well.
+/// Builds the router of the whole protocol, wrapped in the limit, logging and metrics middleware. It also responds to
+/// unknown paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
     let router = routes().into_router(services.clone()).merge(routes_of_managers().into_router(services));

@@ -1,18 +1,19 @@
-//! The limits of requests, with their reasons. Those of resources, filters and lists are [`woad_scim_resources::limits`].
+//! Request limits and their reasons. The limits on resources, filters and lists are in [`woad_scim_resources::limits`].
 
-/// Lists that are made at once: each holds a core for a while, and a node has other things to do. The others wait.
+/// The maximum number of expensive list requests that run concurrently; the others wait. Each occupies a core for a
+/// while, and the node has other work to do.
 pub(crate) const MAX_LISTS: usize = 4;
-/// Values of one attribute while a PATCH is applied: ten times as many as a record holds, since each is compared with
-/// all.
+/// The maximum number of values of one attribute while a PATCH is applied. It is ten times what a record holds, and
+/// bounded because each value is compared with all others.
 pub(crate) const MAX_VALUES: usize = 100;
-/// Values and objects within each other in a body: no resource has a third of this.
+/// The maximum nesting depth of arrays and objects in a body. No resource reaches a third of it.
 pub(crate) const MAX_JSON_DEPTH: usize = 16;
 
-/// Everything above, for the configuration reference: name, value, reason.
+/// The limits above as (name, value, reason), for the configuration reference.
 pub const TABLE: &[(&str, &str, &str)] = &[
-    ("SCIM: searches at once that look at everybody", "4", "a node has other things to do; the others wait"),
-    ("SCIM: values of an attribute in a PATCH", "100", "each is compared with all; a record holds 10"),
-    ("SCIM: depth of a body", "16", "no resource has a third of this"),
+    ("SCIM: concurrent searches that scan all resources", "4", "leaves capacity for the node's other work; further searches wait"),
+    ("SCIM: values per attribute in a PATCH", "100", "each value is compared with all others; a record holds 10"),
+    ("SCIM: nesting depth of a request body", "16", "no resource reaches a third of this"),
 ];
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Lists with and without those in memory, over people and groups that were made by requests.
+//! Tests list requests with and without the in-memory lists, over users and groups created through requests.
 
 use serde_json::{Value, json};
 use woad_identity::UserId;
@@ -8,14 +8,15 @@ use woad_scim_resources::schema::{TYPES, USERS};
 
 use crate::testing::{SEARCH, ScimAnswer, World};
 
-/// The realm's lists in memory.
+/// Builds the realm's in-memory lists.
 fn lists(world: &World) -> OfRealm {
     let mut lists = Lists::default();
     while !world.memory.look(|view| lists.follow(view, 100)).unwrap() {}
     world.seen(|seen| Ok(lists.of(seen)))
 }
 
-/// Lists users (`users`) or all types, with or without the lists in memory. At most `limit` records may be looked at.
+/// Lists users (if `users` is set) or all resource types, with or without the in-memory lists. At most `limit` records
+/// may be scanned.
 fn list(world: &World, lists: Option<&OfRealm>, limit: usize, users: bool, more: &Value) -> Result<Value, ListError> {
     let mut body = json!({ "schemas": [SEARCH] });
     body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
@@ -76,8 +77,8 @@ async fn a_cursor_leads_through_more_than_may_be_looked_at_at_once() {
     assert_eq!(one.unwrap()["totalResults"], 1);
 }
 
-/// With the lists in memory, filters and orders by names, addresses, `active` and times work however many records there
-/// are.
+/// With the in-memory lists, filtering and sorting by names, email addresses, `active` and timestamps work for any
+/// number of records.
 #[tokio::test]
 async fn lists_in_memory_have_totals_beyond_what_may_be_looked_at() {
     let world = World::new();
@@ -99,7 +100,7 @@ async fn lists_in_memory_have_totals_beyond_what_may_be_looked_at() {
     }
 }
 
-/// A request gets the same page whether its node has the lists in memory already or not.
+/// A request gets the same page whether or not its node has built the in-memory lists yet.
 #[tokio::test]
 async fn lists_in_memory_answer_what_records_answer() {
     let world = World::new();

@@ -1,4 +1,4 @@
-//! The addresses of identity managers: `/scim/v2/idm/{manager}`, each opened by the manager's own keys.
+//! The endpoints of identity sources, `/scim/v2/idm/{manager}`. Each accepts only the keys of its own source.
 
 use http::request::Parts;
 use raft_store_core::{Freshness, Stored, View};
@@ -13,14 +13,15 @@ use woad_identity_sources::provision::Supplier;
 
 use crate::fault::Fault;
 
-/// An identity manager that has presented one of its keys.
+/// An identity source that has authenticated with one of its keys.
 pub(crate) struct Manager {
     pub(crate) id: ManagerId,
-    /// Whether the passwords that it sends count.
+    /// Whether the passwords that the source sends are applied.
     pub(crate) sets_passwords: bool,
 }
 
-/// Takes the manager's id off the parameters of a path; `None`: the path is no manager's.
+/// Removes the identity source's ID from the path parameters and returns it. Returns `None` if the path does not belong
+/// to an identity source.
 pub(crate) fn named(incoming: &Incoming, parameters: &mut Vec<String>) -> Result<Option<ManagerId>, Fault> {
     if !incoming.parts.uri.path().starts_with("/scim/v2/idm/") || parameters.is_empty() {
         return Ok(None);
@@ -28,7 +29,7 @@ pub(crate) fn named(incoming: &Incoming, parameters: &mut Vec<String>) -> Result
     ManagerId::parse(&parameters.remove(0)).map(Some).map_err(|_| Fault::not_found())
 }
 
-/// The realm of a request.
+/// Loads the realm that a request is addressed to.
 pub(crate) async fn realm_of(
     services: &Services,
     (context, parts): (&RequestContext, &Parts),
@@ -40,7 +41,7 @@ pub(crate) async fn realm_of(
 }
 
 impl Manager {
-    /// Admits a request by its key. Each operation checks the key again in its own view.
+    /// Authenticates a request by its key. Each operation checks the key again in its own view.
     pub(crate) async fn admit(
         services: &Services,
         incoming: &mut Incoming,

@@ -1,4 +1,4 @@
-//! An identity manager at its own address.
+//! Tests an identity source at its own SCIM endpoint.
 
 use serde_json::{Value, json};
 

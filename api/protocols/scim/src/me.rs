@@ -1,6 +1,7 @@
-//! `/Me`: the record of the token's user (RFC 7644 §3.11). A token can read what its scopes also show at userinfo, and
-//! everything with `scim:read` or `iam:self.write`: an application with `openid` alone sees no e-mail address here either.
-//! Changing the record takes `iam:self.write` or `scim:write`, and is limited to what users may change of themselves.
+//! `/Me`: the record of the token's user (RFC 7644 §3.11). A token can read the attributes that its scopes also release
+//! at the userinfo endpoint, and all attributes with `scim:read` or `iam:self.write`. A client with only `openid`
+//! therefore sees no email address here either. Changing the record requires `iam:self.write` or `scim:write`, and is
+//! limited to the attributes that users may change themselves.
 
 use axum::response::Response;
 use woad_http::{BearerError, Services};
@@ -19,7 +20,7 @@ pub(crate) async fn read(services: Services, call: Call) -> Result<Response, Fau
     one::read(&services, &call, (&USERS, id.0), Right::ReadPerson(id), |name| is_told(&call, name)).await
 }
 
-/// Whether the token's scopes show an attribute.
+/// Returns whether the token's scopes release an attribute.
 pub(crate) fn is_told(call: &Call, name: &str) -> bool {
     part(name).is_none_or(|part| call.bearer().is_some_and(|bearer| part.is_shown_by(&bearer.scopes)))
 }

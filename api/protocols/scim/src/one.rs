@@ -1,4 +1,4 @@
-//! Answers with one resource: as it is, or as a change left it.
+//! Builds responses that contain a single resource, either as it currently is or as a write left it.
 
 use axum::response::Response;
 use http::{HeaderValue, StatusCode};
@@ -15,19 +15,19 @@ use crate::answer;
 use crate::call::Call;
 use crate::fault::Fault;
 
-/// A resource's type and id.
+/// A resource's type and ID.
 pub(crate) type Named = (&'static ResourceType, [u8; 16]);
 
-/// Why the caller may see the resource.
+/// The grounds on which the caller may read the resource.
 #[derive(Clone, Copy)]
 enum By<'a> {
-    /// The caller has this right. The resource is read linearizably.
+    /// The caller must hold this permission. The resource is read linearizably.
     Right(Right),
     /// The caller has just changed the resource, and may see the result.
     Change(&'a Done<Allowed<'a>>),
 }
 
-/// The attributes that the request wants to see.
+/// Resolves the attributes that the request asks to have returned.
 pub(crate) fn projection(call: &Call, kind: &'static ResourceType) -> Result<Projection, Fault> {
     Ok(Projection::resolve(&call.names(), kind, &[])?)
 }
@@ -55,7 +55,8 @@ async fn show(
     shown.map_err(|error| Fault::bad(ScimType::TooMany, error.to_string()))?.ok_or_else(Fault::not_found)
 }
 
-/// `GET`: the attributes and extensions that `is_told` allows; 304 if the caller already has this version.
+/// Handles `GET`: returns the attributes and extensions that `is_told` allows, or 304 if the caller already has this
+/// version.
 pub(crate) async fn read(
     services: &Services,
     call: &Call,
@@ -77,7 +78,7 @@ pub(crate) async fn read(
     Ok(answer::resource(StatusCode::OK, shown.body, shown.revision))
 }
 
-/// 200 with the resource as a change left it, as far as `is_told` allows.
+/// Responds 200 with the updated resource, limited to the attributes that `is_told` allows.
 pub(crate) async fn changed(
     services: &Services,
     call: &Call,
@@ -92,7 +93,7 @@ pub(crate) async fn changed(
     Ok(answer::resource(StatusCode::OK, shown.body, shown.revision))
 }
 
-/// 201 with the resource that was made, now or by an earlier request with the same `Idempotency-Key`.
+/// Responds 201 with the resource created by this request, or by an earlier one with the same `Idempotency-Key`.
 pub(crate) async fn created(
     services: &Services,
     call: &Call,

@@ -1,4 +1,4 @@
-//! Who may do what: every role by every method by every resource.
+//! Permission tests: every role with every method on every resource.
 
 use serde_json::{Value, json};
 use woad_identity::role::{self, Holder, Role};
@@ -8,7 +8,7 @@ use crate::testing::{ADMIN, GROUP, INDIGO_GROUP, INDIGO_USER, PATCH, SEARCH, Sci
 
 const METHODS: [&str; 5] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 
-/// What a role may.
+/// An action that a role is permitted.
 #[derive(Clone, Copy, PartialEq)]
 enum May {
     Nothing,
@@ -106,7 +106,7 @@ async fn what_is_offered_is_told_to_all() {
     assert_eq!(world.send("GET", "/Schemas?filter=id+pr", None, &[], "").await.error().0, 403);
 }
 
-/// The token is looked at again in the transaction.
+/// The token is checked again in the transaction.
 #[tokio::test]
 async fn people_change_of_themselves_what_gives_no_power() {
     let world = World::new();
@@ -144,7 +144,7 @@ async fn people_change_of_themselves_what_gives_no_power() {
     assert_eq!(answer["active"], true);
     assert_eq!(answer["displayName"], "Alice");
     assert_eq!(answer["nickName"], Value::Null);
-    // The last administrator stays.
+    // The last administrator cannot be deleted.
     assert_eq!(world.send("DELETE", "/Me", Some(&token), &[], "").await.error().0, 409);
 }
 
@@ -162,7 +162,7 @@ async fn a_suspended_persons_token_opens_nothing() {
     assert_eq!(world.get(&format!("/Users/{other}")).await.status, 404);
 }
 
-/// What an application was not given by scope at userinfo, it does not learn here.
+/// A client cannot read here what its scopes do not release at the userinfo endpoint.
 #[tokio::test]
 async fn my_own_record_tells_a_token_what_its_scopes_tell() {
     let world = World::new();
@@ -195,7 +195,7 @@ async fn my_own_record_tells_a_token_what_its_scopes_tell() {
             assert_eq!(names, told, "{scopes} {query}");
             assert_eq!(me["schemas"].as_array().unwrap().len(), if told.contains(&INDIGO_USER) { 2 } else { 1 });
         }
-        // The answer to a change tells no more.
+        // The response to a write reveals no more than a read.
         let token = world.token(Some(ADMIN), &format!("{scopes} iam:self.write"));
         let operation = json!({ "op": "replace", "path": "nickName", "value": "Al" });
         let body = json!({ "schemas": [PATCH], "Operations": [operation] }).to_string();
@@ -206,7 +206,8 @@ async fn my_own_record_tells_a_token_what_its_scopes_tell() {
     }
 }
 
-/// Who helps people gets no more rights than they have: see `roles_test.rs` of the domain for each detour.
+/// A user administrator cannot gain more permissions than they hold. The domain crate's role tests cover each
+/// escalation path.
 #[tokio::test]
 async fn a_peoples_administrator_helps_nobody_with_more_rights() {
     let world = World::new();

@@ -1,4 +1,4 @@
-//! Lists, by `GET` and by `POST` to `.search`.
+//! List requests: `GET` on a collection and `POST` to `.search`.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -17,10 +17,10 @@ use crate::call::Call;
 use crate::fault::Fault;
 use crate::limits::MAX_LISTS;
 
-/// A request that may look at many resources holds one of these permits while it does.
+/// A request that may scan many resources holds one of these permits while it runs.
 static TURNS: Semaphore = Semaphore::const_new(MAX_LISTS);
 
-/// What the parameters of a GET ask for.
+/// Parses the query parameters of a GET request.
 fn query(call: &Call) -> Result<Query, Fault> {
     let cursor = call.has_parameter("cursor").then(|| call.query.get("cursor").unwrap_or_default());
     Ok(Query::of_parameters(|name| call.query.get(name), cursor)?)
@@ -64,7 +64,7 @@ async fn respond(
 ) -> Result<Response, Fault> {
     let mut cost = list::cost(kinds, query, services.listings.are_whole());
     if call.manager().is_some() {
-        // The lists in memory have everybody.
+        // The in-memory lists cover the whole realm, so they cannot serve an identity source.
         cost = Cost { by_lists: false, is_long: cost.by_lists };
     }
     let _turn = if cost.is_long { Some(turn().await?) } else { None };
@@ -83,7 +83,7 @@ async fn respond(
     Ok(answer::json(StatusCode::OK, &listed.map_err(never)?))
 }
 
-/// Waits for a permit, at most as long as a request may take.
+/// Waits for a scan permit, at most until the request deadline.
 async fn turn() -> Result<SemaphorePermit<'static>, Fault> {
     match timeout(DEFAULT_DEADLINE, TURNS.acquire()).await {
         Ok(Ok(turn)) => Ok(turn),

@@ -1,4 +1,5 @@
-//! A realm with a provisioning client and an administrator on a store in memory, and requests over the router.
+//! Test fixture: a realm with a provisioning client and an administrator on an in-memory store, and helpers that send
+//! requests through the router.
 
 use std::ops::Deref;
 
@@ -19,7 +20,7 @@ pub(crate) const INDIGO_USER: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 pub(crate) const INDIGO_GROUP: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
 pub(crate) const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 pub(crate) const SEARCH: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
-/// The administrator.
+/// The administrator's user ID.
 pub(crate) const ADMIN: UserId = UserId([1; 16]);
 
 pub(crate) struct World {
@@ -27,7 +28,7 @@ pub(crate) struct World {
     router: Router,
     /// The provisioning client's access token, with both scopes.
     token: String,
-    /// Where it sends.
+    /// The base path that requests are sent to.
     base: String,
     registry: Registry,
 }
@@ -40,11 +41,11 @@ impl Deref for World {
     }
 }
 
-/// The parts of an answer that SCIM defines.
+/// Accessors for the SCIM-defined parts of a response.
 pub(crate) trait ScimAnswer {
-    /// The `id` of a resource.
+    /// Returns the `id` of a resource.
     fn id(&self) -> String;
-    /// Status and `scimType` of an error.
+    /// Returns the status and `scimType` of an error.
     fn error(&self) -> (u16, String);
 }
 
@@ -75,7 +76,7 @@ impl World {
         world
     }
 
-    /// From now on a new identity manager of this id sends, at its own address.
+    /// Creates an identity source with this ID and sends subsequent requests as that source, to its own endpoint.
     pub(crate) fn become_manager(&mut self, id: &str) {
         let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), ManagerId::parse(id).unwrap());
         let change = Change { preset: Some("scim".to_owned()), ..Change::default() };
@@ -84,17 +85,17 @@ impl World {
         (self.token, self.base) = (key.reveal().to_owned(), format!("/scim/v2/idm/{id}"));
     }
 
-    /// What it sends with, and where.
+    /// Returns the current token and base path.
     pub(crate) fn sender(&self) -> (String, String) {
         (self.token.clone(), self.base.clone())
     }
 
-    /// From now on it sends with this, and there.
+    /// Sends subsequent requests with this token to this base path.
     pub(crate) fn send_as(&mut self, token: &str, base: &str) {
         (self.token, self.base) = (token.to_owned(), base.to_owned());
     }
 
-    /// How many attributes of resources of this type were ignored, as the metric has it.
+    /// Reads from the metrics how many attributes were ignored for this resource type.
     pub(crate) fn ignored(&self, resource: &str) -> u64 {
         let text = prometheus::TextEncoder::new().encode_to_string(&self.registry.gather()).unwrap();
         let name = format!("woad_scim_ignored_attributes_total{{resource=\"{resource}\"}} ");
@@ -105,7 +106,7 @@ impl World {
         self.realm.person(id, name, "", None);
     }
 
-    /// An access token of the client, about itself or about a person.
+    /// Issues an access token to the client, for itself or on behalf of a user.
     pub(crate) fn token(&self, about: Option<UserId>, scopes: &str) -> String {
         self.realm.token(about, scopes, &[])
     }
@@ -129,12 +130,12 @@ impl World {
         answer
     }
 
-    /// As the provisioning client.
+    /// Sends a request as the provisioning client.
     pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Answer {
         self.with(method, path, &[], body).await
     }
 
-    /// The same with headers.
+    /// Sends a request with extra headers as the provisioning client.
     pub(crate) async fn with(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> Answer {
         let body = if body.is_null() { String::new() } else { body.to_string() };
         self.send(method, path, Some(&self.token), headers, &body).await
@@ -144,25 +145,25 @@ impl World {
         self.call("GET", path, &Value::Null).await
     }
 
-    /// A list by a filter.
+    /// Lists the resources that match a filter.
     pub(crate) async fn find(&self, path: &str, filter: &str) -> Answer {
         let filter = percent_encoding::utf8_percent_encode(filter, percent_encoding::NON_ALPHANUMERIC);
         self.get(&format!("{path}?filter={filter}")).await
     }
 
-    /// Sends a PATCH with this one operation.
+    /// Sends a PATCH with a single operation.
     pub(crate) async fn patch(&self, path: &str, operation: Value) -> Answer {
         self.call("PATCH", path, &json!({ "schemas": [PATCH], "Operations": [operation] })).await
     }
 
-    /// Makes a user with these attributes.
+    /// Creates a user with these attributes.
     pub(crate) async fn user(&self, name: &str, more: Value) -> Answer {
         let mut body = json!({ "schemas": [USER], "userName": name });
         body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
         self.call("POST", "/Users", &body).await
     }
 
-    /// Makes a group with these attributes.
+    /// Creates a group with these attributes.
     pub(crate) async fn group(&self, name: &str, more: Value) -> Answer {
         let mut body = json!({ "schemas": [GROUP], "displayName": name });
         body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());

@@ -1,4 +1,4 @@
-//! The attribute authority: from a request and the client's certificate to an answer.
+//! The attribute authority, which turns a request and the client's certificate into a response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,12 +18,12 @@ use woad_identity::{RealmId, VoName, realm};
 use crate::reply::{self, Warning};
 use crate::{Ask, Dialect, Fault, MembersAsk, Metrics, Reason, Refusal, Request, members};
 
-/// People that one view looks at for a list of members.
+/// The number of users scanned in one view for a member list.
 const PAGE: usize = 1000;
-/// Members of a list at most: its answer is made in memory.
+/// The maximum number of members in a list, because the response is built in memory.
 const MAX_MEMBERS: usize = 200_000;
 
-/// What every VO's listener answers with.
+/// The request handler shared by all VO listeners.
 pub struct Authority {
     services: Services,
     certificates: Judge,
@@ -31,15 +31,15 @@ pub struct Authority {
     metrics: Metrics,
 }
 
-/// Who asks.
+/// The client that makes a request.
 pub struct Client<'a> {
-    /// The certificates that were presented and whose key was proved, the client's own first.
+    /// The presented certificate chain, leaf first. The client has proved possession of the key.
     pub chain: &'a [CertificateDer<'a>],
-    /// Where from.
+    /// The origin of the request.
     pub context: RequestContext,
 }
 
-/// An attribute certificate with what the log says of it.
+/// Everything needed to issue and log an attribute certificate.
 struct Issue {
     attributes: Attributes,
     realm: String,
@@ -50,7 +50,7 @@ struct Issue {
 }
 
 impl Authority {
-    /// The authority over this node's state. `trust` gives the newest set of certificate authorities.
+    /// Creates an authority over this node's state. `trust` returns the current set of trusted CAs.
     #[must_use]
     pub fn new(services: Services, trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>, metrics: Metrics) -> Self {
         let counts = metrics.clone();
@@ -58,13 +58,13 @@ impl Authority {
         Self { services, certificates, signers: SignerCache::default(), metrics }
     }
 
-    /// What it counts.
+    /// Returns the authority's metrics.
     #[must_use]
     pub const fn metrics(&self) -> &Metrics {
         &self.metrics
     }
 
-    /// The bytes that are sent back, after which the connection ends.
+    /// Returns the bytes to send back, after which the connection is closed.
     pub async fn answer(&self, vo: &VoName, client: &Client<'_>, asked: Result<Request, Refusal>) -> Vec<u8> {
         let (dialect, answer) = match &asked {
             Err(refusal) => (refusal.dialect, Err(refusal.fault.clone())),
@@ -83,13 +83,14 @@ impl Authority {
                 target: "woad::refused",
                 vo = %vo, reason = fault.reason.name(), request_id = %client.context.id,
                 peer = client.context.client().map(tracing::field::display),
-                "VOMS request refused: {fault}"
+                "VOMS request rejected: {fault}"
             );
             reply::refusal(dialect, &fault)
         })
     }
 
-    /// Whom the client's certificate names. `host`: one for servers only counts as well.
+    /// Validates the client's certificate and returns its identity. If `host` is set, a server-only certificate is
+    /// accepted too.
     fn certificate_of(&self, client: &Client<'_>, host: bool) -> Result<Presented, Fault> {
         let judged = if host { self.certificates.host(client.chain) } else { self.certificates.client(client.chain) };
         judged.map_err(|fault| match fault {
@@ -114,8 +115,8 @@ impl Authority {
         self.issue(vo, client, &presented, &issue, ask)
     }
 
-    /// What may be certified, by the freshest state that can be had: as for tokens, a refusal is never based on a state that no
-    /// quorum has confirmed.
+    /// Determines what may be certified, using the freshest state available. As for tokens, a denial is never based on
+    /// a state that no quorum has confirmed.
     async fn decide(
         &self,
         vo: &VoName,
@@ -291,15 +292,15 @@ impl Authority {
     }
 }
 
-/// The URI by which sites know who certifies.
+/// Returns the URI by which sites identify the issuing authority.
 fn authority(name: &VoName, vo: &Vo) -> String {
     format!("{name}://{}:{}", vo.host, vo.port)
 }
 
-/// Clients go on to the next replica.
+/// Converts a store error into one that makes clients try the next replica.
 #[expect(clippy::needless_pass_by_value, reason = "for map_err")]
 fn unavailable(error: StoreError) -> Fault {
-    tracing::debug!(%error, "a VOMS request gets no answer");
+    tracing::debug!(%error, "a VOMS request could not be served");
     Fault::new(Reason::Unavailable, "the cluster can't answer now, try again")
 }
 
@@ -317,7 +318,7 @@ impl From<Refused> for Fault {
 
 impl From<IssueFault> for Fault {
     fn from(fault: IssueFault) -> Self {
-        tracing::error!(%fault, "no attribute certificate could be written");
+        tracing::error!(%fault, "an attribute certificate could not be issued");
         Self::new(Reason::InternalError, fault.to_string())
     }
 }

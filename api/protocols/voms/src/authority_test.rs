@@ -1,4 +1,4 @@
-//! What a VO's listener answers to the holders of real certificates.
+//! Tests the responses of a VO's listener to holders of real certificates.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::{Authority, Client, Incoming, Metrics};
 
 const SUBSET: &str = "Only a subset of the requested attributes has been returned.";
 
-/// What the holder of these certificates reads when they ask for `fqans`: those of the certificate, then the whole answer.
+/// Requests `fqans` as the holder of this chain. Returns the FQANs in the issued certificate, and the whole response.
 async fn ask(world: &World, chain: &str, fqans: &str) -> (Vec<String>, String) {
     ask_at(world.services(), chain, fqans).await
 }
@@ -40,7 +40,7 @@ async fn ask_at(services: Services, chain: &str, fqans: &str) -> (Vec<String>, S
     (fqans, answer)
 }
 
-/// The attribute certificate in an answer.
+/// Extracts the attribute certificate from a response.
 fn certificate(answer: &str) -> Option<Vec<u8>> {
     let (text, _) = answer.split_once("<ac>")?.1.split_once("</ac>")?;
     Some(BASE64_STANDARD.decode(text.split_whitespace().collect::<String>()).unwrap())
@@ -54,7 +54,7 @@ async fn a_proxy_is_a_use_of_the_account() {
     assert_eq!(services.uses.take(), [(woad_test_realm::vo(), Whose::Person(crate::testing::ALICE))]);
 }
 
-/// Whoever has a proxy's key can sign another proxy, with any attribute certificate in it.
+/// Anyone who has a proxy's key can sign another proxy that contains any attribute certificate.
 #[tokio::test]
 async fn a_further_proxy_adds_nothing_to_what_those_before_name() {
     let world = World::new();
@@ -70,7 +70,7 @@ async fn a_further_proxy_adds_nothing_to_what_those_before_name() {
     assert_eq!(held(&[vec![pilot.clone()]], None).as_deref(), Some(all));
     assert_eq!(held(&[vec![groups.clone(), pilot.clone()]], None).as_deref(), Some(all));
     assert_eq!(held(&[vec![pilot.clone()], vec![groups]], None).as_deref(), Some(some));
-    // One that can't be read names nothing, and is of no VO.
+    // An unreadable attribute certificate names no FQANs and belongs to no VO.
     assert_eq!(held(&[vec![pilot.clone()], vec![vec![0]]], None).as_deref(), Some(""));
     assert_eq!(held(&[vec![pilot.clone()], vec![vec![0]]], Some("test.vo")).as_deref(), Some(all));
     assert_eq!((held(&[], None), held(&[vec![pilot]], Some("other.vo"))), (None, None));
@@ -79,7 +79,7 @@ async fn a_further_proxy_adds_nothing_to_what_those_before_name() {
 #[tokio::test]
 async fn a_proxy_with_attribute_certificates_gets_no_more_than_they_name() {
     let world = World::new();
-    // Its attribute certificate names /test.vo, /test.vo/production and the role of that group.
+    // The proxy's attribute certificate names /test.vo, /test.vo/production and the role of that group.
     let (proxy, plain) = ("proxies/vomsproxy_cserver.pem", "proxies/proxy_rfc.pem");
     let (pilot, production) = ("/test.vo/Role=pilot", "/test.vo/production/Role=production");
     let groups = ["/test.vo", "/test.vo/production"];
@@ -94,7 +94,7 @@ async fn a_proxy_with_attribute_certificates_gets_no_more_than_they_name() {
     assert_eq!(fqans, groups, "{answer}");
     assert!(answer.contains(SUBSET), "{answer}");
 
-    // What it names counts only while the person has it.
+    // An FQAN in the proxy applies only while the user still has it.
     let (fqans, answer) = ask(&world, proxy, production).await;
     assert!(fqans.is_empty() && answer.contains("User is not authorized to request attribute"), "{answer}");
     world.join(crate::testing::ALICE, 3);

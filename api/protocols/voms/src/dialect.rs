@@ -1,35 +1,35 @@
-//! The forms in which clients understand answers.
+//! The response formats that different clients understand.
 
-/// How a client wants to be answered.
+/// The response format that a client expects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dialect {
-    /// HTTP, with the faults that Java clients and ARC read.
+    /// HTTP, with the error format that Java clients and ARC read.
     Rest,
-    /// HTTP for `User-Agent: voms APIs 2.0`, the C++ client. It reads the same certificates, but the faults of the
-    /// older protocol, and those only with status 200.
+    /// HTTP for the C++ client (`User-Agent: voms APIs 2.0`). It reads the same certificates, but expects errors in the
+    /// legacy protocol's format, and only with status 200.
     RestOfCpp,
-    /// The older protocol: XML without HTTP.
+    /// The legacy protocol: XML without HTTP.
     Xml {
-        /// Which base64 the client asked for.
+        /// The base64 alphabet that the client requested.
         base64: Alphabet,
-        /// Whether a warning may stand beside a certificate. ARC takes it for a refusal.
+        /// Whether a warning may accompany a certificate. ARC mistakes a warning for an error.
         warnings: bool,
     },
-    /// SOAP over HTTP, for lists of members.
+    /// SOAP over HTTP, for member lists.
     Soap,
 }
 
-/// How the older protocol writes bytes.
+/// The base64 variant used by the legacy protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alphabet {
-    /// As RFC 4648 has it, in lines.
+    /// RFC 4648 base64, wrapped into lines.
     Standard,
-    /// VOMS's own: letters in the other case, `[` and `]` for `+` and `/`, no padding, one line.
+    /// The VOMS variant: letter case swapped, `[` and `]` for `+` and `/`, no padding, and a single line.
     Voms,
 }
 
 impl Dialect {
-    /// The word in metrics.
+    /// Returns the value of the `protocol` metric label.
     pub(crate) const fn protocol(self) -> &'static str {
         match self {
             Self::Rest | Self::RestOfCpp => "rest",

@@ -1,40 +1,40 @@
-//! Why a client gets no attribute certificate, as VOMS numbers it.
+//! VOMS protocol errors and their numeric codes.
 
-/// What went wrong, and what the person at the client reads.
+/// An error that is returned to a VOMS client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct Fault {
-    /// The kind, for programs.
+    /// The machine-readable error code.
     pub reason: Reason,
-    /// For people. Clients look for some phrases in it, such as `User unknown to this VO`.
+    /// The human-readable message. Clients search it for certain phrases, such as `User unknown to this VO`.
     pub message: String,
 }
 
-/// The kinds of faults.
+/// The kind of a VOMS error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reason {
-    /// Nobody in the VO has this certificate.
+    /// No member of the VO has this certificate.
     NoSuchUser,
-    /// The person is suspended.
+    /// The user is suspended.
     SuspendedUser,
-    /// The person must sign the rules of use before.
+    /// The user must sign the AUP first.
     FailedToSignAup,
-    /// A group or role that is not the person's, or that nobody has.
+    /// The user does not have a requested group or role, or it does not exist.
     NoSuchAttribute,
-    /// A request that can't be understood.
+    /// The request is malformed.
     BadRequest,
-    /// Nothing is at this path.
+    /// The path does not exist.
     UnknownPath,
-    /// A client certificate that is missing or not accepted.
+    /// The client certificate is missing or was rejected.
     UnauthenticatedClient,
-    /// The cluster can't answer now; another replica may.
+    /// The cluster cannot serve the request now; another replica may be able to.
     Unavailable,
-    /// A fault of the server.
+    /// An internal server error.
     InternalError,
 }
 
 impl Fault {
-    /// A fault with a text for people.
+    /// Creates an error with a human-readable message.
     pub fn new(reason: Reason, message: impl Into<String>) -> Self {
         Self { reason, message: message.into() }
     }
@@ -45,7 +45,7 @@ impl Fault {
 }
 
 impl Reason {
-    /// The word in answers for Java clients and ARC, and for metrics.
+    /// Returns the code's name, as used in responses to Java clients and ARC, and in logs.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -59,7 +59,7 @@ impl Reason {
         }
     }
 
-    /// The word in metrics.
+    /// Returns the value of the `outcome` metric label.
     pub(crate) const fn outcome(self) -> &'static str {
         match self {
             Self::NoSuchUser => "unknown_user",
@@ -73,7 +73,8 @@ impl Reason {
         }
     }
 
-    /// The number in answers for the C++ client. What is above 1000 is a fault, what is below a warning.
+    /// Returns the numeric code used in responses to the C++ client. Codes above 1000 are errors; codes below it are
+    /// warnings.
     #[must_use]
     pub const fn number(self) -> u16 {
         match self {
@@ -84,7 +85,7 @@ impl Reason {
         }
     }
 
-    /// Status line of HTTP.
+    /// Returns the HTTP status code and reason phrase.
     pub(crate) const fn status(self) -> &'static str {
         match self {
             Self::NoSuchUser | Self::SuspendedUser | Self::FailedToSignAup | Self::UnauthenticatedClient => {

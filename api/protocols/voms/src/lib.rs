@@ -1,8 +1,9 @@
-//! How VOMS clients speak: requests for attribute certificates and lists of members, and their answers.
+//! The VOMS protocols: requests for attribute certificates and member lists, and their responses.
 //!
-//! A client connects by TLS with its certificate, sends one request and reads until the server closes. [`Incoming`]
-//! takes the bytes as they arrive; [`reply`] and [`members`] make the bytes that are sent back. Three kinds of clients
-//! exist, whose [`Dialect`]s differ. [`routes`] tell the same facts to programs that speak no VOMS.
+//! A client connects over TLS with its certificate, sends one request and reads until the server closes the connection.
+//! [`Incoming`] parses the bytes as they arrive; [`reply`] and [`members`] build the response bytes. There are three
+//! kinds of clients, whose [`Dialect`]s differ. [`routes`] serves the same information to programs that do not speak
+//! VOMS.
 
 mod authority;
 mod dialect;

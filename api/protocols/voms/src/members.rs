@@ -1,4 +1,5 @@
-//! The members of a VO as `getGridmapUsers` of VOMS Admin lists them, by which sites' scripts write their grid-maps.
+//! The members of a VO in the format of VOMS Admin's `getGridmapUsers`, from which site scripts generate their
+//! grid-maps.
 
 use crate::Fault;
 use crate::reply::{escaped, http};
@@ -8,9 +9,10 @@ const BEGIN: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
     xmlns:xsd=\"http://www.w3.org/2001/XMLSchema\" xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\"><soapenv:Body>";
 const END: &str = "</soapenv:Body></soapenv:Envelope>";
 
-/// The members' subjects, in the form of OpenSSL (`/C=IT/O=Lab/CN=Mira`).
+/// Renders the members' subjects, in OpenSSL format (`/C=IT/O=Lab/CN=Mira`).
 ///
-/// It is a typed array whatever their number: scripts take anything else for "no members", and the site lets nobody in.
+/// The result is a typed array whatever the number of members: scripts interpret anything else as "no members", and the
+/// site would then deny access to all users.
 #[must_use]
 pub fn answer(subjects: &[String]) -> Vec<u8> {
     let one = |subject: &String| {
@@ -27,7 +29,7 @@ pub fn answer(subjects: &[String]) -> Vec<u8> {
     http("200 OK", &body)
 }
 
-/// Why there is no list. The status of HTTP says so too, since scripts that ask by GET look at nothing else.
+/// Renders an error as a SOAP fault. The HTTP status reports it too, because scripts that use GET check nothing else.
 pub(crate) fn fault(fault: &Fault) -> Vec<u8> {
     let side = if fault.reason.status().starts_with('5') { "Server" } else { "Client" };
     let body = format!(

@@ -1,11 +1,11 @@
-//! Metrics of VOMS.
+//! VOMS metrics.
 
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, Opts};
 
 use crate::{Dialect, Reason};
 
-/// Counters of all VOs. Cheap to clone.
+/// The counters for all VOs. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Metrics {
     answers: IntCounterVec,
@@ -13,21 +13,22 @@ pub struct Metrics {
 }
 
 impl Metrics {
-    /// Makes the counters.
+    /// Creates the counters.
     ///
     /// # Errors
-    /// Never with names that are constants; the type is the library's.
+    /// Never in practice, since the names are constants; the `Result` comes from the library.
     pub fn new() -> prometheus::Result<Self> {
         let answers =
-            "Requests to VOMS listeners, by VO, protocol and outcome: issued, members, or why there was nothing.";
+            "Requests to VOMS listeners, by VO, protocol and outcome: issued, members, or the reason for the \
+             rejection.";
         let answers =
             IntCounterVec::new(Opts::new("woad_voms_requests_total", answers), &["vo", "protocol", "outcome"])?;
-        let refused = "Client certificates that were refused, by reason.";
+        let refused = "Client certificates that were rejected, by reason.";
         let refused = Opts::new("woad_client_certificates_refused_total", refused);
         Ok(Self { answers, certificates: IntCounterVec::new(refused, &["reason"])? })
     }
 
-    /// For a registry.
+    /// Returns the collectors to add to a registry.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![Box::new(self.answers.clone()), Box::new(self.certificates.clone())]
@@ -45,8 +46,8 @@ impl Metrics {
         self.answer(vo, dialect, reason.outcome());
     }
 
-    /// Counts a refused client certificate. `reason` is one of the few words that
-    /// [`reason`](woad_grid_certificates::Refused::reason) has.
+    /// Counts a rejected client certificate. `reason` is one of the few values that
+    /// [`reason`](woad_grid_certificates::Refused::reason) returns.
     pub fn certificate_refused(&self, reason: &'static str) {
         self.certificates.with_label_values(&[reason]).inc();
     }

@@ -1,4 +1,5 @@
-//! A realm with the VO `test.vo`, in which Alice of the test authority has groups and roles.
+//! Test fixture: a realm with the VO `test.vo`, in which Alice, who holds a certificate from the test CA, has groups
+//! and roles.
 
 use std::ops::Deref;
 
@@ -23,7 +24,7 @@ const GROUPS: [(u8, &str, Option<u8>, &[&str]); 5] = [
     (5, "analysis", Some(1), &["wlcg.optional-group"]),
 ];
 
-/// Alice is in all groups but `production`'s role, Ben in none.
+/// A realm in which Alice is in all groups except the `production` role, and Ben is in none.
 pub(crate) struct World(TestRealm);
 
 impl Deref for World {
@@ -83,7 +84,7 @@ impl World {
     }
 }
 
-/// A file of the test authority.
+/// Returns the path of a file of the test CA.
 pub(crate) fn data(file: &str) -> String {
     format!("{}/../../../tests/voms/{file}", env!("CARGO_MANIFEST_DIR"))
 }

@@ -1,32 +1,32 @@
-//! Reading the small XML documents of clients: elements and their text, without document types and entities of one's
-//! own.
+//! Parses the small XML documents that clients send into elements and their text. Document types and custom entities
+//! are rejected.
 
 use quick_xml::Reader;
 use quick_xml::events::{BytesRef, Event};
 
-/// Elements inside each other: SOAP has four.
+/// The maximum nesting depth of elements. SOAP requests have four levels.
 const MAX_DEPTH: usize = 16;
-/// Encodings in which the letters of the protocols are the same bytes.
+/// The encodings in which the characters used by the protocols have the same bytes.
 const ENCODINGS: [&str; 5] = ["us-ascii", "ascii", "utf-8", "iso-8859-1", "iso-8859-15"];
 
-/// An element, before those inside it.
+/// An element of a document. It precedes its children in the parsed list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Element {
-    /// Zero for the outermost.
+    /// The nesting depth; zero for the root.
     pub(crate) depth: usize,
-    /// Without its prefix.
+    /// The local name, without the namespace prefix.
     pub(crate) name: String,
-    /// Its own text, without white space around.
+    /// The element's own text, trimmed.
     pub(crate) text: String,
 }
 
-/// All elements of a document, in its order, or what is wrong with it.
+/// Returns all elements in document order, or a description of the error.
 pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Element>, String> {
     let text = std::str::from_utf8(bytes).map_err(|_| "the XML is not in US-ASCII or UTF-8".to_owned())?;
     let mut reader = Reader::from_str(text);
     reader.config_mut().expand_empty_elements = true;
     let mut all: Vec<Element> = Vec::new();
-    // Places of the elements that are open.
+    // The indexes of the currently open elements.
     let mut open: Vec<usize> = Vec::new();
     loop {
         let text = match reader.read_event().map_err(|error| format!("the XML is damaged: {error}"))? {
@@ -54,7 +54,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Element>, String> {
                 continue;
             }
             Event::DocType(_) => return Err("XML with a document type (<!DOCTYPE) is not accepted".to_owned()),
-            // An empty element comes as a start and an end.
+            // An empty element is reported as a start and an end.
             Event::Comment(_) | Event::PI(_) | Event::Empty(_) => continue,
             Event::Text(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
             Event::CData(text) => text.decode().map_err(|error| error.to_string())?.into_owned(),
@@ -70,7 +70,7 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Vec<Element>, String> {
     if open.is_empty() && !all.is_empty() { Ok(all) } else { Err("the XML is cut off".to_owned()) }
 }
 
-/// The character for `&lt;` or `&#60;`.
+/// Resolves a reference such as `&lt;` or `&#60;` to its character.
 fn character(reference: &BytesRef<'_>) -> Result<char, String> {
     let unknown = || format!("the XML has the entity &{};, which is not accepted", String::from_utf8_lossy(reference));
     if let Some(c) = reference.resolve_char_ref().map_err(|_| unknown())? {

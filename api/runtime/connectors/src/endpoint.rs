@@ -1,4 +1,4 @@
-//! Asking the web service that tells a person's groups and attributes, and may check passwords.
+//! Queries the web service that supplies a user's groups and attributes and can also verify passwords.
 
 use std::time::Duration;
 
@@ -16,11 +16,11 @@ use zeroize::Zeroizing;
 use crate::fault::Fault;
 use crate::remote::{Https, Remote};
 
-/// How long it may take: a token waits for it.
+/// The timeout of a request. It is short because token issuance waits for it.
 const LONGEST: Duration = Duration::from_secs(2);
 
 fn refused(answer: &Answer) -> Fault {
-    Fault::Answer(format!("the endpoint answers {}", answer.status))
+    Fault::Answer(format!("the endpoint responded with {}", answer.status))
 }
 
 fn read<T: serde::de::DeserializeOwned>(answer: &Answer) -> Result<T, Fault> {
@@ -47,7 +47,7 @@ impl Remote {
         self.endpoint(&format!("{base}{}{query}", if base.contains('?') { '&' } else { '?' }), "").await
     }
 
-    /// Checks that the endpoint is there and takes our credentials.
+    /// Checks that the endpoint is reachable and accepts our credentials.
     pub(crate) async fn try_endpoint(&self) -> Result<(), Fault> {
         let answer = self.endpoint_about("woad-connection-test").await?;
         match answer.status {
@@ -57,7 +57,8 @@ impl Remote {
         }
     }
 
-    /// Whether the endpoint has given the user's name to a user with another id. A user who was moved here by name has none yet.
+    /// Returns whether the endpoint has reassigned the user's name to a user with a different ID. A user who was moved
+    /// to this source by name has no external ID yet.
     fn is_about_another_user(&self, answer: &Answer, person: &Person) -> Result<bool, Fault> {
         let (source, claims) = (self.source(), Claims::of_json(&read(answer)?));
         let id = source.words(setting::ID_FROM).find_map(|name| claims.first(name));
@@ -72,7 +73,7 @@ impl Remote {
         if !self.source().has_endpoint() || !person.active {
             return Ok(true);
         }
-        // At many providers people choose their user name, and could choose somebody else's.
+        // Many providers let users choose their user name, so a user could claim another user's name.
         let userid = if self.source().kind.is_provider() { &person.external_id } else { &person.login };
         let answer = self.endpoint_about(userid).await?;
         match answer.status {
@@ -84,7 +85,7 @@ impl Remote {
         Ok(true)
     }
 
-    /// Whom the endpoint knows by this name and password; `None`: nobody.
+    /// Verifies a user name and password at the endpoint and returns the user, or `None` if the endpoint rejects them.
     pub(crate) async fn by_password(&self, login: &str, password: &str) -> Result<Option<Person>, Fault> {
         let form = Zeroizing::new(
             Serializer::new(String::new()).extend_pairs([("userid", login), ("password", password)]).finish(),

@@ -1,4 +1,4 @@
-//! Why an identity manager gave no usable answer.
+//! Errors from querying an identity source.
 
 use raft_store_core::StoreError;
 use woad_http::services::NoRandomness;
@@ -6,58 +6,59 @@ use woad_http::{PoolError, Unavailable};
 use woad_identity_sources::InvalidSetting;
 use woad_outgoing::FetchError;
 
-/// For logs and administrators. It says nothing about the person who was asked for.
+/// The reason that an identity source gave no usable response. It is meant for logs and administrators, and reveals
+/// nothing about the user who was looked up.
 #[derive(Debug, thiserror::Error)]
 pub enum Fault {
-    /// This node sends no requests.
-    #[error("this node asks no other servers")]
+    /// Outgoing requests are disabled on this node.
+    #[error("outgoing requests are disabled on this node")]
     Off,
-    /// It was not reached.
+    /// The source could not be reached.
     #[error(transparent)]
     Fetch(#[from] FetchError),
-    /// It took too long.
-    #[error("no answer in time")]
+    /// The source did not respond in time.
+    #[error("no response in time")]
     Timeout,
-    /// It failed a moment ago, and was not asked again.
-    #[error("it gave no answer a moment ago")]
+    /// The source failed recently and was not queried again.
+    #[error("the identity source failed recently and was not queried again")]
     Resting,
-    /// It refused, or its answer can't be used.
+    /// The source rejected the request, or its response is unusable.
     #[error("{0}")]
     Answer(String),
-    /// Its metadata count for nothing.
-    #[error("the metadata are refused: {0}")]
+    /// The source's SAML metadata is invalid.
+    #[error("the metadata was rejected: {0}")]
     Metadata(#[from] woad_saml::Fault),
-    /// They could not be written down, or read back.
-    #[error("the metadata can't be kept in the data folder: {0}")]
+    /// The metadata could not be written to or read from a temporary file.
+    #[error("the metadata cannot be stored in the data directory: {0}")]
     File(#[from] std::io::Error),
-    /// One of its servers is at fault.
+    /// One of the source's servers failed.
     #[error("{0}: {1}")]
     Server(String, Box<Self>),
-    /// A setting can't be used.
+    /// A setting is invalid.
     #[error(transparent)]
     Setting(#[from] InvalidSetting),
-    /// Its settings were changed, or its realm was deleted, while it was asked.
-    #[error("its settings were changed meanwhile")]
+    /// The source's settings changed, or its realm was deleted, while it was being queried.
+    #[error("the identity source's settings changed while it was being queried")]
     Changed,
-    /// Our store gave no answer.
+    /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// The password was not hashed.
+    /// The password could not be hashed.
     #[error(transparent)]
     Busy(#[from] PoolError),
-    /// There is no randomness.
+    /// The random number generator failed.
     #[error(transparent)]
     Random(#[from] NoRandomness),
 }
 
 impl Fault {
-    /// Whether the fault is this node's or the cluster's, and not the manager's.
+    /// Returns whether this node or the cluster failed, rather than the identity source.
     #[must_use]
     pub const fn is_ours(&self) -> bool {
         matches!(self, Self::Store(_) | Self::Busy(_) | Self::Random(_))
     }
 
-    /// Whether the manager was not reached at all, so that asking about somebody else is of no use either.
+    /// Returns whether the source is unreachable, so that looking up other users would fail too.
     pub(crate) const fn is_outage(&self) -> bool {
         matches!(self, Self::Fetch(_) | Self::Timeout | Self::Server(..))
     }

@@ -1,4 +1,5 @@
-//! Queries a user's directory or endpoint before they get or use a session, or get a token or an attribute certificate.
+//! Queries a user's directory or endpoint before the user gets or uses a session, or gets a token or an attribute
+//! certificate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,34 +22,34 @@ use crate::ldap::{self, Looked, Wanted};
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// How long an identity source that failed is not queried, so that no token waits for it.
+/// How long an identity source is not queried after a failure, so that token requests do not wait for it.
 const REST: Duration = Duration::from_secs(10);
-/// People whose last answer is remembered. Whoever is forgotten is asked about again.
+/// The maximum number of users whose last lookup is cached. Evicted users are looked up again.
 const MAX_PEOPLE: usize = 100_000;
 
-/// Why somebody gets no token now.
+/// The reason that a user could not be confirmed at their identity source, and so gets no token.
 #[derive(Debug, thiserror::Error)]
 pub enum NotFresh {
-    /// Their directory does not list them any more.
-    #[error("The user's identity manager does not know them any more.")]
+    /// The user's directory no longer lists them.
+    #[error("The user's identity source no longer lists them.")]
     Gone,
-    /// Their manager can't be asked, and its last answer is too old.
+    /// The user's identity source is unavailable, and its last response is too old.
     #[error(transparent)]
     Fault(#[from] Fault),
 }
 
-/// The last answer about one person.
+/// The result of the last lookup of one user.
 #[derive(Clone, Copy, Debug)]
 struct Last {
-    /// When it was asked for.
+    /// When the lookup started.
     asked: Instant,
-    /// The same in cluster time.
+    /// When the lookup started, in cluster time.
     asked_ms: u64,
-    /// Whether the person was there.
+    /// Whether the source listed the user.
     is_known: bool,
 }
 
-/// The lookups of one user at this node.
+/// The state of one user's lookups on this node.
 #[derive(Default)]
 struct LookupState {
     last: Option<Last>,
@@ -56,10 +57,10 @@ struct LookupState {
     failed: Option<Instant>,
 }
 
-/// Locked while the manager is asked, so that other requests wait for the same answer.
+/// A user's lookup state. It is locked while the source is queried, so that concurrent requests share the response.
 type Slot = Arc<tokio::sync::Mutex<LookupState>>;
 
-/// What one manager has answered at this node.
+/// The cached lookups of one identity source on this node.
 #[derive(Default)]
 pub(crate) struct Answers {
     people: Mutex<BTreeMap<UserId, Slot>>,
@@ -75,7 +76,7 @@ impl Answers {
         Arc::clone(people.entry(user).or_default())
     }
 
-    /// Notes the answer that a sign-in has just brought.
+    /// Records the successful lookup that a sign-in has just made.
     pub(crate) fn note(&self, user: UserId, asked_ms: u64) {
         if let Ok(mut state) = self.slot(user).try_lock() {
             *state = LookupState { last: Some(Last { asked: Instant::now(), asked_ms, is_known: true }), failed: None };
@@ -87,12 +88,12 @@ impl Answers {
     }
 }
 
-/// Somebody whose manager can be asked.
+/// A user whose identity source can be queried.
 struct Due {
     remote: Arc<Remote>,
     user: UserId,
     managed: Managed,
-    /// When an answer about them was last written down.
+    /// When a response about the user was last stored.
     stored_ms: u64,
     now_ms: u64,
 }
@@ -109,7 +110,7 @@ fn due(services: &Services, view: &View<'_>, person: Stored<Users>) -> Result<Op
     Ok(Some(Due { user: person.key.1, managed: *managed, stored_ms, now_ms: view.now().0, remote }))
 }
 
-/// Asks, writes what has changed, and says whether the person is there.
+/// Queries the source, stores any changes, and returns whether the source lists the user.
 async fn ask(asker: &Asker<'_>, due: &Due) -> Result<bool, Fault> {
     let (remote, source) = (&due.remote, due.remote.source());
     if remote.answers.rests() || !source.is_on(setting::ENABLED) {
@@ -118,7 +119,7 @@ async fn ask(asker: &Asker<'_>, due: &Due) -> Result<bool, Fault> {
     let mut person = if source.kind == Kind::Ldap {
         match ldap::look_up(remote, Wanted::known(source, &due.managed), None, due.now_ms).await? {
             Looked::Found(said) => remote.mapping.person(&said).map_err(|why| Fault::Answer(why.to_string()))?,
-            // Only a synchronisation suspends them: it sees whether everybody is gone.
+            // Only a sync suspends the user, because it can tell whether all users have disappeared.
             Looked::Nobody | Looked::WrongPassword => return Ok(false),
         }
     } else {
@@ -127,7 +128,7 @@ async fn ask(asker: &Asker<'_>, due: &Due) -> Result<bool, Fault> {
     if !remote.complete(&mut person).await? {
         return Ok(false);
     }
-    // Somebody who was moved here by name may be found to be another.
+    // A user who was moved to this source by name may turn out to be a different user.
     Ok(asker.write(source, (&person, None), false, due.now_ms).await?.user == Some(due.user))
 }
 
@@ -140,12 +141,12 @@ async fn mark_missing(asker: &Asker<'_>, due: &Due) -> Result<(), Fault> {
     marked.await
 }
 
-/// Whether the source lists the user, by a response that is recent enough.
+/// Returns whether the source lists the user, querying it unless the cached response is recent enough.
 async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<bool, Fault> {
     let (remote, source) = (&due.remote, due.remote.source());
     let slot = remote.answers.slot(due.user);
     let LookupState { last, failed } = &mut *slot.lock().await;
-    // Another node, or a synchronisation, has since learnt the opposite.
+    // Discard the cached result if another node or a sync has since found the opposite.
     last.take_if(|last| last.is_known == due.managed.missing && last.asked_ms < due.managed.read_ms);
     let is_fresh = |last: &Last| arrived.saturating_duration_since(last.asked) <= source.span(setting::MAX_AGE);
     if !last.as_ref().is_some_and(is_fresh) {
@@ -178,7 +179,7 @@ async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<bool, F
     Ok(last.map_or(!due.managed.missing, |last| last.is_known))
 }
 
-/// Whether the realm has a directory or an endpoint.
+/// Returns whether the realm has a directory or an endpoint.
 ///
 /// # Errors
 /// When storage fails.
@@ -198,7 +199,7 @@ impl Asker<'_> {
         if !self.view(Freshness::Local, |view| has_queryable_source(view, realm)).await? {
             return Ok(true);
         }
-        // On the heap, so that other realms' requests need no room for it.
+        // Boxed, so that the futures of requests in other realms stay small.
         Box::pin(async {
             let find = |view: &View<'_>| {
                 let Some(realm) = realm::get(view, realm)? else { return Ok((None, Vec::new())) };
@@ -223,7 +224,7 @@ impl Asker<'_> {
     }
 }
 
-/// [`Asker::confirm_user`] for the token endpoint.
+/// Runs [`Asker::confirm_user`] for the token endpoint.
 ///
 /// # Errors
 /// See [`NotFresh`].
@@ -235,8 +236,9 @@ pub async fn freshen(
     if Asker::of(services, context).confirm_user(&realm.key, presented).await? { Ok(()) } else { Err(NotFresh::Gone) }
 }
 
-/// [`Asker::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down for longer than
-/// `keep_for`, the browser counts as signed out instead of getting an error, so that it can sign in as another user.
+/// Runs [`Asker::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down for longer
+/// than `keep_for`, the browser is treated as signed out instead of getting an error, so that it can sign in as another
+/// user.
 #[must_use]
 pub fn confirm_session<'a>(
     services: &'a Services,
@@ -248,7 +250,7 @@ pub fn confirm_session<'a>(
         match Asker::of(services, context).confirm_user(realm, Presented::Session(session)).await {
             Ok(is_listed) => Ok(is_listed),
             Err(Fault::Store(error)) => Err(error),
-            // `renew` has logged and counted the failure.
+            // [`renew`] has logged and counted the failure.
             Err(_) => Ok(false),
         }
     })

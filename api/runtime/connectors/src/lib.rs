@@ -1,7 +1,8 @@
-//! Asks identity managers: directories, OpenID Connect and OAuth 2 providers, sources of SAML metadata, and web services that tell groups.
+//! Connectors to identity sources: LDAP directories, OpenID Connect and OAuth 2 providers, SAML metadata feeds, and web
+//! services that supply groups.
 //!
-//! No transaction waits for another server: a manager is asked first, and what it said is written afterwards by
-//! [`woad_identity_sources`]. What a node keeps of a manager between requests is its [`Remote`].
+//! No transaction waits for another server: the source is queried first, and [`woad_identity_sources`] writes the
+//! result afterwards. A [`Remote`] holds the state that a node keeps for a source between requests.
 
 mod endpoint;
 mod fault;

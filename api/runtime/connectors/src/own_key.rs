@@ -1,4 +1,4 @@
-//! The keys of ours that a new identity manager needs, and nobody has to bring.
+//! Generates the keys that a new identity source needs, so that administrators do not have to supply them.
 
 use raft_store_core::{Freshness, Read as _, StoreError, View};
 use woad_identity::access::{self, Right};
@@ -9,11 +9,12 @@ use woad_saml::KeyPairs;
 
 use crate::write::Asker;
 
-/// The change with a new key in it, if it needs one: for SAML, or as a federation's client, whose id is the realm's issuer. Only for
-/// callers who may administer the realm, since it computes for a second.
+/// Adds a newly generated key to the change if it needs one: for SAML, or for a federation client, whose client ID is
+/// the realm's issuer. The caller must be allowed to administer the realm, because generating a key takes a second of
+/// CPU time.
 ///
 /// # Errors
-/// When the caller may not, or the store gives no answer.
+/// When the caller lacks permission, or the store fails.
 pub async fn with_key(asker: &Asker<'_>, realm: &RealmId, mut change: Change) -> Result<Change, StoreError> {
     if !change.lacks_key() && !change.joins_federation() {
         return Ok(change);
@@ -23,7 +24,7 @@ pub async fn with_key(asker: &Asker<'_>, realm: &RealmId, mut change: Change) ->
         Ok((view.now().seconds(), realm::get(view, realm)?.map(|realm| realm.row.issuer.into())))
     };
     let (now, issuer) = asker.services.store.view(&asker.request, Freshness::Linearizable, look).await?.answer;
-    // Without a key the settings are refused, and say so.
+    // If no key could be generated, validation rejects the settings and says why.
     let made = if change.joins_federation() {
         vec![(setting::PRIVATE_KEY, new_client_key()), (setting::CLIENT_ID, issuer)]
     } else {

@@ -1,4 +1,4 @@
-//! Checking the password of an attempt to sign in, here or at an identity manager.
+//! Verifies the password of a sign-in attempt, either locally or at an identity source.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::ldap::{self, Looked, Wanted};
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// The managers that may know whom an attempt is for, each with what it is asked.
+/// Returns the identity sources that may know the user of an attempt, each with the key to look up.
 fn candidates(
     asker: &Asker<'_>,
     view: &View<'_>,
@@ -29,7 +29,7 @@ fn candidates(
         let wanted = managed.map(|managed| Wanted::known(remote.source(), &managed));
         return Ok(wanted.map(|wanted| (remote, wanted)).into_iter().collect());
     }
-    // Somebody whose name another has here too signs in with the manager's id behind it.
+    // A user whose name is already taken here signs in with the source's ID as a suffix.
     let suffixed =
         |source: &Source| login.strip_suffix(source.id.as_str())?.strip_suffix('@').filter(|name| !name.contains('@'));
     let named =
@@ -40,7 +40,7 @@ fn candidates(
     })
 }
 
-/// What a manager says to a name and a password.
+/// An identity source's verdict on a user name and password.
 enum Verdict {
     Unknown,
     Wrong,
@@ -69,7 +69,7 @@ async fn ask(
     })
 }
 
-/// Asks the managers in turn until one knows the name. Says whether the password is right.
+/// Queries the identity sources in turn until one knows the user name. Returns whether the password is correct.
 async fn elsewhere(
     asker: &Asker<'_>,
     (realm, login): (&RealmId, &str),
@@ -78,7 +78,7 @@ async fn elsewhere(
 ) -> Result<bool, Fault> {
     let checker = attempt.checker();
     let look = |view: &View<'_>| Ok((candidates(asker, view, (realm, login), checker)?, view.now().0));
-    // The attempt was counted by a transaction, so this node knows all that was there before.
+    // A transaction has counted the attempt, so this node has applied everything that came before it.
     let (candidates, now_ms) = asker.view(Freshness::Local, look).await?;
     let mut failure = None;
     for (remote, wanted) in candidates {
@@ -93,10 +93,10 @@ async fn elsewhere(
             Ok(Verdict::Unknown) => {
                 remote.count("password", "refused");
                 if let Checker::Manager(_, user) = attempt.checker() {
-                    // Stops the user's sessions if they have left. The sign-in fails whatever the result.
+                    // Stops the user's sessions if they have left the source. The sign-in fails whatever the result.
                     let _ = asker.confirm_user(realm, Presented::Password(user)).await;
                 }
-                // It has looked at the password, so the attempt counts whatever else is down.
+                // The endpoint has checked the password, so the attempt is counted even if other sources are down.
                 if remote.source().kind == Kind::Endpoint {
                     failure = Some(None);
                 }
@@ -113,7 +113,7 @@ async fn elsewhere(
     failure.flatten().map_or(Ok(false), Err)
 }
 
-/// Writes what a manager says of somebody whose password it has accepted, and says whether they have an account.
+/// Stores the attributes of a user whose password the source has accepted, and returns whether the user has an account.
 async fn admit(
     asker: &Asker<'_>,
     remote: &Remote,
@@ -124,7 +124,7 @@ async fn admit(
     let taken = asker.write(source, (person, None), true, read_ms).await?;
     let Some(user) = taken.user.filter(|_| person.active) else {
         let (manager, detail) = (&source.id, format!("{:?}", taken.outcome));
-        tracing::info!(realm = %source.realm, %manager, detail, "the password is right, but the person may not come in");
+        tracing::info!(realm = %source.realm, %manager, detail, "the password is correct, but the user is not allowed to sign in");
         return Ok(false);
     };
     if source.millis(setting::KEEP_FOR) != 0 {
@@ -138,18 +138,18 @@ async fn admit(
     Ok(true)
 }
 
-/// Verifies the password of an attempt that was counted for this login, and ends the turn in which it was. If a directory knows the
-/// name, the person gets an account on the way.
+/// Verifies the password of an attempt that was counted for this login, and releases `turn`. If a directory knows the
+/// user name, an account is created for the user as a side effect.
 ///
 /// # Errors
-/// When nobody could tell. The attempt is no longer counted then: an outage locks nobody out.
+/// When the password could not be verified. The attempt is then no longer counted, so that an outage locks no user out.
 pub async fn prove(
     asker: &Asker<'_>,
     (realm, login): (&RealmId, &str),
     (attempt, turn): (&mut Attempt, Turn),
     password: Zeroizing<String>,
 ) -> Result<Proof, Fault> {
-    // A hash is computed for everybody, so that directories are asked no faster than passwords are checked here.
+    // Always compute a hash, so that directories cannot be queried faster than local passwords are checked.
     let proof = asker.services.prove::<Fault>(&asker.request, attempt, password.clone()).await?;
     drop(turn);
     let checked = if attempt.checker() == Checker::Hash {
@@ -158,7 +158,8 @@ pub async fn prove(
         let is_listed = asker.confirm_user(realm, Presented::Password(user)).await;
         is_listed.map(|verified| if verified { proof } else { Proof { verified, rehash: None } })
     } else if password.is_empty() || password.contains('\0') {
-        // A directory treats an empty password as an anonymous bind (RFC 4513 §5.1.2). Some read one only up to a zero byte.
+        // A directory treats an empty password as an anonymous bind (RFC 4513 §5.1.2). Some read a password only up to
+        // a NUL byte.
         Ok(Proof { verified: false, rehash: None })
     } else {
         let verified = Box::pin(elsewhere(asker, (realm, login), attempt, &password)).await;

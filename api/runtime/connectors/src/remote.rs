@@ -1,4 +1,4 @@
-//! An identity manager, with what this node keeps of it between requests.
+//! The connector to an identity source, with the state that this node keeps for it between requests.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,16 +16,16 @@ use woad_outgoing::{Answer, Call, Outgoing, Purpose, Trust};
 use crate::fault::Fault;
 use crate::{fresh, ldap, provider, saml};
 
-/// Bytes of an answer over https.
+/// The maximum size of an HTTPS response.
 const LONGEST_ANSWER: usize = 1024 * 1024;
 
-/// Those that this node has used.
+/// The connectors that this node has used.
 #[derive(Default)]
 struct Remotes(Mutex<BTreeMap<(RealmId, ManagerId), Arc<Remote>>>);
 
 impl Remotes {
-    /// Caches `created` and returns it, or returns the one that a concurrent request has cached for the same settings. A request
-    /// that has read older settings leaves the cache as it is.
+    /// Caches `created` and returns it, or returns the connector that a concurrent request has cached for the same
+    /// settings. A request that has read older settings leaves the cache unchanged.
     fn share(&self, key: (RealmId, ManagerId), created: Arc<Remote>) -> Arc<Remote> {
         let revision = created.source().revision;
         let mut cache = self.0.lock();
@@ -40,7 +40,8 @@ impl Remotes {
     }
 }
 
-/// See the module's documentation. All of it is forgotten when the manager's settings change.
+/// An identity source with this node's connections and caches for it. All of this state is discarded when the source's
+/// settings change.
 pub struct Remote {
     pub(crate) mapping: Mapping,
     outgoing: Option<Arc<Outgoing>>,
@@ -51,20 +52,20 @@ pub struct Remote {
     pub(crate) saml: saml::Kept,
 }
 
-/// A request over https.
+/// An HTTPS request to an identity source.
 #[derive(Default)]
 pub(crate) struct Https<'a> {
     pub(crate) url: &'a str,
-    /// The header's value; empty: none.
+    /// The value of the `Authorization` header; empty for none.
     pub(crate) authorization: &'a str,
-    /// An encoded form, which is posted; empty: it is a `GET`.
+    /// The URL-encoded form to post; if empty, the request is a `GET`.
     pub(crate) form: &'a str,
-    /// Our certificate and its key in PEM; empty: none.
+    /// Our client certificate and its key in PEM; empty for none.
     pub(crate) identity: &'a str,
 }
 
 impl Remote {
-    /// For settings that need not be saved.
+    /// Creates an uncached connector, so the settings need not have been saved.
     pub(crate) fn new(services: &Services, source: &Source) -> Result<Arc<Self>, Fault> {
         Ok(Arc::new(Self {
             mapping: Mapping::of(source)?,
@@ -77,7 +78,7 @@ impl Remote {
         }))
     }
 
-    /// The one with the settings that are stored, whether it is enabled or not.
+    /// Returns the connector for the source's stored settings, whether or not the source is enabled.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -97,11 +98,11 @@ impl Remote {
             all.0.lock().remove(&key);
             return Ok(None);
         };
-        let remote = Self::new(services, &source).map_err(|_| Abort::corrupt("settings of an identity manager"))?;
+        let remote = Self::new(services, &source).map_err(|_| Abort::corrupt("settings of an identity source"))?;
         Ok(Some(if source.revision.is_committed() { all.share(key, remote) } else { remote }))
     }
 
-    /// The enabled ones of a realm that `wanted` accepts, by id.
+    /// Returns the connectors of a realm's enabled sources that `wanted` accepts, sorted by ID.
     ///
     /// # Errors
     /// As [`get`](Self::get).
@@ -115,7 +116,7 @@ impl Remote {
         all.filter_map(|one| Self::get(services, read, realm, &one.id).transpose()).collect()
     }
 
-    /// Its settings.
+    /// Returns the source's settings.
     #[must_use]
     pub const fn source(&self) -> &Source {
         self.mapping.source()
@@ -125,11 +126,11 @@ impl Remote {
         self.outgoing.as_deref().ok_or(Fault::Off)
     }
 
-    /// Sends a request, and reads the answer whatever its status.
+    /// Sends a request and returns the response, whatever its status.
     pub(crate) async fn https(&self, request: Https<'_>) -> Result<Answer, Fault> {
         let mut headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json"))]);
         if !request.authorization.is_empty() {
-            let unusable = |_| Fault::Answer("the credentials can't be sent in a header".to_owned());
+            let unusable = |_| Fault::Answer("the credentials cannot be sent in a header".to_owned());
             headers.insert(AUTHORIZATION, HeaderValue::from_str(request.authorization).map_err(unusable)?);
         }
         let method = if request.form.is_empty() { Method::GET } else { Method::POST };
@@ -142,19 +143,19 @@ impl Remote {
         Ok(self.outgoing()?.call(Purpose::IdentityManagers, call).await?)
     }
 
-    /// Counts something that it was asked.
+    /// Counts an operation and its outcome in the metrics.
     pub(crate) fn count(&self, what: &'static str, outcome: &'static str) {
         let source = self.source();
         self.metrics.identity_manager((source.realm.as_str(), source.id.as_str()), what, outcome);
     }
 
-    /// Counts and logs that it gave no usable answer.
+    /// Counts and logs that the source gave no usable response.
     pub(crate) fn failed(&self, what: &'static str, fault: &Fault) {
         if fault.is_ours() || matches!(fault, Fault::Resting) {
             return;
         }
         let source = self.source();
-        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = what, error = %fault, "an identity manager failed");
+        tracing::warn!(realm = %source.realm, manager = %source.id, asked_for = what, error = %fault, "a request to an identity source failed");
         self.count(what, "failed");
     }
 }

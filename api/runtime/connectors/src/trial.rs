@@ -1,4 +1,4 @@
-//! Trying an identity manager's settings before they are saved: its connection, and what they make of a person.
+//! Tests an identity source's settings before they are saved: the connection, and how they map a user.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,31 +18,31 @@ use crate::remote::Remote;
 use crate::saml;
 use crate::write::Asker;
 
-/// How long a directory's servers, or sources of metadata, may take together.
+/// The total timeout for all servers of a directory, or for all metadata feeds.
 const LONGEST: Duration = Duration::from_secs(8);
 
-/// What a test has found. Numbers are null where no directory was searched.
+/// The result of a connection test. The counts are null if no directory was searched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "ConnectionTest")]
 pub struct Findings {
-    /// People on the first page of a search.
+    /// The number of users on the first page of a search.
     pub people: Option<usize>,
-    /// Groups on the first page of a search.
+    /// The number of groups on the first page of a search.
     pub groups: Option<usize>,
     /// Whether there are more pages.
     pub more: bool,
 }
 
-/// Why settings were not saved, or nothing was found out.
+/// The reason that a connection test or preview failed, or that settings were not saved.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
-    /// They are refused as they are.
+    /// The settings are invalid.
     #[error(transparent)]
     Settings(#[from] NotChanged),
-    /// They don't work.
+    /// The settings are valid, but the source does not work with them.
     #[error("the test failed: {0}")]
     Test(String),
-    /// There is nobody to show.
+    /// There is no user to preview.
     #[error("{0}")]
     Nobody(String),
 }
@@ -61,7 +61,7 @@ impl Refusal for Failure {
     }
 }
 
-/// Inner: see [`Failure`]. Outer: the caller may not, or the store gives no answer.
+/// The result of a test. Inner error: see [`Failure`]. Outer error: the caller lacks permission, or the store failed.
 pub type Tried<T> = Result<Result<T, Failure>, StoreError>;
 
 fn tried<T>(result: Result<Result<T, Failure>, Fault>) -> Tried<T> {
@@ -73,7 +73,7 @@ fn tried<T>(result: Result<Result<T, Failure>, Fault>) -> Tried<T> {
     }
 }
 
-/// The manager as it would be after a change, and the time.
+/// Returns a connector with the settings that a change would produce, and the current time.
 async fn drafted(
     asker: &Asker<'_>,
     at: (&RealmId, &ManagerId),
@@ -87,7 +87,7 @@ async fn drafted(
     })
 }
 
-/// Searches at each server.
+/// Runs a search on each of the directory's servers.
 async fn directory(remote: Arc<Remote>) -> Result<Findings, Fault> {
     let (source, none) = (remote.source(), ["1.1".to_owned()]);
     let mut findings = Findings::default();
@@ -128,7 +128,7 @@ async fn connection(remote: &Arc<Remote>, now_ms: u64) -> Result<Findings, Fault
     timeout(LONGEST, ldap::apart(directory(Arc::clone(remote)))).await.unwrap_or(Err(Fault::Timeout))
 }
 
-/// Connects as the manager would after a change. Writes nothing.
+/// Connects with the settings that a change would produce. Writes nothing.
 ///
 /// # Errors
 /// See [`Tried`].
@@ -142,7 +142,7 @@ pub async fn test(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change
     tried(Box::pin(found).await)
 }
 
-/// The test that comes before a change is saved. A manager that is switched off is not asked.
+/// Runs the test that precedes saving a change. A disabled source is not contacted.
 ///
 /// # Errors
 /// See [`Tried`].
@@ -167,11 +167,11 @@ async fn previewed(
     let (said, account) = if source.kind == Kind::Ldap {
         match ldap::look_up(&remote, Wanted::Login(subject.trim().to_owned()), None, now_ms).await? {
             Looked::Found(said) => (said, None),
-            _ => return nobody("the directory has nobody of this name below base who meets filter"),
+            _ => return nobody("the directory has no user with this name under base that matches filter"),
         }
     } else {
         let Ok(claims) = serde_json::from_str::<Map<String, Value>>(subject) else {
-            return nobody("it can't be asked without the person: give their claims as a JSON object");
+            return nobody("this identity source cannot be queried without the user: pass their claims as a JSON object");
         };
         let said = Said { claims: Claims::of_json(&claims), ..Said::default() };
         (said, Vouched::of_claims(source, claims).filter(|_| source.kind.is_oauth()).map(|vouched| vouched.account))
@@ -191,8 +191,8 @@ async fn previewed(
     shown.await?.answer.map(Ok).ok_or(Fault::Changed)
 }
 
-/// What the manager would make of somebody after a change: of the person with this name in a directory, otherwise of these claims
-/// in JSON. Writes nothing.
+/// Shows how the source would map a user after a change. For a directory, `subject` is a user name; otherwise it is a
+/// JSON object of claims. Writes nothing.
 ///
 /// # Errors
 /// See [`Tried`].

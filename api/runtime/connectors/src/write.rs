@@ -1,4 +1,4 @@
-//! Writing what an identity manager has said of one person.
+//! The context in which identity sources are queried, and the transactions that store what they return about a user.
 
 use raft_store_core::{Abort, Freshness, Request, Stored, Tx, TxDecision, View};
 use woad_http::{RequestContext, Services};
@@ -10,20 +10,20 @@ use woad_identity_sources::{Person, Source, Taken, Update, take};
 
 use crate::fault::Fault;
 
-/// Groups that are found or made in one transaction.
+/// The number of groups that are found or created in one transaction.
 const GROUPS_AT_ONCE: usize = 24;
 
-/// The request or job for which identity managers are asked.
+/// The request or job on whose behalf identity sources are queried.
 pub struct Asker<'a> {
-    /// What handlers share.
+    /// The shared services.
     pub services: &'a Services,
-    /// For the store.
+    /// The request context for store operations.
     pub request: Request,
-    /// Who caused it. What a manager says is written in the manager's name.
+    /// The caller who triggered the query. Data from a source is written in the source's name.
     pub caller: Caller,
 }
 
-/// Whether a transaction is committed, if it has written anything.
+/// Whether a transaction that has written something is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Mode {
     Write,
@@ -31,7 +31,7 @@ pub(crate) enum Mode {
 }
 
 impl<'a> Asker<'a> {
-    /// For the request of somebody who has not proved who they are.
+    /// Creates the context for an unauthenticated request.
     #[must_use]
     pub fn of(services: &'a Services, context: &RequestContext) -> Self {
         Self { services, request: context.request(), caller: Caller::anonymous(context.client(), context.id.as_ref()) }
@@ -45,7 +45,7 @@ impl<'a> Asker<'a> {
         Ok(self.services.store.view(&self.request, fresh, look).await?.answer)
     }
 
-    /// Runs a transaction in which the manager's settings are still those by which it was asked.
+    /// Runs a transaction, provided that the source's settings are still those that it was queried with.
     pub(crate) async fn transact<A: Send>(
         &self,
         source: &Source,
@@ -67,7 +67,7 @@ impl<'a> Asker<'a> {
         done.await?.answer.ok_or(Fault::Changed)
     }
 
-    /// Finds or makes groups. For each: where it is, or why it can't be had.
+    /// Finds or creates groups. Returns, for each path, the group or the reason that it is unavailable.
     pub(crate) async fn place(
         &self,
         source: &Source,
@@ -87,7 +87,8 @@ impl<'a> Asker<'a> {
         Ok(placed)
     }
 
-    /// Brings somebody's account up to date with what was read at `read_ms`; with `creates`, makes one if they have none.
+    /// Updates a user's account with the attributes read at `read_ms`. If `creates` is set, creates the account if
+    /// there is none.
     pub(crate) async fn write(
         &self,
         source: &Source,
@@ -110,12 +111,12 @@ impl<'a> Asker<'a> {
         notes.extend(taken.notes.iter().cloned());
         if !notes.is_empty() {
             let (realm, manager, detail) = (&source.realm, &source.id, notes.join("; "));
-            tracing::info!(%realm, %manager, detail, "not all that an identity manager says of somebody was taken");
+            tracing::info!(%realm, %manager, detail, "some of the data that an identity source returned for a user was not applied");
         }
         Ok(taken)
     }
 
-    /// Takes an update in as many transactions as it needs. The answer is that of the first.
+    /// Applies an update in as many transactions as it needs. Returns the outcome of the first.
     pub(crate) async fn take_whole(&self, source: &Source, update: &Update<'_>) -> Result<Taken, Fault> {
         let step = || self.transact(source, Mode::Write, |tx, realm| take(tx, realm, source, update, &self.caller));
         let first = step().await?;

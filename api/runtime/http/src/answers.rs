@@ -1,4 +1,4 @@
-//! Answers to requests that are refused before any handler sees them.
+//! Responses to requests that are rejected before they reach a handler.
 
 use axum::response::Response;
 use http::header::ACCEPT;
@@ -10,7 +10,8 @@ use crate::host::known_realm;
 use crate::page::{ErrorPage, PageFault, error_page};
 use crate::services::Services;
 
-/// Chooses what a refusal looks like: the error format of the path's protocol for programs, an HTML page for browsers.
+/// Chooses how a rejection is rendered: in the error format of the path's protocol for API clients, or as an HTML page
+/// for browsers.
 #[derive(Clone)]
 pub struct Answers {
     shape: Shape,
@@ -32,14 +33,14 @@ impl Answers {
         self
     }
 
-    /// Answers with the pages of these services if the client accepts `text/html`, as browsers do.
+    /// Renders error pages with these services if the client accepts `text/html`, as browsers do.
     #[must_use]
     pub fn with_pages(mut self, services: Services) -> Self {
         self.pages = Some(services);
         self
     }
 
-    /// The error format of a path.
+    /// Returns the error format for a path.
     #[must_use]
     pub fn shape(&self, path: &str) -> Shape {
         let below =
@@ -47,14 +48,14 @@ impl Answers {
         self.under.iter().find(|(prefix, _)| below(prefix)).map_or(self.shape, |(_, shape)| *shape)
     }
 
-    /// Whether errors are shown to this client as pages.
+    /// Returns whether errors are rendered as HTML pages for this client.
     #[must_use]
     pub fn shows_pages(&self, headers: &HeaderMap) -> bool {
         let html = |value: &http::HeaderValue| value.to_str().is_ok_and(|value| value.contains("text/html"));
         self.pages.is_some() && headers.get_all(ACCEPT).iter().any(html)
     }
 
-    /// The answer to a request that is refused.
+    /// Builds the response to a rejected request.
     pub async fn refuse(
         &self,
         refused: RequestRejected,

@@ -1,4 +1,4 @@
-//! For routes where signing in is optional: they tell people who are signed in more.
+//! Support for routes where authentication is optional, and signed-in users see more.
 
 use http::request::Parts;
 use raft_store_core::{Abort, Freshness, StoreError, Stored, View};
@@ -18,16 +18,16 @@ use crate::route::{Requirement, Requires};
 use crate::services::Services;
 use crate::session_cookie;
 
-/// A request by anybody, with OAuth's errors. Its caller is known if it has an access token, or comes from one of our own
-/// pages in a browser where somebody is signed in.
+/// A request with optional authentication, with errors in OAuth format. The caller is identified if the request has an
+/// access token, or comes from one of our own pages in a browser with a session.
 pub struct AnyoneCall {
-    /// The request, its body not read yet.
+    /// The request, with its body still unread.
     pub incoming: Incoming,
-    /// The realm that its host names. An operation reads it again in its own transaction.
+    /// The realm for the request's host. An operation reads it again in its own transaction.
     pub realm: Stored<Realms>,
-    /// Who calls.
+    /// The caller, which may be anonymous.
     pub caller: Caller,
-    /// What the `Authorization` header presents and is no access token: a secret that only the operation can check.
+    /// A bearer credential in the `Authorization` header that is not an access token. Only the operation can verify it.
     pub secret: Option<String>,
 }
 
@@ -61,7 +61,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for AnyoneCall {
     }
 }
 
-/// Whether a JWT is the imported registration access token of the client that the path names.
+/// Returns whether a JWT is the imported registration access token of the client in the path.
 async fn is_registration_token(services: &Services, incoming: &mut Incoming, token: &str) -> Result<bool, Rejection> {
     let named = incoming.path_parameters().await.ok().and_then(|all| ClientId::parse(all.first()?).ok());
     let Some(id) = named else { return Ok(false) };
@@ -72,8 +72,9 @@ async fn is_registration_token(services: &Services, incoming: &mut Incoming, tok
     Ok(known.await.map_err(OAuthError::from)?.answer)
 }
 
-/// The person who is signed in, where one of our own pages sends the request. In any other the cookie does not count: it may
-/// be another site that makes the browser send it. Where the request changes something, the browser has to say so.
+/// Returns the signed-in user, if the request comes from one of our own pages. Otherwise the session cookie is ignored,
+/// because another site may have made the browser send it. For state-changing requests, the browser's headers must
+/// positively confirm the origin.
 ///
 /// # Errors
 /// As [`raft_store_core::Store::view`].

@@ -1,4 +1,4 @@
-//! Reading a body within its limits.
+//! Reads a request body within size and time limits.
 
 use std::time::Duration;
 
@@ -13,10 +13,10 @@ use crate::error::RequestRejected;
 use crate::limits::{BODY_GRACE, BODY_RATE, BODY_TIMEOUT};
 use crate::load::Admitted;
 
-/// Reads the whole body. If `Content-Length` is above the limit, the body is refused before a byte of it is read, so
-/// that a client that waits for `100 Continue` never sends it.
+/// Reads the whole body. If `Content-Length` exceeds the limit, the request is rejected before any of the body is read,
+/// so that a client waiting for `100 Continue` never sends it.
 ///
-/// The bytes that were read are added to the load that `admitted` counts.
+/// The bytes read are charged to `admitted`.
 ///
 /// # Errors
 /// [`RequestRejected::BodyTooLarge`], [`RequestRejected::BodyMissing`], [`RequestRejected::Busy`].
@@ -48,7 +48,7 @@ pub async fn read(
     }
 }
 
-/// How long after its beginning a body may be incomplete, if this many bytes have arrived.
+/// Returns how long a body may take in total, given the number of bytes received so far.
 fn allowed(arrived: usize) -> Duration {
     let earned = u64::try_from(arrived).unwrap_or(u64::MAX).saturating_mul(1000) / BODY_RATE;
     BODY_GRACE.saturating_add(Duration::from_millis(earned)).min(BODY_TIMEOUT)

@@ -1,9 +1,9 @@
-//! Short names of browsers, made from their `User-Agent`.
+//! Short browser names derived from the `User-Agent` header.
 
-/// Characters of an unknown program's own words that are shown.
+/// Maximum number of characters shown of an unrecognised `User-Agent`.
 const MAX_OWN_WORDS: usize = 60;
 
-/// In this order: most say the names of others as well.
+/// The order matters: most browsers also include the product tokens of others.
 const BROWSERS: [(&str, &str); 7] = [
     ("Edg/", "Edge"),
     ("OPR/", "Opera"),
@@ -23,7 +23,8 @@ const SYSTEMS: [(&str, &str); 7] = [
     ("Linux", "Linux"),
 ];
 
-/// "Firefox, Linux"; the beginning of what it says when that is none we know; nothing when it says nothing.
+/// Returns a name such as "Firefox, Linux". For an unrecognised user agent, returns the start of the header value; for
+/// an empty one, `None`.
 #[must_use]
 pub fn name(user_agent: &str) -> Option<String> {
     let among = |table: &[(&str, &'static str)]| {

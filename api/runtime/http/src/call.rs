@@ -1,4 +1,4 @@
-//! The requirements that protocols share.
+//! The route requirements shared by all protocols.
 
 use raft_store_core::{Done, Freshness, Stored};
 use woad_identity::binding::{DpopFault, DpopProof, Possession};
@@ -17,16 +17,16 @@ use crate::proof::Completing;
 use crate::route::{Requirement, Requires};
 use crate::services::Services;
 
-/// The throttle sees each assertion of a client as this one credential.
+/// The throttle treats all assertions of a client as this single credential.
 const ASSERTION: &str = "client_assertion";
 
 /// A request to a realm that needs no authentication.
 pub struct PublicCall {
-    /// Its context.
+    /// The request context.
     pub context: RequestContext,
-    /// The realm that its host names, as this replica knows it.
+    /// The realm for the request's host, as known to this replica.
     pub realm: Stored<Realms>,
-    /// Its method, URI and headers.
+    /// The method, URI and headers.
     pub parts: http::request::Parts,
 }
 
@@ -42,27 +42,27 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for PublicCall {
 
 /// A form posted by a client with its credentials, which are not verified yet.
 pub struct ClientCall {
-    /// Its context.
+    /// The request context.
     pub context: RequestContext,
-    /// The realm that its host names, as this replica knows it. An operation reads it again in its own view.
+    /// The realm for the request's host, as known to this replica. An operation reads it again in its own view.
     pub realm: Stored<Realms>,
     /// The client's credentials, as presented.
     pub credentials: Credentials,
-    /// The parameters.
+    /// The request parameters.
     pub form: Form,
-    /// Its `DPoP` proof, if it has the header. It is used up with the credentials.
+    /// The `DPoP` proof, if the request has that header. It is consumed together with the credentials.
     pub proof: Option<Box<Result<DpopProof, DpopFault>>>,
     pub(crate) rate: ClientRate,
 }
 
 impl ClientCall {
-    /// Whether an operation has to note that the credentials or the proof were used.
+    /// Returns whether the credentials or the proof are single-use, so that the operation must record their use.
     #[must_use]
     pub fn works_once(&self) -> bool {
         self.credentials.work_once() || self.proof.is_some()
     }
 
-    /// What its connection proves.
+    /// Returns the proof of possession that the connection's client certificate provides.
     #[must_use]
     pub fn possession(&self) -> Possession {
         Possession::of_connection(self.context.chain.own())
@@ -88,7 +88,8 @@ impl ClientCall {
         credentials: Credentials,
         form: Form,
     ) -> Result<Self, Rejection> {
-        // Each assertion differs: a client that lately had a right one at its address goes on there.
+        // Every assertion is different, so they share one key: a client that recently authenticated from this address
+        // is still admitted.
         let presented = credentials.secret.as_deref().or(credentials.work_once().then_some(ASSERTION));
         if let Some(secret) = presented {
             let guarded = services.guard_client(&incoming.context, &realm, &credentials.client_id, secret).await;
@@ -98,7 +99,7 @@ impl ClientCall {
         let mut credentials = settled(services, &incoming.context, &realm, credentials).await;
         Completing { services, context: &incoming.context, realm: &realm }.complete(&mut credentials).await;
         if credentials.has_certificate() {
-            // Until now it looked like a client that proves nothing.
+            // Check again: the first check treated it as a client without credentials.
             may_call(services, &incoming.context, &realm, &credentials, &form)?;
         }
         let proof = dpop::is_sent(&incoming.parts).then(|| Box::new(dpop::proof(&incoming.parts, &realm.row, None)));
@@ -116,7 +117,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for ClientCall {
     }
 }
 
-/// A [`ClientCall`] at the token endpoint, where a wrong media type is answered with 400 (RFC 6749 §5.2), not 415.
+/// A [`ClientCall`] for the token endpoint, where a wrong media type results in 400 (RFC 6749 §5.2), not 415.
 pub struct TokenCall(pub ClientCall);
 
 impl<S: AsRef<Services> + Sync> Requirement<S> for TokenCall {
@@ -128,7 +129,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for TokenCall {
     }
 }
 
-/// A client's `GET`, with its credentials in the `Authorization` header. The query stands in the place of the form.
+/// A client's `GET` request, with its credentials in the `Authorization` header. The query takes the place of the form.
 pub struct QueryCall(pub ClientCall);
 
 impl<S: AsRef<Services> + Sync> Requirement<S> for QueryCall {
@@ -142,7 +143,8 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for QueryCall {
     }
 }
 
-/// Checks the client's limit of requests. A device that is told of one gives up.
+/// Checks the client's rate limit. Device code polling is exempt, because a device gives up when it receives that
+/// error.
 fn may_call(
     services: &Services,
     context: &RequestContext,
@@ -156,8 +158,8 @@ fn may_call(
     Ok(services.client_may_call(context, &realm.key, credentials)?)
 }
 
-/// A device gives up at any error that it does not know, also where only its neighbours sent wrong secrets: it is told to
-/// ask more slowly (RFC 8628 §3.5).
+/// Builds the response for a throttled request. A device gives up on any error that it does not know, even if only its
+/// neighbours sent wrong secrets, so it gets `slow_down` instead (RFC 8628 §3.5).
 fn throttled(refused: RequestRejected, form: &Form) -> Rejection {
     if form.get("grant_type") == Some(GrantType::DeviceCode.name()) {
         return OAuthError::new(Code::SlowDown, refused.to_string()).into();
@@ -165,9 +167,10 @@ fn throttled(refused: RequestRejected, form: &Form) -> Rejection {
     refused.respond(Shape::OAuth).into()
 }
 
-/// If a Basic header can be read in two ways, chooses the one that names a client, or if both do, the one that authenticates it;
-/// the first if there is none. A quorum is asked only if there is none by this replica's state, so that a client made through
-/// another replica is found at once. The operation authenticates the client.
+/// Resolves a Basic header that can be read both decoded and literally. Chooses the reading that identifies a client
+/// or, if both do, the one that authenticates it, and falls back to the first. A quorum is consulted only if this
+/// replica's state has no match, so that a client created through another replica is found immediately. The operation
+/// still authenticates the client.
 async fn settled(
     services: &Services,
     context: &RequestContext,
@@ -186,7 +189,8 @@ async fn settled(
             let names = |read: &Credentials| client::registered(view, &realm.key, &read.client_id);
             let proves = |read: &Credentials| client::authenticate(view, &realm.key, &read.presented());
             Ok(match (names(&credentials)?, names(&other)?) {
-                // As most often: programs encode hyphens, and hardly any id has a percent sign. No secret is hashed for this then.
+                // The common case: clients percent-encode hyphens, and hardly any ID contains a percent sign. No secret
+                // needs to be hashed here.
                 (Some(_), None) => Some(false),
                 (None, Some(_)) => Some(true),
                 _ => {

@@ -1,4 +1,4 @@
-//! The keys that clients publish at their `jwks_uri`, kept in this node's memory.
+//! An in-memory cache of the keys that clients publish at their `jwks_uri`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,61 +13,61 @@ use woad_outgoing::{FetchError, Outgoing, Purpose};
 
 use crate::metrics::Metrics;
 
-/// Bytes of a key set.
+/// Maximum size of a key set in bytes.
 pub const MAX_KEY_SET_BYTES: usize = 64 * 1024;
-/// How long a set is kept whose server does not say.
+/// How long a key set is cached if the response has no `max-age`.
 const USUAL_AGE: Duration = Duration::from_secs(300);
-/// The shortest time for which a set is kept, whatever its server says: a client may ask for a token each second.
+/// Minimum cache time, whatever the response says: a client may request a token every second.
 const LEAST_AGE: Duration = Duration::from_secs(60);
-/// The longest: a client that withdrew a key wants it to be forgotten.
+/// Maximum cache time: a key that a client has revoked must eventually be forgotten.
 const MOST_AGE: Duration = Duration::from_secs(86_400);
-/// How long after keys were fetched because none fitted that is done again for the same client. Anybody can send assertions
-/// that fit no key.
+/// Minimum interval between fetches for one client that are triggered because no key matched. Anyone can send
+/// assertions that match no key.
 pub const PAUSE: Duration = Duration::from_secs(60);
-/// How long a server that gave no keys is left alone.
+/// How long to wait before retrying a server that returned no keys.
 const REST: Duration = Duration::from_secs(10);
-/// For how long a client's last keys go on counting when they can't be fetched again: its server may be down, or somebody may keep
-/// this node from reaching it.
+/// How long a client's cached keys remain valid when they cannot be refreshed: its server may be down, or an attacker
+/// may prevent this node from reaching it.
 pub const LAST_KEYS: Duration = Duration::from_secs(6 * 3600);
-/// Clients whose keys are kept.
+/// Maximum number of clients whose keys are cached.
 const MAX_KEPT: usize = 1024;
 
-/// Why there are no keys.
+/// The failure to obtain a client's keys.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoKeys {
-    #[error("this node fetches no keys")]
+    #[error("fetching keys is disabled on this node")]
     Off,
     #[error(transparent)]
     Fetch(#[from] FetchError),
-    #[error("the answer is no key set: it {0}")]
+    #[error("the response is not a valid key set: it {0}")]
     Set(#[from] KeySetFault),
-    #[error("keys could not be fetched a moment ago")]
+    #[error("a recent attempt to fetch the keys failed")]
     Pause,
 }
 
 #[derive(Clone)]
 struct Kept {
     keys: FetchedKeys,
-    /// When they are to be fetched again.
+    /// The time at which the keys should be fetched again.
     until: Instant,
-    /// When they cease to count, if they can't be.
+    /// The time at which the keys become invalid if they cannot be refreshed.
     ends: Instant,
 }
 
-/// Until when keys are not fetched.
+/// The times until which fetching is suspended.
 #[derive(Default)]
 struct Pause {
-    /// Although none of those that are kept fits.
+    /// Applies after a fetch in which no key matched.
     misfit: Option<Instant>,
-    /// Although there are none.
+    /// Applies after a failed fetch, even if no keys are cached.
     failed: Option<Instant>,
 }
 
-/// What is known of one client's keys.
+/// The cache entry of one client.
 #[derive(Default)]
 struct Slot {
     kept: Mutex<Option<Kept>>,
-    /// Held while keys are being fetched, so that others wait for the same answer.
+    /// Held during a fetch, so that concurrent requests wait for the same response.
     fetching: tokio::sync::Mutex<Pause>,
 }
 
@@ -76,7 +76,7 @@ impl Slot {
         self.before(uri, |kept| kept.until)
     }
 
-    /// Those that count if there are no newer ones.
+    /// Returns the keys that remain valid if no newer ones can be fetched.
     fn last(&self, uri: &str) -> Option<FetchedKeys> {
         self.before(uri, |kept| kept.ends)
     }
@@ -87,7 +87,7 @@ impl Slot {
     }
 }
 
-/// See the module's documentation.
+/// This node's cache of the keys that clients publish at their `jwks_uri`.
 pub struct ClientKeys {
     outgoing: Option<Arc<Outgoing>>,
     metrics: Metrics,
@@ -95,7 +95,7 @@ pub struct ClientKeys {
 }
 
 impl ClientKeys {
-    /// `None`: nothing is fetched.
+    /// Creates an empty cache. Without `outgoing`, no keys are fetched.
     #[must_use]
     pub fn new(outgoing: Option<Arc<Outgoing>>, metrics: Metrics) -> Self {
         Self { outgoing, metrics, slots: Mutex::default() }
@@ -104,7 +104,7 @@ impl ClientKeys {
     fn slot(&self, client: (RealmId, ClientId)) -> Arc<Slot> {
         let mut slots = self.slots.lock();
         if slots.len() >= MAX_KEPT && !slots.contains_key(&client) {
-            // Anybody can have clients whose servers give no keys.
+            // Evict empty entries first: anyone can create clients whose servers return no keys.
             slots.retain(|_, slot| slot.kept.lock().is_some());
             if slots.len() >= MAX_KEPT {
                 slots.clear();
@@ -113,8 +113,9 @@ impl ClientKeys {
         Arc::clone(slots.entry(client).or_default())
     }
 
-    /// The keys of a client among which `fits` finds one. If it finds none among those that are kept, they are fetched once
-    /// more, as the client may have new ones. Those that come back may still not fit. If none come, the last ones count.
+    /// Returns a client's keys, preferably a set that satisfies `fits`. If the cached keys do not match, they are
+    /// fetched again, since the client may have new ones. The returned keys may still not match. If the fetch fails,
+    /// the stale keys are used.
     pub(crate) async fn fitting(
         &self,
         client: (RealmId, ClientId),
@@ -131,7 +132,7 @@ impl ClientKeys {
             (Err(_), None) => slot.fetching.lock().await,
         };
         let kept = slot.now(uri);
-        // Somebody else may have fetched them meanwhile.
+        // Another request may have fetched them in the meantime.
         if let Some(kept) = kept.clone().filter(|kept| fits(&kept.keys)) {
             return Ok(kept);
         }
@@ -150,9 +151,9 @@ impl ClientKeys {
                 Ok(kept.keys)
             }
             (Err(error), Some(last)) => {
-                // Nobody needs new ones soon, and each attempt makes somebody wait.
+                // Back off for longer: new keys are not urgently needed, and each attempt delays a request.
                 pause.failed = Some(Instant::now() + PAUSE);
-                tracing::warn!(client_id = %client.1, uri, %error, "a client's keys can't be fetched; the last ones count");
+                tracing::warn!(client_id = %client.1, uri, %error, "cannot fetch a client's keys; using the cached ones");
                 Ok(last)
             }
             (Err(error), None) => {
@@ -172,7 +173,7 @@ impl ClientKeys {
     }
 }
 
-/// For how long an answer may be kept (RFC 9111 §5.2.2), within bounds.
+/// Returns how long a response may be cached (RFC 9111 §5.2.2), clamped to our bounds.
 fn age(headers: &HeaderMap) -> Duration {
     let lines = headers.get_all(CACHE_CONTROL).iter().filter_map(|line| line.to_str().ok());
     let directives: Vec<String> =

@@ -1,4 +1,4 @@
-//! The keys that a client publishes, at a server that this test makes on loopback.
+//! Tests of the client key cache, against a test server on loopback.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use crate::client_keys::{ClientKeys, NoKeys};
 use crate::metrics::Metrics;
 use crate::test_server::Server;
 
-/// A new key with always the same id.
+/// Generates a key set with a new key, which always has the same ID.
 fn key_set() -> String {
     let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
     let (x, y) = pair.public_key().as_ref()[1..].split_at(32);

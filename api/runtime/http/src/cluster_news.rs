@@ -1,18 +1,20 @@
-//! What pages may tell of the cluster, if its operators allow it.
+//! The cluster health that pages may show, if operators allow it.
 
-/// How a cluster fares.
+/// A summary of the cluster's health.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Fares {
-    /// Its nodes.
+    /// The number of nodes.
     pub nodes: usize,
-    /// Those that answer this one, and this one itself.
+    /// The number of nodes that respond to this one, including itself.
     pub answering: usize,
-    /// The last moment that is in a backup, cluster time in ms; `None`: there is no backup, or nothing is known of it.
+    /// The latest point in time that a backup covers, as cluster time in ms. `None` if there is no backup, or its state
+    /// is unknown.
     pub saved_ms: Option<u64>,
 }
 
-/// Knows how the cluster fares. The node implements it.
+/// A source of cluster health information. The node implements it.
 pub trait ClusterNews: Send + Sync {
-    /// As this node sees it, without waiting for others; `None`: it is starting or stopping.
+    /// Returns the health as seen by this node, without waiting for other nodes. `None` while the node is starting or
+    /// stopping.
     fn fares(&self) -> Option<Fares>;
 }

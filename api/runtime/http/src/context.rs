@@ -1,4 +1,4 @@
-//! What is known of a request before anybody reads it: its id, and where it comes from.
+//! The context of a request, known before it is read: its ID and where it comes from.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -9,26 +9,26 @@ use uuid::Uuid;
 use crate::certificates::ClientChain;
 use crate::presentation::Presentation;
 
-/// The client's address, as a trusted proxy reports it.
+/// The client's IP address, as reported by a trusted proxy.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Behind(pub(crate) IpAddr);
 
 /// The other end of the connection, regardless of forwarding headers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Peer {
-    /// By TCP.
+    /// A TCP connection.
     Tcp(SocketAddr),
-    /// By the operations socket, whose file mode admits the local administrator alone.
+    /// A connection on the operations socket, whose file mode admits only the local administrator.
     Unix {
-        /// The user id of the peer's process, as the kernel reports it.
+        /// The user ID of the peer's process, as reported by the kernel.
         uid: Option<u32>,
     },
-    /// Not served by [`crate::server::serve`]: a test.
+    /// A request that was not served by [`crate::server::serve`], as in tests.
     Unknown,
 }
 
 impl Peer {
-    /// Its address, if it has one.
+    /// Returns the peer's IP address, if it has one.
     #[must_use]
     pub const fn ip(self) -> Option<IpAddr> {
         match self {
@@ -38,23 +38,23 @@ impl Peer {
     }
 }
 
-/// A request's id and origin.
+/// A request's ID and origin.
 #[derive(Clone, Debug)]
 pub struct RequestContext {
-    /// Identifies the request in logs, audit and answer (`X-Request-Id`). Always generated here, never taken from the
-    /// client.
+    /// Identifies the request in logs, the audit log and the response (`X-Request-Id`). Always generated here, never
+    /// taken from the client.
     pub id: Arc<str>,
     /// The other end of the connection.
     pub peer: Peer,
-    /// The client's address, if a trusted proxy reports one.
+    /// The client's IP address, if a trusted proxy reports one.
     pub(crate) behind: Option<IpAddr>,
-    /// What the client presented for a certificate.
+    /// The certificate chain that the client presented.
     pub(crate) chain: ClientChain,
     pub(crate) presented: Presentation,
 }
 
 impl RequestContext {
-    /// A new request from this peer.
+    /// Creates the context for a new request from this peer.
     #[must_use]
     pub fn new(peer: Peer) -> Self {
         Self {
@@ -66,19 +66,19 @@ impl RequestContext {
         }
     }
 
-    /// Notes that the request's credential was for somebody who exists: if it is wrong, it counts for them, and not for all at
-    /// their address.
+    /// Records that the request's credential is for an existing user or client. A failure then counts against that
+    /// subject, not against everyone at the same IP address.
     pub fn names_somebody(&self) {
         self.presented.is_known();
     }
 
-    /// The client's address: the one that a trusted proxy reports, else the peer's.
+    /// Returns the client's IP address: the one that a trusted proxy reports, or else the peer's.
     #[must_use]
     pub fn client(&self) -> Option<IpAddr> {
         self.behind.or_else(|| self.peer.ip())
     }
 
-    /// The request's id and deadline, as the store takes them.
+    /// Returns the request's ID and deadline, for calls to the store.
     #[must_use]
     pub fn request(&self) -> Request {
         Request::new(self.id.as_ref())

@@ -1,40 +1,42 @@
-//! Cookies (RFC 6265): ours alone, each bound to this host and to TLS.
+//! Woad's cookies (RFC 6265), each bound to this host and to TLS.
 
 use std::time::Duration;
 
 use http::header::COOKIE;
 use http::{HeaderMap, HeaderValue};
 
-/// The session's token, or its first half: see [`crate::session_cookie`].
+/// The session token, or its first half: see [`crate::session_cookie`].
 pub const SESSION: Cookie = Cookie("__Host-woad");
-/// What a form is bound to before anyone has signed in.
+/// The token that forms are bound to before sign-in.
 pub const PRE_LOGIN: Cookie = Cookie("__Host-woad-csrf");
-/// The token of a sign-in for which something is missing.
+/// The token of a sign-in that is not complete yet.
 pub const SIGN_IN: Cookie = Cookie("__Host-woad-sign-in");
-/// By which the browser is known that has opened a pushed authorization request.
+/// Identifies the browser that opened a pushed authorization request.
 pub const REQUEST: Cookie = Cookie("__Host-woad-request");
-/// What a browser keeps while its person signs in at another provider.
+/// The state that the browser keeps while the user signs in at an upstream provider.
 pub const DEPARTURE: Cookie = Cookie("__Host-woad-departure");
-/// Who the person has proved to be there, while that is linked to no account.
+/// The identity that the user authenticated with upstream, while it is not linked to an account.
 pub const ARRIVAL: Cookie = Cookie("__Host-woad-arrival");
-/// The institute at which somebody signed in last.
+/// The SAML IdP that the user last signed in with.
 pub const INSTITUTE: Cookie = Cookie("__Host-woad-institute");
-/// By which a browser that has signed in before is known.
+/// Identifies a browser that has signed in before.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
-/// The language that somebody chose on our pages, as a BCP 47 tag.
+/// The language that the user chose on our pages, as a BCP 47 tag.
 pub const LANGUAGE: Cookie = Cookie("__Host-woad-language");
 
-/// A cookie's name. `__Host-` has browsers refuse one that another host, another path or plain HTTP sets.
+/// A cookie's name. The `__Host-` prefix makes browsers reject the cookie if it is set by another host, for another
+/// path, or over plain HTTP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cookie(&'static str);
 
 impl Cookie {
-    /// One that others know by this name.
+    /// Creates a cookie with a name that other software expects.
     pub(crate) const fn named(name: &'static str) -> Self {
         Self(name)
     }
 
-    /// Its value in a request. If the cookie is sent twice, ignore both: one may be an attacker's.
+    /// Returns the cookie's value in a request. If the cookie is sent twice, both values are ignored, because one may
+    /// be an attacker's.
     #[must_use]
     pub fn of(self, headers: &HeaderMap) -> Option<&str> {
         let pairs =
@@ -46,9 +48,9 @@ impl Cookie {
         values.next().filter(|value| values.next().is_none() && !value.is_empty())
     }
 
-    /// `Set-Cookie` with this value: not for scripts, and sent with what the person does on our own pages and by
-    /// following a link to them. Without `max_age` it ends with the browser's session. `None` for a value that no
-    /// cookie can hold.
+    /// Builds the `Set-Cookie` header for this value. The cookie is hidden from scripts, and is sent only with requests
+    /// from our own pages and with links followed to them. Without `max_age` it expires with the browser session.
+    /// Returns `None` for a value that a cookie cannot hold.
     #[must_use]
     pub fn set(self, value: &str, max_age: Option<Duration>) -> Option<HeaderValue> {
         if !value.bytes().all(is_octet) {
@@ -58,14 +60,14 @@ impl Cookie {
         HeaderValue::from_str(&format!("{}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{age}", self.0)).ok()
     }
 
-    /// `Set-Cookie` that removes it.
+    /// Builds the `Set-Cookie` header that removes the cookie.
     #[must_use]
     pub fn clear(self) -> Option<HeaderValue> {
         self.set("", Some(Duration::ZERO))
     }
 }
 
-/// RFC 6265 `cookie-octet`.
+/// Returns whether a byte is an RFC 6265 `cookie-octet`.
 const fn is_octet(byte: u8) -> bool {
     matches!(byte, 0x21 | 0x23..=0x2b | 0x2d..=0x3a | 0x3c..=0x5b | 0x5d..=0x7e)
 }

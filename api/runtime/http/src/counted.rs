@@ -1,13 +1,13 @@
-//! What is counted in a minute, and the answer to too much of it.
+//! The kinds of per-minute rate limit, and the error for exceeding one.
 
 use std::sync::OnceLock;
 
-/// What is counted.
+/// The quantity that a rate limit applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Counted {
-    /// Requests of a client.
+    /// Requests from one client.
     Client,
-    /// Tokens about a person.
+    /// Tokens issued for one user.
     Person,
 }
 
@@ -23,22 +23,22 @@ impl Counted {
 impl std::fmt::Display for Counted {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Self::Client => "requests of this client",
-            Self::Person => "tokens of this person",
+            Self::Client => "requests from this client",
+            Self::Person => "tokens for this user",
         })
     }
 }
 
-/// There were as many as there may be.
+/// A rate limit was exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("more {of} than the realm allows in a minute")]
+#[error("more {of} than the realm allows per minute")]
 pub struct TooMany {
-    /// Of what.
+    /// The limit that was exceeded.
     pub of: Counted,
-    /// Seconds after which to try again.
+    /// Seconds to wait before retrying.
     pub seconds: u64,
 }
 
-/// The limit of the client that a call is of, once that has proved who it is.
+/// The rate limit of the calling client, set once the client has authenticated.
 #[derive(Debug, Default)]
 pub(crate) struct ClientRate(pub(crate) OnceLock<u32>);

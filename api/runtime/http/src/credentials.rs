@@ -1,7 +1,7 @@
-//! How a client says who it is (RFC 6749 §2.3).
+//! Client authentication credentials (RFC 6749 §2.3).
 //!
-//! What is presented here proves nothing yet: an operation hands it to the domain within its own view or
-//! transaction, so that the client and its state are read as fresh as the operation itself needs.
+//! Credentials are only parsed here, not verified. An operation passes them to the domain within its own view or
+//! transaction, so that the client and its state are read with the freshness that the operation needs.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -15,43 +15,43 @@ use crate::error::{Code, OAuthError};
 use crate::form::{Form, decode};
 use crate::limits::MAX_BASIC_BYTES;
 
-/// Credentials as presented. They can't be printed.
+/// Client credentials as presented. They cannot be printed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Credentials {
-    /// Who it says it is.
+    /// The claimed client ID.
     pub client_id: String,
-    /// What it says to prove that; a public client says nothing.
+    /// The client secret. A public client sends none.
     pub secret: Option<String>,
-    /// How it said so.
+    /// The authentication method that was used.
     pub method: AuthMethod,
-    /// What it presents instead of a secret.
+    /// The proof of key possession, presented instead of a secret.
     pub(crate) proof: Option<Box<KeyProof>>,
-    /// What Basic says as it stands, where that is something else than decoded.
+    /// The literal reading of the Basic header, if it differs from the decoded one.
     pub(crate) as_it_stands: Option<Box<Self>>,
 }
 
-/// What proves that a client has a key.
+/// A proof that a client holds a private key.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum KeyProof {
-    /// What it signed, and the keys that it publishes, if it does.
+    /// A signed assertion, with the keys that the client publishes, if any.
     Assertion(Assertion, Option<FetchedKeys>),
-    /// Its connection's certificate.
+    /// The connection's client certificate.
     Certificate(ClientCertificate, Option<FetchedKeys>),
 }
 
-/// Why there are no credentials.
+/// Missing or malformed client credentials.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CredentialsError {
-    /// None were presented, or of a kind that is not supported.
+    /// No credentials were presented, or they are of an unsupported kind.
     #[error("Client authentication is required")]
     Missing,
-    /// What follows `Basic` is no pair of id and secret.
+    /// The value after `Basic` is not a pair of ID and secret.
     #[error("Malformed client credentials")]
     Malformed,
-    /// More than one way at once.
+    /// More than one authentication method was used.
     #[error("More than one client authentication method in the request")]
     Several,
-    /// The form names another client. INDIGO's text.
+    /// The form specifies a different client. The message is INDIGO's.
     #[error("Given client ID does not match authenticated client")]
     OtherClient,
     /// See [`AssertionFault`].
@@ -73,8 +73,9 @@ impl From<CredentialsError> for OAuthError {
 }
 
 impl Credentials {
-    /// Takes them from the `Authorization` header or from the form, which may hold an assertion. Header and form may say the same, since some programs always use
-    /// both. A form with a `client_id` alone is a public client's (RFC 6749 §3.2.1), and so is an empty secret (§2.3.1).
+    /// Extracts the credentials from the `Authorization` header or from the form, which may contain an assertion.
+    /// Header and form may both be present if they agree, since some clients always send both. A form with only a
+    /// `client_id` indicates a public client (RFC 6749 §3.2.1), and so does an empty secret (§2.3.1).
     ///
     /// # Errors
     /// See [`CredentialsError`].
@@ -106,13 +107,13 @@ impl Credentials {
         Ok(Self { as_it_stands: same.next().map(Box::new), ..first })
     }
 
-    /// Without a secret: a public client's.
+    /// Creates credentials. Without a secret, they are those of a public client.
     fn new(client_id: String, secret: Option<String>, method: AuthMethod) -> Self {
         let method = if secret.is_some() { method } else { AuthMethod::None };
         Self { client_id, secret, method, proof: None, as_it_stands: None }
     }
 
-    /// RFC 7521 §4.2.
+    /// Extracts a client assertion from the form (RFC 7521 §4.2).
     fn asserted(id: Option<&str>, form: &Form) -> Result<Self, CredentialsError> {
         if form.get("client_assertion_type") != Some(ASSERTION_TYPE) {
             return Err(AssertionFault::Type.into());
@@ -126,23 +127,23 @@ impl Credentials {
         Ok(Self { client_id, secret: None, method, proof, as_it_stands: None })
     }
 
-    /// Whether they work only once, so that an operation has to note that they were used.
+    /// Returns whether the credentials are single-use, so that the operation must record their use.
     #[must_use]
     pub fn work_once(&self) -> bool {
         matches!(self.proof.as_deref(), Some(KeyProof::Assertion(..)))
     }
 
-    /// Whether they name a client and no more.
+    /// Returns whether the credentials consist only of a client ID.
     pub(crate) const fn prove_nothing(&self) -> bool {
         self.secret.is_none() && self.proof.is_none()
     }
 
-    /// Whether the connection's certificate proves the client.
+    /// Returns whether the client authenticates with the connection's certificate.
     pub(crate) fn has_certificate(&self) -> bool {
         matches!(self.proof.as_deref(), Some(KeyProof::Certificate(..)))
     }
 
-    /// As the domain takes them.
+    /// Converts the credentials to the form that the domain expects.
     #[must_use]
     pub fn presented(&self) -> Presented<'_> {
         let proof = match (self.proof.as_deref(), &self.secret) {
@@ -155,8 +156,8 @@ impl Credentials {
     }
 }
 
-/// What Basic says: decoded as a form, which RFC 6749 §2.3.1 asks for, and as it stands, which is what most programs mean.
-/// The first only where it differs; at least one of them.
+/// Parses a Basic header in two ways: form-decoded, as RFC 6749 §2.3.1 requires, and literally, as most clients intend.
+/// The decoded reading is returned only if it differs. At least one reading is returned.
 fn basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
     let malformed = CredentialsError::Malformed;
     if value.len() > MAX_BASIC_BYTES {
@@ -170,7 +171,7 @@ fn basic(value: &[u8]) -> Result<[Option<Credentials>; 2], CredentialsError> {
     let colon = pair.iter().position(|byte| *byte == b':').ok_or(malformed)?;
     let (id, secret) = (pair.get(..colon).unwrap_or_default(), pair.get(colon + 1..).unwrap_or_default());
     let decoded = if pair.iter().any(|byte| matches!(byte, b'+' | b'%')) {
-        // No client's id has a space: its sender left the `+` as it was, as many do.
+        // Client IDs never contain spaces, so the sender left the `+` unencoded, as many do.
         let plus = id.contains(&b'+');
         let id = decode(id).ok().map(|id| if plus { id.into_iter().map(unspaced).collect() } else { id });
         id.zip(decode(secret).ok()).and_then(|(id, secret)| reading(id, secret))
@@ -278,7 +279,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever follows `Basic` is a pair of texts without control characters, or malformed.
+        /// Any value after `Basic` is either a pair of strings without control characters, or malformed.
         #[test]
         fn any_basic_value_is_a_pair_or_refused(pair: Vec<u8>, raw: Vec<u8>) {
             for value in [header(&pair), [b"Basic ", raw.as_slice()].concat(), raw] {

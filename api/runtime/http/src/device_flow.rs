@@ -1,7 +1,8 @@
-//! Rate limits of device flows (RFC 8628), in this node's memory: how often devices poll, and how many codes an address
-//! asked for.
+//! In-memory rate limits for the device flow (RFC 8628): how often devices poll, and how many codes an IP address
+//! requests.
 //!
-//! Nothing depends on it that has to be right: a device that polls too fast is told so, and gets its tokens all the same.
+//! Correctness does not depend on these limits: a device that polls too fast is told to slow down, and still gets its
+//! tokens.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,16 +16,16 @@ use crate::context::RequestContext;
 use crate::error::{Code, OAuthError};
 use crate::limits::DEVICE_CODES;
 
-/// Devices that are told apart. Where two share a place, the earlier poll is forgotten.
+/// Number of devices that are tracked. If two devices share a slot, the earlier poll is forgotten.
 const PLACES: usize = 4096;
-/// A poll may come so much early: networks delay one more than the next.
+/// How early a poll may arrive, to allow for varying network delays.
 const EARLY_MS: u32 = 1_000;
-/// The shortest time between two polls.
+/// The minimum time between two polls.
 const SHORTEST_MS: u32 = INTERVAL_SECONDS * 1_000 - EARLY_MS;
 
-/// See the module's documentation.
+/// This node's limits on device polling and on device code requests.
 pub struct DeviceFlow {
-    /// For each device that polled: half of its code's hash, and when it polled, in ms since `began`.
+    /// For each device that polled: half of its code's hash, and the time of its last poll in ms since `began`.
     polls: Box<[AtomicU64]>,
     key: RandomState,
     began: Instant,
@@ -43,7 +44,8 @@ impl Default for DeviceFlow {
 }
 
 impl DeviceFlow {
-    /// Notes a poll that found nothing new. Says whether the one before, at this node, was too short a time ago.
+    /// Records a poll that found nothing new, and returns whether it came too soon after the previous poll at this
+    /// node.
     #[must_use]
     pub fn polls_too_fast(&self, device_code: &str) -> bool {
         self.polled(device_code, self.began.elapsed())
@@ -52,7 +54,7 @@ impl DeviceFlow {
     fn polled(&self, device_code: &str, at: Duration) -> bool {
         let hash = self.key.hash_one(device_code);
         let place = usize::try_from(hash % PLACES as u64).unwrap_or_default();
-        // Wraps after 49 days, which at worst calls one poll too fast.
+        // Wraps around after 49 days, which at worst reports one poll as too fast.
         let now = u32::try_from(at.as_millis() % (1 << 32)).unwrap_or_default();
         let device = hash & !u64::from(u32::MAX);
         let before = self.polls.get(place).map_or(0, |place| place.swap(device | u64::from(now), Ordering::Relaxed));
@@ -60,11 +62,12 @@ impl DeviceFlow {
         before & !u64::from(u32::MAX) == device && now.wrapping_sub(then) < SHORTEST_MS
     }
 
-    /// Lets a client ask for a device code or push a request without credentials, and counts it for its address: each is a record at
-    /// every replica. `what` names them in the refusal.
+    /// Admits a device code request or pushed request from a client without credentials, and counts it against the
+    /// client's IP address, because each one creates a record on every replica. `what` names the resource in the error
+    /// message.
     ///
     /// # Errors
-    /// 429, when the address has asked for too many.
+    /// 429, when the IP address has made too many requests.
     pub fn admit(&self, context: &RequestContext, what: &str) -> Result<(), OAuthError> {
         let Some(address) = context.client() else { return Ok(()) };
         let source = Source::of(address);

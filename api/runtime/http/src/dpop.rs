@@ -7,12 +7,12 @@ use woad_identity::realm::Realm;
 
 const DPOP: HeaderName = HeaderName::from_static("dpop");
 
-/// Whether a request has the header.
+/// Returns whether the request has a `DPoP` header.
 pub(crate) fn is_sent(parts: &Parts) -> bool {
     parts.headers.contains_key(DPOP)
 }
 
-/// The one proof of a request, which may present this access token.
+/// Parses the request's only proof. `access_token` is the token presented with it, if any.
 pub(crate) fn proof(parts: &Parts, realm: &Realm, access_token: Option<&str>) -> Result<DpopProof, DpopFault> {
     let mut all = parts.headers.get_all(DPOP).iter();
     let (Some(only), None) = (all.next(), all.next()) else { return Err(DpopFault::Count) };

@@ -1,4 +1,4 @@
-//! What happens to every request before and after its handler: limits, a request id, headers, a log line, metrics.
+//! The middleware that runs around every handler: limits, the request ID, security headers, the access log and metrics.
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -29,25 +29,26 @@ use crate::metrics::Metrics;
 use crate::services::Services;
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
-/// Headers that may occur only once: of two values it would be unclear which one counts.
+/// Headers that may occur only once, because it would be unclear which of two values applies.
 const SINGLE: [HeaderName; 4] = [AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, http::header::HOST];
-/// Query parameters that are refused, since logs would keep the secrets in them (RFC 6750 §2.3, RFC 9700 §4.3.2).
+/// Query parameters that are rejected, because logs would retain the secrets in them (RFC 6750 §2.3, RFC 9700 §4.3.2).
 const NOT_IN_QUERY: [&str; 7] =
     ["access_token", "token", "refresh_token", "client_secret", "client_assertion", "password", "code_verifier"];
 
-/// Paths that are also served with a doubled first slash: some programs join an issuer that ends in `/` and a path that
-/// begins with `/`.
+/// Paths that are also served with a doubled leading slash: some clients join an issuer that ends in `/` and a path
+/// that begins with `/`.
 pub const DOUBLED: [&str; 4] =
     ["//.well-known/openid-configuration", "//.well-known/oauth-authorization-server", "//jwk", "//token"];
-/// The same for all paths below these: see [`Routes::or_doubled`](crate::Routes::or_doubled).
+/// Prefixes under which all paths are also served with a doubled leading slash: see
+/// [`Routes::or_doubled`](crate::Routes::or_doubled).
 const DOUBLED_BELOW: [&str; 2] = ["//scim/", "//iam/"];
 
-/// Wraps a router: every request passes the checks here, and `answers` says what a refusal looks like.
+/// Wraps a router so that every request passes this module's checks. `answers` determines how rejections are rendered.
 pub fn wrap(router: Router, answers: impl Into<Answers>, metrics: Metrics) -> Router {
     wrap_realms(router, answers, metrics, None)
 }
 
-/// The same. With `realms`, what is below an issuer's path is served as well.
+/// Like [`wrap`]. With `realms`, endpoints under an issuer's path are served as well.
 pub fn wrap_realms(router: Router, answers: impl Into<Answers>, metrics: Metrics, realms: Option<Services>) -> Router {
     let below = realms.map(|services| (services, router.clone()));
     let answers: Arc<Answers> = Arc::new(answers.into());
@@ -90,10 +91,12 @@ async fn edge(answers: Arc<Answers>, metrics: Metrics, request: Request, next: N
         }
         Ok(admitted) => {
             request.extensions_mut().insert(context.clone());
-            // Kept for the error page, should the handler panic. Only browsers see pages, so other clients cost no copy.
+            // Saved for the error page in case the handler panics. Only browsers get pages, so nothing is copied for
+            // other clients.
             let shown = answers.shows_pages(request.headers());
             let shown = shown.then(|| Box::new((request.uri().clone(), request.headers().clone())));
-            // Unwind safe: what handlers share is the store, and a transaction that a panic interrupts writes nothing.
+            // Unwind safe: the state that handlers share is the store, and a transaction interrupted by a panic writes
+            // nothing.
             let answered = AssertUnwindSafe(next.run(request).instrument(span.clone())).catch_unwind();
             let response = match (answered.await, shown) {
                 (Ok(response), _) => response,
@@ -115,7 +118,7 @@ async fn edge(answers: Arc<Answers>, metrics: Metrics, request: Request, next: N
     context.presented.ended(response.status());
     protect(response.headers_mut());
     if let Ok(id) = HeaderValue::from_str(&context.id) {
-        // AuthZEN sends the caller's own back.
+        // AuthZEN echoes the caller's own request ID, which must not be overwritten.
         response.headers_mut().entry(REQUEST_ID).or_insert(id);
     }
     let routed = response.extensions().get::<Routed>().map_or("other", |routed| routed.0);
@@ -138,7 +141,7 @@ async fn edge(answers: Arc<Answers>, metrics: Metrics, request: Request, next: N
     response
 }
 
-/// Counts a request as under way, at listeners that limit how many there may be.
+/// Counts the request as in flight, on listeners that limit concurrent requests.
 fn admit(request: &mut Request) -> Result<Option<Arc<Admitted>>, RequestRejected> {
     let Some(load) = request.extensions_mut().remove::<Arc<Load>>() else { return Ok(None) };
     let admitted = load.admit().map_err(|_| RequestRejected::Busy)?;
@@ -146,7 +149,7 @@ fn admit(request: &mut Request) -> Result<Option<Arc<Admitted>>, RequestRejected
     Ok(Some(admitted))
 }
 
-/// Counts the answer's bytes too, until the client has taken the last of them.
+/// Charges the response's bytes to the request as well, until the client has received them all.
 fn counted(mut response: Response, admitted: Arc<Admitted>) -> Response {
     let bytes = response.body().size_hint().lower();
     admitted.hold(usize::try_from(bytes).unwrap_or(usize::MAX));
@@ -154,7 +157,7 @@ fn counted(mut response: Response, admitted: Arc<Admitted>) -> Response {
     response
 }
 
-/// Refuses what no endpoint accepts.
+/// Rejects requests that no endpoint accepts.
 fn check(uri: &Uri, headers: &HeaderMap, shape: Shape) -> Result<(), RequestRejected> {
     let path = uri.path();
     let query = uri.query().unwrap_or_default();
@@ -181,14 +184,14 @@ fn check(uri: &Uri, headers: &HeaderMap, shape: Shape) -> Result<(), RequestReje
     Ok(())
 }
 
-/// The path without the first of two slashes at its start.
+/// Removes the first of two leading slashes from a path.
 fn single(path: &str) -> &str {
     if path.starts_with("//") { path.strip_prefix('/').unwrap_or(path) } else { path }
 }
 
-/// Whether a path can be read in one way only. Routes match the path as sent and decode parameters after that, so an
-/// encoded delimiter could only mislead a proxy before us. The administration API has no proxy before it, and allows
-/// encoded delimiters because a client's id may have them.
+/// Returns whether a path is unambiguous. Routes match the path as sent and decode parameters afterwards, so an encoded
+/// delimiter could only mislead a proxy in front of us. The admin API has no proxy in front of it, and allows encoded
+/// delimiters because a client ID may contain them.
 fn canonical(path: &str, shape: Shape) -> bool {
     const ENCODED: [&str; 5] = ["%00", "%2f", "%5c", "%2e", "%25"];
     let lower = path.to_ascii_lowercase();
@@ -200,7 +203,7 @@ fn canonical(path: &str, shape: Shape) -> bool {
         && lower.split('/').all(|segment| segment != "." && segment != "..")
 }
 
-/// Headers that every answer carries. Nothing is cached unless its handler says so.
+/// Adds the security headers that every response carries. Responses are not cached unless the handler allows it.
 fn protect(headers: &mut HeaderMap) {
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
@@ -314,8 +317,8 @@ mod tests {
     }
 
     proptest! {
-        /// A path that passes has one reading: no `.` or `..`, no empty segment, no `;` parameter, and none of these
-        /// encoded.
+        /// An accepted path is unambiguous: it has no `.` or `..`, no empty segment and no `;` parameter, whether
+        /// literal or encoded.
         #[test]
         fn a_path_that_passes_is_read_by_everyone_alike(path in "/([a./;\\\\%]|%2[eEfF5]|%5[cC]|%00|%61){0,12}") {
             if canonical(&path, Shape::OAuth) {

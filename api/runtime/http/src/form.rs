@@ -2,14 +2,14 @@
 
 use crate::limits::{MAX_PARAMETER_NAME, MAX_PARAMETERS};
 
-/// Parameters that may stand more than once (RFC 8707 §2, RFC 8693 §2.1).
+/// Parameters that may occur more than once (RFC 8707 §2, RFC 8693 §2.1).
 const REPEATABLE: [&str; 2] = ["resource", "audience"];
-/// Fields of our own pages in which people write several lines: these, and all that begin with [`LINES`].
+/// The multi-line fields of our own pages, in addition to all fields whose name starts with [`LINES`].
 const OF_LINES: [&str; 3] = ["notes", "reason", "address"];
-/// How the other names begin; `was-` may stand before them.
+/// The name prefix of all other multi-line fields. It may be preceded by `was-`.
 const LINES: &str = "lines-";
 
-/// Why a body is no form.
+/// An error from parsing a form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FormError {
     /// A `%` without two hexadecimal digits.
@@ -19,22 +19,22 @@ pub enum FormError {
     #[error("a parameter is not UTF-8")]
     NotUtf8,
     /// A name or value with a control character.
-    #[error("a parameter holds a control character")]
+    #[error("a parameter contains a control character")]
     Control,
-    /// A parameter that stands twice.
+    /// A parameter that occurs twice.
     #[error("a parameter is repeated")]
     Repeated,
-    /// Too many, or too long a name.
-    #[error("too many parameters, or too long a parameter name")]
+    /// There are too many parameters, or a name is too long.
+    #[error("too many parameters, or a parameter name is too long")]
     TooMany,
-    /// A `multipart/form-data` body that is none.
+    /// A malformed `multipart/form-data` body.
     #[error("malformed multipart/form-data")]
     Multipart,
 }
 
-/// The parameters of a form, in their order. One sent without a value counts as not sent (RFC 6749 §3.2).
+/// The parameters of a form, in order. A parameter without a value is treated as omitted (RFC 6749 §3.2).
 ///
-/// It may hold secrets, so it can't be printed.
+/// It may contain secrets, so it cannot be printed.
 #[derive(Clone, Default)]
 pub struct Form(Vec<(String, String)>);
 
@@ -47,7 +47,7 @@ impl Form {
         Self::checked(pairs(body)?)
     }
 
-    /// A form with these parameters, as they were sent.
+    /// Validates parameters as they were sent, and builds a form from them.
     pub(crate) fn checked(mut all: Vec<(String, String)>) -> Result<Self, FormError> {
         let of_lines = |name: &str| {
             let name = name.strip_prefix("was-").unwrap_or(name);
@@ -69,39 +69,39 @@ impl Form {
         Ok(Self(all))
     }
 
-    /// A form with these parameters.
+    /// Builds a form from these parameters without validating them.
     #[must_use]
     pub const fn of(parameters: Vec<(String, String)>) -> Self {
         Self(parameters)
     }
 
-    /// The value of a parameter; the first one, where it may be repeated.
+    /// Returns the value of a parameter, or the first value if it is repeated.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&str> {
         self.0.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 
-    /// Every value of a parameter.
+    /// Returns every value of a parameter.
     #[must_use]
     pub fn all(&self, name: &str) -> Vec<&str> {
         self.0.iter().filter(|(known, _)| known == name).map(|(_, value)| value.as_str()).collect()
     }
 
-    /// All parameters that were sent with a value, in their order.
+    /// Returns all parameters that were sent with a value, in order.
     #[must_use]
     pub fn parameters(&self) -> &[(String, String)] {
         &self.0
     }
 
-    /// Whether a parameter was sent with a value.
+    /// Returns whether a parameter was sent with a value.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.get(name).is_some()
     }
 }
 
-/// The parameters as they were sent, repeated and empty ones and those with control characters too: for whoever has to
-/// answer those in its own way.
+/// Parses the parameters exactly as sent, including repeated and empty ones and those with control characters. For
+/// endpoints that handle such parameters themselves.
 ///
 /// # Errors
 /// See [`FormError`]; never [`FormError::Repeated`] nor [`FormError::Control`].
@@ -123,7 +123,8 @@ fn text(encoded: &[u8]) -> Result<String, FormError> {
     String::from_utf8(decode(encoded)?).map_err(|_| FormError::NotUtf8)
 }
 
-/// Undoes form encoding: `+` is a space, `%41` an `A`. Also what RFC 6749 §2.3.1 puts inside Basic.
+/// Decodes form encoding: `+` is a space, and `%41` an `A`. RFC 6749 §2.3.1 also uses this encoding inside Basic
+/// credentials.
 ///
 /// # Errors
 /// [`FormError::Encoding`].

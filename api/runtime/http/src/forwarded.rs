@@ -1,7 +1,9 @@
-//! The client behind proxies: what `Forwarded` (RFC 7239) or `X-Forwarded-For` say, as far as somebody vouches for it.
+//! Determines the client's IP address behind proxies, from the `Forwarded` (RFC 7239) or `X-Forwarded-For` entries that
+//! trusted proxies added.
 //!
-//! Every proxy adds the address it was called from at the end. So the list is read from its end, and each entry counts
-//! only because the one who wrote it is trusted. One that can't be read ends the walk there, and never leads past it.
+//! Every proxy appends the address that it was called from. The list is therefore read from the end, and an entry is
+//! used only if the proxy that wrote it is trusted. The search stops at an entry that cannot be parsed, and never skips
+//! it.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -12,10 +14,10 @@ use woad_admission::Network;
 use crate::certificates::{self, ClientChain};
 
 const X_FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
-/// Proxies in a row: more are a loop.
+/// Maximum number of chained proxies. More indicate a loop.
 const MAX_HOPS: usize = 16;
 
-/// The header that the proxies add to. Only this one is read: another would come from the client.
+/// The header that the proxies append to. Only this header is read, because the other one would come from the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ForwardedHeader {
     /// `X-Forwarded-For`.
@@ -24,7 +26,7 @@ pub enum ForwardedHeader {
     Forwarded,
 }
 
-/// The proxies that are believed.
+/// The reverse proxies whose forwarding headers are trusted.
 #[derive(Clone, Debug)]
 pub struct Proxies {
     networks: Box<[Network]>,
@@ -33,19 +35,19 @@ pub struct Proxies {
 }
 
 impl Proxies {
-    /// Believes addresses in these networks, in this header.
+    /// Trusts this header when it comes from these networks.
     #[must_use]
     pub fn new(networks: impl Into<Box<[Network]>>, header: ForwardedHeader) -> Self {
         Self { networks: networks.into(), header, certificates: false }
     }
 
-    /// Believes them about client certificates too, if `believed`.
+    /// Also trusts the proxies to forward client certificates, if `believed` is true.
     #[must_use]
     pub fn with_certificates(self, believed: bool) -> Self {
         Self { certificates: believed, ..self }
     }
 
-    /// The client certificate of a request from `peer`, if that is a proxy which is believed about it.
+    /// Returns the forwarded client certificate, if `peer` is a proxy that is trusted to forward certificates.
     pub(crate) fn certificate(&self, peer: IpAddr, headers: &HeaderMap) -> Option<ClientChain> {
         (self.certificates && self.trusts(peer)).then(|| certificates::forwarded(headers))
     }
@@ -54,7 +56,8 @@ impl Proxies {
         self.networks.iter().any(|network| network.contains(address))
     }
 
-    /// The client of a request from `peer`: the first address from the end of the list that is no trusted proxy's.
+    /// Returns the client's IP address for a request from `peer`: the last address in the list that is not a trusted
+    /// proxy.
     #[must_use]
     pub fn client(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         if !self.trusts(peer) {
@@ -64,7 +67,7 @@ impl Proxies {
             ForwardedHeader::XForwardedFor => X_FORWARDED_FOR,
             ForwardedHeader::Forwarded => FORWARDED,
         };
-        // A header that is not text counts as one without a valid address.
+        // A header that is not text is treated as having no valid address.
         let lines = headers.get_all(name).iter().rev().map(|line| line.to_str().unwrap_or_default());
         let entries = lines.flat_map(|line| line.rsplit(','));
         let mut client = peer;
@@ -83,7 +86,8 @@ impl Proxies {
     }
 }
 
-/// The `for` parameter of one element. A comma within quotes splits it into pieces that can't be read, which is safe.
+/// Parses the `for` parameter of one element. A comma within quotes splits the element into unparsable pieces, which is
+/// safe.
 fn forwarded_for(element: &str) -> Option<IpAddr> {
     let mut found = element.split(';').filter_map(|pair| {
         let (name, value) = pair.split_once('=')?;
@@ -93,7 +97,7 @@ fn forwarded_for(element: &str) -> Option<IpAddr> {
     address(value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).unwrap_or(value))
 }
 
-/// An address, with a port or without, an IPv6 address with brackets or without.
+/// Parses an IP address with an optional port. Brackets around an IPv6 address are optional.
 fn address(text: &str) -> Option<IpAddr> {
     let text = text.trim();
     let within = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
@@ -131,7 +135,7 @@ mod tests {
             ("10.0.0.1", &["203.0.113.9:4711"], "203.0.113.9"),
             ("10.0.0.1", &["[2001:db8::9]:4711"], "2001:db8::9"),
             ("2001:db8:f::1", &["2001:db8::9"], "2001:db8::9"),
-            // What can't be read is never skipped.
+            // An entry that cannot be parsed is never skipped.
             ("10.0.0.1", &["a"], "10.0.0.1"),
             ("10.0.0.1", &["203.0.113.9, a"], "10.0.0.1"),
             ("10.0.0.1", &["203.0.113.9, a, 10.0.0.2"], "10.0.0.2"),
@@ -165,7 +169,7 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever a client sends, the proxy's own word stands at the end and wins.
+        /// Whatever a client sends, the proxy's own entry comes last and wins.
         #[test]
         fn no_prefix_changes_the_client(prefix in "[ -~]{0,40}") {
             let line = format!("{prefix},203.0.113.9");

@@ -1,5 +1,5 @@
-//! Answers of local views, kept until something is written. Each request first asks which realm its host is of; most ask it of
-//! the state that the request before asked, and need no view for that.
+//! Caches the results of local views until the next write. Every request starts by looking up the realm for its host.
+//! Most do so against the same state as the previous request, and need no view for it.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -7,16 +7,16 @@ use std::hash::Hash;
 use parking_lot::RwLock;
 use raft_store_core::Revision;
 
-/// Answers at most; others are asked for again.
+/// Maximum number of cached results. Further ones are read from the store each time.
 const MOST: usize = 1024;
 
 struct Kept<K, A> {
-    /// Of the state that gave them.
+    /// The revision at which the entries were read.
     at: Revision,
     answers: HashMap<K, A>,
 }
 
-/// What was asked of this replica's state since that last changed.
+/// The results read from this replica's state since it last changed.
 pub(crate) struct Glances<K, A>(RwLock<Kept<K, A>>);
 
 impl<K, A> Default for Glances<K, A> {
@@ -26,16 +26,17 @@ impl<K, A> Default for Glances<K, A> {
 }
 
 impl<K: Eq + Hash, A: Clone> Glances<K, A> {
-    /// The answer, if it is known and the state is still that one. `applied` is what [`Store::applied`] says now.
+    /// Returns the cached result, unless the state has changed since it was read. `applied` is the current value of
+    /// [`Store::applied`].
     ///
     /// [`Store::applied`]: raft_store_core::Store::applied
     pub(crate) fn get(&self, key: &K, applied: Option<Revision>) -> Option<A> {
         let kept = self.0.read();
-        // A view shows a batch a moment before that counts as applied.
+        // A batch becomes visible to views slightly before it is reported as applied.
         applied.filter(|applied| *applied <= kept.at).and_then(|_| kept.answers.get(key).cloned())
     }
 
-    /// Keeps what a view at this revision answered.
+    /// Caches the result of a view at this revision.
     pub(crate) fn keep(&self, key: K, answer: A, at: Revision) {
         let mut kept = self.0.write();
         if at > kept.at {

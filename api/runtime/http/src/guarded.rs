@@ -1,5 +1,6 @@
-//! Counts wrong credentials by whom they are for and the address that they came from; those for names that nobody has by the
-//! address alone. Beyond a limit, such credentials are refused without a check, except those that were right lately.
+//! Throttles failed authentication. Failures are counted per subject and IP address, and those for unknown subjects per
+//! IP address only. Above the limit, credentials are rejected without being checked, except those that were recently
+//! valid.
 
 use std::time::Duration;
 
@@ -14,8 +15,8 @@ use crate::error::RequestRejected;
 use crate::services::Services;
 
 impl Services {
-    /// Must be called before a credential is checked. The outcome of the request is then counted for the client's
-    /// address; a client on a Unix socket has none, and is not limited.
+    /// Checks the throttle, and must be called before a credential is verified. The request's outcome is then counted
+    /// against the client's IP address. A client on a Unix socket has none, and is not throttled.
     ///
     /// # Errors
     /// [`RequestRejected::Throttled`].
@@ -25,7 +26,8 @@ impl Services {
         })
     }
 
-    /// The same for a client's secret. A client that this realm has is not refused for what others at its address did.
+    /// Checks the throttle for a client secret. A client that exists in this realm is not rejected because of other
+    /// callers' failures at its IP address.
     pub(crate) async fn guard_client(
         &self,
         context: &RequestContext,
@@ -36,7 +38,7 @@ impl Services {
         let credential = |throttle: &Throttle| throttle.credential(id.as_bytes(), secret.as_bytes());
         match self.admitted(context, id.as_bytes(), credential) {
             Err(throttled) if throttled.unless_known => {
-                // On the heap, so that other requests don't have to have room for it.
+                // Boxed, so that this future does not enlarge the futures of all other requests.
                 let request = context.request();
                 let known =
                     Box::pin(self.store.view(&request, Freshness::Local, |view| {
@@ -48,7 +50,7 @@ impl Services {
         }
     }
 
-    /// The same for a credential that is no text.
+    /// Checks the throttle for a binary credential.
     pub(crate) fn guard_credential(
         &self,
         context: &RequestContext,
@@ -81,7 +83,7 @@ impl Services {
     }
 }
 
-/// The value of `Retry-After`: whole seconds, rounded up.
+/// Returns the value of `Retry-After`: whole seconds, rounded up.
 pub(crate) fn seconds(wait: Duration) -> u64 {
     wait.as_secs().saturating_add(u64::from(wait.subsec_nanos() > 0)).max(1)
 }

@@ -1,4 +1,4 @@
-//! The host that a request names, and the realm that answers there.
+//! Determines a request's host and the realm that is served on it.
 
 use http::header::HOST;
 use http::request::Parts;
@@ -10,10 +10,11 @@ use crate::context::RequestContext;
 use crate::error::RequestRejected;
 use crate::services::Services;
 
-/// The host that a request names.
+/// Returns the request's host.
 ///
 /// # Errors
-/// [`RequestRejected::ConflictingHeaders`] when it names none or two; [`RequestRejected::Misdirected`] when it can't be a host.
+/// [`RequestRejected::ConflictingHeaders`] when the request specifies no host or two; [`RequestRejected::Misdirected`]
+/// when the value is not a valid host.
 pub fn host(parts: &Parts) -> Result<HostName, RequestRejected> {
     named_host(&parts.uri, &parts.headers)
 }
@@ -35,21 +36,21 @@ fn named_host(uri: &Uri, headers: &HeaderMap) -> Result<HostName, RequestRejecte
     Ok(name)
 }
 
-/// Why there is no realm for a request.
+/// The failure to find the realm for a request.
 #[derive(Debug, thiserror::Error)]
 pub enum NoRealm {
-    /// The request names no valid host, or no realm has that host.
+    /// The request has no valid host, or no realm has that host.
     #[error(transparent)]
     Refused(#[from] RequestRejected),
-    /// The store gave no answer.
+    /// The store is unavailable.
     #[error(transparent)]
     Store(#[from] StoreError),
 }
 
-/// The realm that answers under the request's host.
+/// Returns the realm that is served on the request's host.
 ///
-/// It is read from this replica's state. Only if that has none, a quorum is asked, so that a realm made through another
-/// replica is found at once.
+/// The realm is read from this replica's state. A quorum is consulted only if it is not found there, so that a realm
+/// created through another replica is found immediately.
 ///
 /// # Errors
 /// See [`NoRealm`].
@@ -69,7 +70,7 @@ pub async fn realm(services: &Services, context: &RequestContext, parts: &Parts)
     Err(RequestRejected::Misdirected.into())
 }
 
-/// The same as far as this replica knows it, for the page that says why a request was refused.
+/// Looks up the realm in this replica's state only, for the error page of a rejected request.
 pub(crate) async fn known_realm(
     services: &Services,
     context: &RequestContext,

@@ -1,35 +1,35 @@
-//! `Idempotency-Key`: if a request that creates an object is sent again, no second object is made.
+//! `Idempotency-Key` support: repeating a request that creates an object does not create a second one.
 //!
-//! The key's record is written in the transaction that makes the object, so there is never one without the other. It
-//! does not hold the answer: a repeated request reads the object again, and secrets are not shown a second time.
+//! The key's record is written in the transaction that creates the object, so neither exists without the other. The
+//! record does not contain the response: a repeated request reads the object again, and secrets are not shown a second
+//! time.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::HeaderMap;
 use raft_store_core::{Abort, Read, Table, TableId, Timestamp, Tx};
 use woad_identity::step::Stop;
 
-/// How long a key is remembered: longer than any client retries.
+/// How long a key is retained: longer than any client retries.
 const REMEMBERED_MS: u64 = 24 * 3600 * 1000;
-/// Longest key: a UUID has 36 characters.
+/// Maximum key length. A UUID has 36 characters.
 const MAX_KEY: usize = 255;
-/// The header.
 const HEADER: &str = "idempotency-key";
 
-/// The object that was made under a key, and the request that made it.
+/// The object that was created under a key, and the request that created it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Record {
-    /// SHA-256 of the request: path and body.
+    /// The SHA-256 hash of the request's path and body.
     #[prost(bytes = "vec", tag = "1")]
     pub request: Vec<u8>,
-    /// The id of what was made.
+    /// The ID of the created object.
     #[prost(string, tag = "2")]
     pub made: String,
-    /// When it is forgotten, cluster time in ms.
+    /// The record's expiry, as cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
 }
 
-/// Records by realm (empty for objects that belong to no realm) and digest of caller and key.
+/// Idempotency records, keyed by realm (empty for objects outside any realm) and the hash of caller and key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Records;
 
@@ -45,17 +45,17 @@ impl Table for Records {
     }
 }
 
-/// The request has an `Idempotency-Key` that can't be used.
+/// The request's `Idempotency-Key` is malformed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("Idempotency-Key must be one value of 1 to {MAX_KEY} visible ASCII characters")]
 pub struct InvalidKey;
 
-/// The key was used for another request.
+/// The key was already used for a different request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this Idempotency-Key was used for another request")]
 pub struct Reused;
 
-/// A key and the request it stands for.
+/// An idempotency key, with the hash of its request.
 #[derive(Clone, Debug)]
 pub struct Key {
     at: (String, [u8; 32]),
@@ -63,7 +63,7 @@ pub struct Key {
 }
 
 fn hash(parts: &[&[u8]]) -> [u8; 32] {
-    // Each part is preceded by its length, so that no two lists of parts hash alike.
+    // Each part is prefixed with its length, so that different lists of parts never produce the same input.
     let mut all = Vec::new();
     for part in parts {
         all.extend_from_slice(&(part.len() as u64).to_be_bytes());
@@ -75,7 +75,8 @@ fn hash(parts: &[&[u8]]) -> [u8; 32] {
 }
 
 impl Key {
-    /// The key of a request, if it has one. `who` separates callers, `path` and `body` are the request.
+    /// Extracts the key from a request, if it has one. `who` keeps different callers' keys apart; `path` and `body`
+    /// identify the request.
     ///
     /// # Errors
     /// [`InvalidKey`].
@@ -117,13 +118,13 @@ impl Key {
 /// The outcome of a request that creates an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Creation<T> {
-    /// This request made the object.
+    /// This request created the object.
     Made(T),
-    /// The same request was sent before, and made the object with this id.
+    /// An identical earlier request created the object with this ID.
     Replayed(String),
 }
 
-/// Runs `make`, unless the same request was sent before and made its object then. `id` returns the new object's id.
+/// Runs `make`, unless an identical earlier request has already created the object. `id` returns the new object's ID.
 ///
 /// # Errors
 /// As `make`; [`Reused`].

@@ -1,4 +1,4 @@
-//! A request as a `Requirement` gets it, with the means to read its parameters and body.
+//! A request as passed to a `Requirement`, with methods to read its parameters and body.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::load::Admitted;
 use crate::media::Media;
 use crate::multipart;
 
-/// The answer to a request that is not passed to its handler.
+/// The response to a request that is not passed to its handler.
 #[derive(Debug)]
 pub struct Rejection(Box<Response>);
 
@@ -28,32 +28,32 @@ impl<R: IntoResponse> From<R> for Rejection {
 }
 
 impl Rejection {
-    /// The answer.
+    /// Returns the response.
     #[must_use]
     pub fn into_response(self) -> Response {
         *self.0
     }
 }
 
-/// Why a body could not be read.
+/// An error from reading a request body.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BodyError {
-    /// It was refused for its type, encoding or size, or could not be received.
+    /// The body was rejected for its type, encoding or size, or could not be received.
     #[error(transparent)]
     Refused(#[from] RequestRejected),
-    /// It is not a valid form.
+    /// The body is not a valid form.
     #[error(transparent)]
     Form(#[from] FormError),
-    /// It is not the JSON that is expected.
+    /// The body is not the expected JSON.
     #[error(transparent)]
     Json(#[from] JsonError),
 }
 
 /// A request and its context.
 pub struct Incoming {
-    /// Its context.
+    /// The request context.
     pub context: RequestContext,
-    /// Its method, URI and headers.
+    /// The method, URI and headers.
     pub parts: Parts,
     body: Body,
     admitted: Option<Arc<Admitted>>,
@@ -68,16 +68,16 @@ impl Incoming {
         Self { context, parts, body, admitted }
     }
 
-    /// Whether there is a body. If the handler needs none, it stays unread.
+    /// Returns whether the request has a body. If the handler needs none, it stays unread.
     #[must_use]
     pub fn has_body(&self) -> bool {
         !hyper::body::Body::is_end_stream(&self.body)
     }
 
-    /// The parameters of the path, decoded, in their order.
+    /// Returns the decoded path parameters, in order.
     ///
     /// # Errors
-    /// [`RequestRejected::Path`] when one is empty, is not UTF-8 or holds a control character.
+    /// [`RequestRejected::Path`] when a parameter is empty, is not UTF-8 or contains a control character.
     pub async fn path_parameters(&mut self) -> Result<Vec<String>, RequestRejected> {
         let params =
             RawPathParams::from_request_parts(&mut self.parts, &()).await.map_err(|_| RequestRejected::Path)?;
@@ -86,7 +86,7 @@ impl Incoming {
         if clean { Ok(values) } else { Err(RequestRejected::Path) }
     }
 
-    /// The query's parameters.
+    /// Parses the query parameters.
     ///
     /// # Errors
     /// See [`FormError`].
@@ -94,7 +94,7 @@ impl Incoming {
         Form::parse(self.parts.uri.query().unwrap_or_default().as_bytes())
     }
 
-    /// The body as a form.
+    /// Reads the body as a form.
     ///
     /// # Errors
     /// See [`BodyError`].
@@ -102,7 +102,7 @@ impl Incoming {
         Ok(Form::parse(&self.bytes(Media::Form, MAX_FORM_BYTES).await?)?)
     }
 
-    /// The body as a form that may have long texts and files. Each file comes with its field's name.
+    /// Reads the body as a form that may contain long text and files. Each file is returned with its field name.
     ///
     /// # Errors
     /// See [`BodyError`].
@@ -114,7 +114,7 @@ impl Incoming {
         Ok(multipart::with_files(&self.parts.headers, body).await?)
     }
 
-    /// The body's bytes. `Content-Type` must name this media type.
+    /// Reads the raw body. `Content-Type` must match this media type.
     ///
     /// # Errors
     /// See [`RequestRejected`].
@@ -123,7 +123,7 @@ impl Incoming {
         body::read(&self.parts.headers, std::mem::take(&mut self.body), limit, self.admitted.as_deref()).await
     }
 
-    /// The bytes of a JSON body, to be hashed and to be parsed with [`json::parse`](crate::json::parse).
+    /// Reads the raw bytes of a JSON body, for hashing and for parsing with [`json::parse`](crate::json::parse).
     ///
     /// # Errors
     /// See [`BodyError`].

@@ -1,4 +1,4 @@
-//! Addresses below the path of an issuer that has one. They are looked for only where no route has the path.
+//! Routing for URLs under the path of an issuer that has one. It applies only when no route matches the path directly.
 
 use axum::Router;
 use axum::extract::Request;
@@ -12,11 +12,11 @@ use crate::context::RequestContext;
 use crate::host;
 use crate::services::Services;
 
-/// The route that has answered in place of the one that was named, for log and metrics.
+/// The route that actually handled a request under an issuer's path, for logs and metrics.
 #[derive(Clone, Copy)]
 pub(crate) struct Routed(pub(crate) &'static str);
 
-/// The route to which a request leads, and its address there.
+/// Returns the route that a request maps to, and the rewritten URI.
 pub(crate) async fn find(services: &Services, context: &RequestContext, parts: &Parts) -> Option<(Routed, Uri)> {
     let realm = host::known_realm(services, context, &parts.uri, &parts.headers).await?;
     let path = below_issuer(&realm.row.issuer, parts.uri.path())?;
@@ -26,7 +26,7 @@ pub(crate) async fn find(services: &Services, context: &RequestContext, parts: &
     Some((Routed(path), Uri::from_parts(uri).ok()?))
 }
 
-/// Has that route answer.
+/// Passes the request to the resolved route.
 pub(crate) async fn answer(routes: Router, mut request: Request, (routed, uri): (Routed, Uri)) -> Response {
     *request.uri_mut() = uri;
     let Ok(mut response) = routes.oneshot(request).await;

@@ -1,4 +1,4 @@
-//! Strict JSON, and the error messages for callers.
+//! Strict JSON parsing, with error messages that are safe to return to callers.
 
 use serde::de::DeserializeOwned;
 use serde_path_to_error::Path;
@@ -7,37 +7,38 @@ use woad_admin_api::Object;
 /// Some editors begin a file with this. JSON must be sent without it (RFC 8259 §8.1), and the parser's own error would
 /// not name it as the cause.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
-/// Longest path of a member in an error message, in characters.
+/// Maximum length of a member's path in an error message, in characters.
 const MAX_PLACE: usize = 128;
-/// Longest list of known names in an error message, in bytes. A longer one is left out: it helps nobody.
+/// Maximum length of the list of known names in an error message, in bytes. A longer list is omitted, because it would
+/// not help.
 const MAX_NAMES: usize = 160;
 
-/// Why a text is not the JSON that is expected. Names members, never values: those may be secrets.
+/// An error from parsing JSON. It mentions member names but never values, which may be secrets.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum JsonError {
-    /// It is not valid JSON.
+    /// The text is not valid JSON.
     #[error("line {line}, column {column}: {what}")]
     Text {
-        /// From 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// From 1.
+        /// The column number, starting at 1.
         column: usize,
-        /// What is wrong.
+        /// A description of the problem.
         what: &'static str,
     },
-    /// A member that should not be there, is missing, or is of another type.
+    /// A member is unexpected, missing, or of the wrong type.
     #[error("{0}")]
     Member(String),
 }
 
-/// Parses a strict JSON object: UTF-8, at most 128 levels deep, nothing after it. Types that deny unknown fields refuse
-/// those; every derived type refuses a repeated field.
+/// Parses a strict JSON object: UTF-8, at most 128 levels deep, with nothing after it. Types that deny unknown fields
+/// reject them, and every derived type rejects a repeated field.
 ///
 /// # Errors
 /// See [`JsonError`].
 pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, JsonError> {
     if body.starts_with(BYTE_ORDER_MARK) {
-        return Err(JsonError::Text { line: 1, column: 1, what: "a byte order mark, which JSON is sent without" });
+        return Err(JsonError::Text { line: 1, column: 1, what: "a byte order mark is not allowed in JSON" });
     }
     let mut from = serde_json::Deserializer::from_slice(body);
     let Object(parsed) =
@@ -58,7 +59,7 @@ fn fault(error: &serde_json::Error, path: &Path) -> JsonError {
     }
 }
 
-/// The path of a member, such as `client.redirect_uris[1]`; empty for the whole body.
+/// Formats the path of a member, such as `client.redirect_uris[1]`. It is empty for the whole body.
 fn place(path: &Path) -> String {
     if path.iter().len() == 0 {
         return String::new();
@@ -66,8 +67,8 @@ fn place(path: &Path) -> String {
     path.to_string().chars().take(MAX_PLACE).map(|c| if c.is_control() { '?' } else { c }).collect()
 }
 
-/// Says what is wrong with a member. Takes only field names and what was expected from serde's message, since that also
-/// quotes the value that was sent.
+/// Describes the problem with a member. Takes only field names and the expected type from serde's message, since that
+/// also quotes the submitted value.
 fn member(words: &str, place: &str) -> String {
     let words = words.rsplit_once(" at line ").map_or(words, |(words, _)| words);
     let expected = words.rsplit_once(", expected ").map(|(_, expected)| expected);
@@ -146,7 +147,7 @@ mod tests {
             (br#"{"a":"\ud800"}"#, 1, "malformed JSON"),
             (b"{\"a\":\"\xc0\xaf\"}", 1, "malformed JSON"),
             (b"{\"a\":\"\x00\"}", 1, "malformed JSON"),
-            (b"\xef\xbb\xbf{}", 1, "a byte order mark, which JSON is sent without"),
+            (b"\xef\xbb\xbf{}", 1, "a byte order mark is not allowed in JSON"),
         ] {
             let error = parse::<Sample>(body).unwrap_err();
             let JsonError::Text { line: found, what: told, .. } = error else { panic!("{error}") };

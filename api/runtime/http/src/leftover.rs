@@ -1,8 +1,9 @@
-//! Reads the rest of a request's body that a handler has left, within limits, and throws it away.
+//! Drains the part of a request body that the handler left unread, within limits.
 //!
-//! A handler that refuses by a header alone (401, 403, 415) does not read the body. If the connection were closed on it,
-//! a client that still sends would see the connection break and never read why (RFC 9112 §9.6). In HTTP/2 the stream would
-//! be reset after the answer; RFC 9113 §8.1 has clients keep the answer, but curl 7.88 and others drop it.
+//! A handler that rejects a request based on its headers (401, 403, 415) does not read the body. If the connection were
+//! then closed, a client that is still sending would see it break and never read the error (RFC 9112 §9.6). In HTTP/2
+//! the stream would be reset after the response. RFC 9113 §8.1 requires clients to keep the response, but curl 7.88 and
+//! others drop it.
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -18,12 +19,12 @@ use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
 use crate::limits::{LEFTOVER_TIMEOUT, MAX_LEFTOVER_BYTES};
 
-/// Where the rest of a request's body is put when its handler drops it.
+/// The slot that receives the rest of a request body when the handler drops it.
 pub(crate) struct Leftover(Arc<Mutex<Option<Body>>>);
 
 impl Leftover {
-    /// Watches a request's body. `None` where there is nothing to be read: no body, one that is announced as larger
-    /// than is thrown away, and one that the client holds back until it is asked for.
+    /// Wraps a request's body to capture any unread rest. Returns `None` if there is nothing to drain: there is no
+    /// body, its declared length exceeds the drain limit, or the client is waiting for `100 Continue`.
     pub(crate) fn watch(request: Request) -> (Request, Option<Self>) {
         let headers = request.headers();
         let announced = headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok());
@@ -37,7 +38,7 @@ impl Leftover {
         (request.map(|body| Body::new(Watched { body, ended: false, slot })), Some(Self(rest)))
     }
 
-    /// Reads what is left, beside the answer. A body that was too large is not read to please its sender.
+    /// Drains the rest of the body in the background. A body that was rejected as too large is not drained.
     pub(crate) fn discard(self, answered: StatusCode) {
         let rest = self.0.lock().unwrap_or_else(PoisonError::into_inner).take();
         if let Some(body) = rest.filter(|_| answered != StatusCode::PAYLOAD_TOO_LARGE) {
@@ -52,7 +53,7 @@ async fn throw_away(body: Body) {
     while let Some(Ok(_)) = body.frame().await {}
 }
 
-/// A body that, when it is dropped before its end, puts the rest into the slot.
+/// A body that puts its unread rest into the slot when it is dropped.
 struct Watched {
     body: Body,
     ended: bool,
@@ -101,7 +102,7 @@ mod tests {
 
     const CHUNK: usize = 1_000;
 
-    /// A body of many chunks that counts those that were read.
+    /// Returns a body of many chunks, and a counter of the chunks read.
     fn chunks(count: usize) -> (Body, Arc<AtomicUsize>) {
         let read = Arc::new(AtomicUsize::new(0));
         let counted = Arc::clone(&read);
@@ -112,7 +113,7 @@ mod tests {
         (Body::from_stream(chunks), read)
     }
 
-    /// Drops a request unread and answers it; how many chunks were read in the end.
+    /// Drops a request unread, responds with this status, and returns how many chunks were drained.
     async fn read_after(count: usize, answered: StatusCode, header: Option<(&str, &str)>) -> usize {
         let (body, read) = chunks(count);
         let mut request = http::Request::builder().method(Method::POST);
@@ -124,7 +125,7 @@ mod tests {
         if let Some(leftover) = leftover {
             leftover.discard(answered);
         }
-        // The task has no one to wait for: it ends when it is given its turns.
+        // The drain task waits for nothing, so it finishes once it has been scheduled often enough.
         for _ in 0..100 {
             tokio::task::yield_now().await;
         }

@@ -1,7 +1,7 @@
-//! What all HTTP endpoints share: the request's context, authentication, errors, limits, the server.
+//! The HTTP runtime shared by all endpoints: request context, authentication, errors, limits and the server.
 //!
-//! A protocol declares [`Routes`], each with a [`Requirement`] that turns a request into what its handler takes;
-//! [`edge::wrap`] puts limits, headers, log and metrics around them; [`server::serve`] answers connections.
+//! A protocol declares [`Routes`], each with a [`Requirement`] that turns a request into its handler's input.
+//! [`edge::wrap`] adds limits, headers, logging and metrics around them, and [`server::serve`] serves the connections.
 
 pub mod answers;
 mod anyone;
@@ -85,16 +85,17 @@ pub use steps::{Pace, in_steps};
 pub use walk::walk;
 pub use woad_admission::Network;
 
-/// The server's version. Who builds packages with versions of their own sets `WOAD_VERSION`.
+/// The server's version. Packagers can override it by setting `WOAD_VERSION` at build time.
 pub const VERSION: &str = match option_env!("WOAD_VERSION") {
     Some(version) => version,
     None => env!("CARGO_PKG_VERSION"),
 };
 
-/// `@type` of a line that says why somebody could not sign in, or a client not prove who it is: INDIGO IAM's name.
+/// The `@type` of a log line that reports a failed user sign-in or client authentication. This is INDIGO IAM's event
+/// name.
 pub const REFUSED_SIGN_IN: &str = "IamAuthenticationFailureEvent";
 
-/// Every table that requests write to: the domain's, and that of idempotency keys.
+/// Returns every table that requests write to: the domain's tables and the idempotency key table.
 #[must_use]
 pub fn tables() -> Vec<raft_store_core::Declared> {
     let own = raft_store_core::Declared::of::<idempotency::Records>();

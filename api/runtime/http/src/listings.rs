@@ -1,4 +1,4 @@
-//! The lists of people and groups that this node keeps in memory ([`woad_identity::listing`]).
+//! This node's in-memory listings of users and groups ([`woad_identity::listing`]).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -12,12 +12,12 @@ use woad_identity::access::{Right, Seen, see};
 use woad_identity::listing::{Lists, OfRealm};
 use woad_identity::{Caller, RealmId};
 
-/// Between two looks at lists that are being made.
+/// The pause between two attempts to read listings that are still being built.
 const PAUSE: Duration = Duration::from_millis(5);
-/// Records of a table that are read at a time while the lists are built: this takes some 5 ms.
+/// Number of records read from a table per batch while the listings are built. A batch takes about 5 ms.
 const STEP: usize = 1000;
 
-/// The lists, which all requests of a node share.
+/// The listings, shared by all requests on a node.
 #[derive(Default)]
 pub struct Listings {
     lists: Mutex<Lists>,
@@ -25,14 +25,14 @@ pub struct Listings {
 }
 
 impl Listings {
-    /// Whether the lists were complete at their last update. They are built anew after a start, and after a snapshot
-    /// was installed.
+    /// Returns whether the listings were complete at their last update. They are rebuilt after a start, and after a
+    /// snapshot is installed.
     pub fn are_whole(&self) -> bool {
         self.whole.load(Ordering::Relaxed)
     }
 
-    /// Reads from a linearizable view, if the caller has this right. The closure is given the realm's lists exactly as
-    /// they are in that view; `None` while they are being built.
+    /// Reads from a linearizable view, if the caller has this permission. The closure receives the realm's listings
+    /// exactly as of that view, or `None` while they are being built.
     ///
     /// # Errors
     /// As [`Store::view`].
@@ -55,13 +55,13 @@ impl Listings {
         mut f: impl FnMut(Seen<'_, View<'_>>, Option<&OfRealm>) -> Result<A, Abort> + Send,
     ) -> Result<Done<A>, StoreError> {
         let fresh = match fresh {
-            // Nobody else waits for the lists while the others are asked what is current.
+            // Obtain the current revision first, so that the lock is not held while waiting for other nodes.
             Freshness::Linearizable => {
                 Freshness::AtLeast(store.view(request, fresh, |view| Ok(view.revision())).await?.answer)
             }
             known => known,
         };
-        // The lists are locked before the view is opened, so that they are never newer than the view.
+        // The listings are locked before the view is opened, so that they are never newer than the view.
         let mut held = Some(self.lists.lock().await);
         let answer = store.view(request, fresh, |view| {
             aside(|| {
@@ -76,8 +76,8 @@ impl Listings {
         answer.await
     }
 
-    /// The same with complete lists. While this node still makes them, each look makes a part, for as long as a request may
-    /// take; `None`: they are not complete then.
+    /// Like [`Self::view`], but waits for complete listings. While this node is still building them, each attempt
+    /// builds another part, until the request deadline. Returns `None` if they are still incomplete then.
     ///
     /// # Errors
     /// As [`Store::view`].
@@ -91,7 +91,7 @@ impl Listings {
         Ok(self.whole_at(store, request, who, Freshness::Linearizable, f).await?.map(|done| done.answer))
     }
 
-    /// The same from a view of this freshness, with its age.
+    /// Like [`Self::whole`], but reads from a view of this freshness, and also returns the view's age.
     ///
     /// # Errors
     /// As [`Store::view`].
@@ -115,8 +115,8 @@ impl Listings {
         }
     }
 
-    /// Updates the lists with what was written since the last update and, while they are incomplete, reads a further
-    /// part of the records. Returns whether they are complete.
+    /// Applies the writes since the last update to the listings and, while they are incomplete, reads another batch of
+    /// records. Returns whether they are complete.
     ///
     /// # Errors
     /// As [`Store::view`].

@@ -1,4 +1,4 @@
-//! How much is being answered at once, and what is refused beyond (back-pressure before the memory ends).
+//! Load shedding: tracks the requests in flight and rejects the excess, as back-pressure before memory runs out.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -8,29 +8,30 @@ use prometheus::{IntCounterVec, IntGauge, Opts};
 
 use crate::limits::LEAST_REQUESTS;
 
-/// All of it.
+/// Full capacity, in thousandths.
 const WHOLE: usize = 1000;
 
-/// The limits on requests and bytes under way.
+/// The limits on requests and bytes in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoadLimits {
-    /// Requests, from head to the last byte of the answer.
+    /// Maximum number of requests, each counted from its head to the last byte of its response.
     pub requests: usize,
-    /// Bytes of their bodies and answers.
+    /// Maximum total size of their bodies and responses, in bytes.
     pub bytes: usize,
 }
 
-/// Counts requests and bytes under way. Refuses what is too much at once: a request that waits is memory too.
+/// Tracks the requests and bytes in flight. Excess requests are rejected immediately, because a queued request also
+/// uses memory.
 pub struct Load {
     limits: LoadLimits,
     requests: AtomicUsize,
     bytes: AtomicUsize,
-    /// How much of the requests is given now, of a thousand.
+    /// The share of the request limit that currently applies, in thousandths.
     given: AtomicUsize,
     metrics: LoadMetrics,
 }
 
-/// Why a request was refused.
+/// The resource whose shortage caused a request to be rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shed {
     Requests,
@@ -60,17 +61,16 @@ pub struct LoadMetrics {
 }
 
 impl LoadMetrics {
-    /// All at zero.
+    /// Creates the metrics, all at zero.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
-        let requests = IntGauge::new("woad_requests_under_way", "Requests whose answer was not taken yet.")?;
-        let bytes = IntGauge::new("woad_bytes_under_way", "Bytes of bodies and answers of requests under way.")?;
-        let help = "Requests that may be under way now; less than configured while memory is short.";
+        let requests = IntGauge::new("woad_requests_under_way", "Requests in flight, whose response has not been fully sent.")?;
+        let bytes = IntGauge::new("woad_bytes_under_way", "Bytes of the bodies and responses of requests in flight.")?;
+        let help = "Current limit on requests in flight; lower than configured under memory pressure.";
         let given = IntGauge::new("woad_requests_allowed", help)?;
-        let help = "Requests refused with 503, by what there was too much of: `requests` or `bytes` under way, or \
-                    `memory` in use.";
+        let help = "Requests rejected with 503, by the limit exceeded: `requests` or `bytes` in flight, or `memory` in use.";
         let shed = IntCounterVec::new(Opts::new("woad_requests_shed_total", help), &["reason"])?;
         for reason in Shed::ALL {
             shed.with_label_values(&[reason.name()]);
@@ -78,7 +78,7 @@ impl LoadMetrics {
         Ok(Self { requests, bytes, given, shed })
     }
 
-    /// For a registry.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![
@@ -90,12 +90,12 @@ impl LoadMetrics {
     }
 }
 
-/// Too much is under way.
+/// Too many requests or bytes are in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooMuch;
 
 impl Load {
-    /// Nothing is under way.
+    /// Creates a load shedder with nothing in flight.
     #[must_use]
     pub fn new(limits: LoadLimits, metrics: LoadMetrics) -> Arc<Self> {
         let requests = limits.requests.max(LEAST_REQUESTS);
@@ -109,8 +109,8 @@ impl Load {
         })
     }
 
-    /// Gives only so many thousandths of the requests from now on, and never less than [`LEAST_REQUESTS`]: memory that
-    /// nobody gives back must not shut the node for good.
+    /// Scales the request limit to this many thousandths, but never below [`LEAST_REQUESTS`]: memory that is never
+    /// released must not block the node permanently.
     pub fn give(&self, thousandths: usize) {
         self.given.store(thousandths.min(WHOLE), Ordering::Relaxed);
         self.metrics.given.set(i64::try_from(self.allowed()).unwrap_or(i64::MAX));
@@ -126,14 +126,14 @@ impl Load {
         TooMuch
     }
 
-    /// Lets a request in.
+    /// Admits a request.
     ///
     /// # Errors
-    /// When as many are under way as may be.
+    /// When the limit on requests or bytes in flight is reached.
     pub fn admit(self: &Arc<Self>) -> Result<Arc<Admitted>, TooMuch> {
         let now = self.requests.fetch_add(1, Ordering::Relaxed);
         self.metrics.requests.inc();
-        // From here on it is counted, and given back when dropped.
+        // The request is now counted, and is released when the permit is dropped.
         let admitted = Admitted { load: Arc::clone(self), bytes: AtomicUsize::new(0) };
         if now >= self.allowed() {
             let short = self.given.load(Ordering::Relaxed) < WHOLE && now < self.limits.requests;
@@ -146,7 +146,7 @@ impl Load {
     }
 }
 
-/// A request that was let in, until it is dropped.
+/// A permit for an admitted request, which counts as in flight until the permit is dropped.
 pub struct Admitted {
     load: Arc<Load>,
     bytes: AtomicUsize,
@@ -159,15 +159,15 @@ impl Admitted {
         self.load.bytes.fetch_add(bytes, Ordering::Relaxed).saturating_add(bytes)
     }
 
-    /// Takes room for bytes of its body.
+    /// Reserves capacity for bytes of the request body.
     ///
     /// # Errors
-    /// When there is none.
+    /// When the byte limit is exceeded.
     pub fn take(&self, bytes: usize) -> Result<(), TooMuch> {
         if self.add(bytes) > self.load.limits.bytes { Err(self.load.shed(Shed::Bytes)) } else { Ok(()) }
     }
 
-    /// Counts bytes of its answer, which are there already.
+    /// Counts bytes of the response, which are already allocated.
     pub fn hold(&self, bytes: usize) {
         self.add(bytes);
     }

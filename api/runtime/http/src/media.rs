@@ -5,7 +5,7 @@ use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 
 use crate::error::RequestRejected;
 
-/// A media type that some endpoint takes.
+/// A media type that some endpoint accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Media {
     /// `application/x-www-form-urlencoded`.
@@ -14,11 +14,11 @@ pub enum Media {
     Multipart,
     /// `application/json`.
     Json,
-    /// A bare token, under any of the types that programs send it.
+    /// A bare token, with any of the media types that clients use for it.
     Token,
     /// `application/scim+json`, or `application/json` (RFC 7644 §3.1).
     Scim,
-    /// An entity statement of OpenID Federation, or a trust chain that begins with one.
+    /// An OpenID Federation entity statement, or a trust chain that begins with one.
     Statement,
 }
 
@@ -34,7 +34,7 @@ impl Media {
         }
     }
 
-    /// Checks that a body is announced as this type, in a charset that holds ASCII, and not compressed.
+    /// Checks that a body is declared as this type, uses an ASCII-compatible charset, and is not compressed.
     ///
     /// # Errors
     /// [`RequestRejected::MediaType`], [`RequestRejected::ContentEncoding`], [`RequestRejected::ConflictingHeaders`].
@@ -54,12 +54,13 @@ impl Media {
     }
 }
 
-/// Beginnings of charsets in which ASCII stands for something else: letters have two or four bytes, or other bytes, or `+` begins
-/// a letter.
+/// Name prefixes of charsets that are not ASCII-compatible: their characters have two or four bytes, or different byte
+/// values, or `+` starts an escape sequence.
 const NOT_ASCII: [&str; 7] = ["utf-16", "utf-32", "ucs-", "iso-10646-ucs-", "utf-7", "unicode-1-1-utf-7", "ebcdic"];
 
-/// Whether a parameter of the media type leaves ASCII as it is. A form is percent-encoded ASCII, whatever its charset is called
-/// (Apache `HttpClient` says ISO-8859-1), and for JSON the parameter has no meaning (RFC 8259 §11). Other parameters are ignored.
+/// Returns whether a media type parameter is compatible with ASCII. A form is percent-encoded ASCII whatever charset it
+/// declares (Apache `HttpClient` declares ISO-8859-1), and for JSON the parameter has no meaning (RFC 8259 §11). Other
+/// parameters are ignored.
 fn holds_ascii(parameter: &str) -> bool {
     let Some((name, value)) = parameter.split_once('=') else { return parameter.is_empty() };
     let value = value.trim().trim_matches('"').to_ascii_lowercase();

@@ -1,23 +1,23 @@
-//! Metrics of HTTP, of issued tokens and of sign-ins.
+//! Metrics for HTTP requests, issued tokens and sign-ins.
 
 use std::time::Duration;
 
 use http::{Method, StatusCode};
 use prometheus::{HistogramOpts, HistogramVec, IntCounter, IntCounterVec, IntGauge, Opts, Registry};
 
-/// From a local read to a transaction that waited for an election.
+/// Latency buckets in seconds, ranging from a local read to a transaction that waited for an election.
 const BUCKETS: [f64; 12] = [0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1.0, 5.0];
 
-/// How a token request ended.
+/// The outcome of a token request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenOutcome {
     /// A token was issued.
     Issued,
-    /// The request was refused.
+    /// The request was rejected.
     Refused,
-    /// A device asked whose user has not answered yet.
+    /// A device polled before its user had responded.
     Pending,
-    /// The store gave no answer.
+    /// The store was unavailable.
     Unavailable,
 }
 
@@ -32,18 +32,18 @@ impl TokenOutcome {
     }
 }
 
-/// How a device's flow ended.
+/// A step of the device flow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeviceCodeStep {
-    /// A device asked for them.
+    /// A device requested its codes.
     Asked,
-    /// Its user approved the request.
+    /// The user approved the request.
     Approved,
-    /// Its user denied the request.
+    /// The user denied the request.
     Denied,
-    /// Somebody entered a user code that no device shows.
+    /// A user entered an unknown user code.
     Unknown,
-    /// Somebody entered too many of those: the next was not looked at.
+    /// A user entered too many unknown codes, so the next one was not checked.
     Throttled,
 }
 
@@ -59,14 +59,14 @@ impl DeviceCodeStep {
     }
 }
 
-/// How the hashing of a password ended.
+/// The outcome of hashing a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HashOutcome {
-    /// It was computed.
+    /// The hash was computed.
     Computed,
-    /// Too many were waiting.
+    /// Too many requests were waiting.
     Refused,
-    /// It broke off.
+    /// The computation failed.
     Failed,
 }
 
@@ -80,18 +80,18 @@ impl HashOutcome {
     }
 }
 
-/// How an attempt to sign in ended.
+/// The outcome of a sign-in attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SignInOutcome {
-    /// Somebody signed in.
+    /// The user signed in.
     SignedIn,
-    /// The password was right, and the person has something else to do first.
+    /// The password was correct, but the user must complete another step first.
     Incomplete,
-    /// The password, or the person, was not right.
+    /// The password was wrong, or the user was not accepted.
     Refused,
-    /// There were too many attempts before.
+    /// There were too many previous attempts.
     Throttled,
-    /// The store or the pool gave no answer.
+    /// The store or the password pool was unavailable.
     Unavailable,
 }
 
@@ -107,16 +107,16 @@ impl SignInOutcome {
     }
 }
 
-/// How an attempt to register a client ended.
+/// The outcome of a client registration attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RegistrationOutcome {
-    /// There is a new client.
+    /// A client was registered.
     Registered,
-    /// The request was refused.
+    /// The request was rejected.
     Refused,
-    /// Too many came from its address.
+    /// Too many requests came from the same IP address.
     Limited,
-    /// The store gave no answer.
+    /// The store was unavailable.
     Unavailable,
 }
 
@@ -131,7 +131,7 @@ impl RegistrationOutcome {
     }
 }
 
-/// A request that waits for a hash, counted while this lives.
+/// Counts a request as waiting for a password hash, until dropped.
 pub(crate) struct Waiting(IntGauge);
 
 impl Drop for Waiting {
@@ -140,7 +140,7 @@ impl Drop for Waiting {
     }
 }
 
-/// Handles on the metrics. Cheap to clone.
+/// Handles to the metrics. Cheap to clone.
 #[derive(Clone)]
 pub struct Metrics {
     requests: IntCounterVec,
@@ -163,45 +163,45 @@ impl Metrics {
     /// Creates the metrics and registers them.
     ///
     /// # Errors
-    /// When a registry holds one of the names already.
+    /// When the registry already contains one of the names.
     pub fn register(registry: &Registry) -> Result<Self, prometheus::Error> {
-        let requests = Opts::new("woad_http_requests_total", "Requests answered, by route, method and status code");
+        let requests = Opts::new("woad_http_requests_total", "HTTP requests, by route, method and status code");
         let requests = IntCounterVec::new(requests, &["route", "method", "code"])?;
-        let seconds = HistogramOpts::new("woad_http_request_seconds", "Time to the answer's head, by route");
+        let seconds = HistogramOpts::new("woad_http_request_seconds", "Time until the response head is ready, by route");
         let seconds = HistogramVec::new(seconds.buckets(BUCKETS.to_vec()), &["route"])?;
         let tokens = Opts::new("woad_tokens_total", "Token requests, by grant and outcome");
         let tokens = IntCounterVec::new(tokens, &["grant", "outcome"])?;
-        let hashes = Opts::new("woad_password_hashes_total", "Password hashes asked for, by outcome");
+        let hashes = Opts::new("woad_password_hashes_total", "Password hashes requested, by outcome");
         let hashes = IntCounterVec::new(hashes, &["outcome"])?;
-        let hash_queue = IntGauge::new("woad_password_queue_length", "Requests that wait for a password hash")?;
+        let hash_queue = IntGauge::new("woad_password_queue_length", "Requests waiting for a password hash")?;
         let sign_ins = Opts::new("woad_sign_ins_total", "Attempts to sign in with a password, by outcome");
         let sign_ins = IntCounterVec::new(sign_ins, &["outcome"])?;
-        let help = "Attempts to sign in with a certificate, by outcome: signed_in, or why not";
+        let help = "Attempts to sign in with a certificate, by outcome: signed_in, or the reason for the failure";
         let certificate_sign_ins = Opts::new("woad_certificate_sign_ins_total", help);
         let certificate_sign_ins = IntCounterVec::new(certificate_sign_ins, &["outcome"])?;
-        let help = "Requests refused with 429 because too many wrong credentials came before";
+        let help = "Requests rejected with 429 after too many invalid credentials";
         let throttled = IntCounter::new("woad_authentications_throttled_total", help)?;
-        let help = "Requests refused with 429 because a client or a person had as many as the realm allows in a minute";
+        let help = "Requests rejected with 429 because a client or a user reached the realm's per-minute limit";
         let too_many = IntCounterVec::new(Opts::new("woad_rate_limited_total", help), &["of"])?;
         for of in ["client", "person"] {
             too_many.with_label_values(&[of]);
         }
         registry.register(Box::new(too_many.clone()))?;
-        let help = "Attributes in SCIM requests that no schema declares and that were ignored; the log names them";
+        let help = "Attributes in SCIM requests that were ignored because no schema declares them; the log lists them";
         let scim_ignored = IntCounterVec::new(Opts::new("woad_scim_ignored_attributes_total", help), &["resource"])?;
-        let help = "Key sets fetched from where clients publish them, by outcome; the log says why one failed";
+        let help = "Fetches of the key sets that clients publish, by outcome; the log explains failures";
         let client_keys = IntCounterVec::new(Opts::new("woad_client_key_fetches_total", help), &["outcome"])?;
         for outcome in ["fetched", "failed"] {
             client_keys.with_label_values(&[outcome]);
         }
         registry.register(Box::new(client_keys.clone()))?;
         let help =
-            "Device codes by step: asked for, approved or denied by a user; user codes that were unknown or throttled";
+            "Device codes by step: requested, approved or denied by a user; user codes that were unknown or throttled";
         let device_codes = IntCounterVec::new(Opts::new("woad_device_codes_total", help), &["step"])?;
         registry.register(Box::new(device_codes.clone()))?;
-        let help = "Attempts of programs and people to register a client, by outcome";
+        let help = "Client registration attempts, by outcome";
         let registrations = IntCounterVec::new(Opts::new("woad_client_registrations_total", help), &["outcome"])?;
-        let help = "What identity managers were asked or have sent, by outcome: done, refused, or failed, which the log explains";
+        let help = "Requests to and from identity sources, by outcome: done, refused or failed; the log explains failures";
         let managers = Opts::new("woad_identity_manager_requests_total", help);
         let managers = IntCounterVec::new(managers, &["realm", "manager", "what", "outcome"])?;
         registry.register(Box::new(managers.clone()))?;
@@ -233,12 +233,12 @@ impl Metrics {
         })
     }
 
-    /// Counts something that an identity manager was asked, or has sent. The manager must exist.
+    /// Counts a request to or from an identity source. The source must exist.
     pub fn identity_manager(&self, (realm, manager): (&str, &str), what: &'static str, outcome: &'static str) {
         self.managers.with_label_values(&[realm, manager, what, outcome]).inc();
     }
 
-    /// Counts an answer. `route` is a template, never a path.
+    /// Counts a response. `route` is a route template, never a concrete path.
     pub fn answered(&self, route: &str, method: &Method, status: StatusCode, took: Duration) {
         self.requests.with_label_values(&[route, method_label(method), status.as_str()]).inc();
         self.seconds.with_label_values(&[route]).observe(took.as_secs_f64());
@@ -254,27 +254,27 @@ impl Metrics {
         self.device_codes.with_label_values(&[step.name()]).inc();
     }
 
-    /// Counts an attempt to sign in.
+    /// Counts a sign-in attempt.
     pub fn sign_in(&self, outcome: SignInOutcome) {
         self.sign_ins.with_label_values(&[outcome.name()]).inc();
     }
 
-    /// Counts an attempt to register a client.
+    /// Counts a client registration attempt.
     pub fn registration(&self, outcome: RegistrationOutcome) {
         self.registrations.with_label_values(&[outcome.name()]).inc();
     }
 
-    /// Counts an attempt to sign in with a certificate. `outcome` is one of a few words, whatever was sent.
+    /// Counts a certificate sign-in attempt. `outcome` comes from a small fixed set, whatever the client sent.
     pub fn certificate_sign_in(&self, outcome: &'static str) {
         self.certificate_sign_ins.with_label_values(&[outcome]).inc();
     }
 
-    /// Counts a request refused for what its address presented before.
+    /// Counts a request that was rejected because of earlier failures from its IP address.
     pub(crate) fn throttled(&self) {
         self.throttled.inc();
     }
 
-    /// Counts a request refused for how many there were: of a `client` or about a `person`.
+    /// Counts a request that was rejected by a rate limit. `of` is the label value: `client` or `person`.
     pub(crate) fn too_many(&self, of: &'static str) {
         self.too_many.with_label_values(&[of]).inc();
     }
@@ -284,7 +284,7 @@ impl Metrics {
         self.scim_ignored.with_label_values(&[resource]).inc_by(count);
     }
 
-    /// Counts a look at the keys that a client publishes.
+    /// Counts a fetch of the keys that a client publishes.
     pub(crate) fn client_keys_fetched(&self, outcome: &'static str) {
         self.client_keys.with_label_values(&[outcome]).inc();
     }
@@ -294,14 +294,14 @@ impl Metrics {
         self.hashes.with_label_values(&[outcome.name()]).inc();
     }
 
-    /// Counts a request as waiting for a hash, until the answer is dropped.
+    /// Counts a request as waiting for a hash, until the returned guard is dropped.
     pub(crate) fn hash_waits(&self) -> Waiting {
         self.hash_queue.inc();
         Waiting(self.hash_queue.clone())
     }
 }
 
-/// Methods are the sender's to choose, label values are not.
+/// Maps a method to a fixed set of labels, so that senders cannot choose label values.
 fn method_label(method: &Method) -> &'static str {
     match *method {
         Method::GET => "GET",

@@ -1,4 +1,4 @@
-//! Forms with files, and as browsers' scripts send them: `multipart/form-data`.
+//! Parses `multipart/form-data`, as used for file uploads and by browser scripts.
 
 use std::convert::Infallible;
 
@@ -10,7 +10,7 @@ use multer::Multipart;
 use crate::form::{Form, FormError};
 use crate::limits::{MAX_PARAMETER_NAME, MAX_PARAMETERS};
 
-/// A field of such a form.
+/// A field of a multipart form.
 struct Part {
     name: String,
     is_file: bool,
@@ -23,7 +23,7 @@ impl Part {
     }
 }
 
-/// The fields of such a form, in their order. A file counts as a field with its text.
+/// Parses the fields of a multipart form, in order. A file is treated as a text field.
 ///
 /// # Errors
 /// See [`FormError`].
@@ -31,7 +31,7 @@ pub async fn pairs(headers: &HeaderMap, body: Bytes) -> Result<Vec<(String, Stri
     parts(headers, body).await?.into_iter().map(Part::text).collect()
 }
 
-/// The same with its files apart, each under its field's name.
+/// Parses a multipart form into its text fields and its files, each file with its field name.
 pub(crate) async fn with_files(headers: &HeaderMap, body: Bytes) -> Result<(Form, Vec<(String, Bytes)>), FormError> {
     let (files, texts): (Vec<Part>, Vec<Part>) = parts(headers, body).await?.into_iter().partition(|part| part.is_file);
     let texts = texts.into_iter().map(Part::text).collect::<Result<_, _>>()?;

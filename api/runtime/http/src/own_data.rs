@@ -1,17 +1,18 @@
-//! What is held of a person, as one document for that person: all records, and what the audit log says.
+//! Exports a user's data as one document for that user: all their records and audit events.
 
 use raft_store_core::{Freshness, Request, Store, StoreError};
 use serde_json::{Value, json};
 use woad_identity::own_data::{History, history, records};
 use woad_identity::{Caller, RealmId, UserId};
 
-/// Looks into the audit log at most. Each is at some thousand events, so that a long log does not keep a node busy with one person.
+/// Maximum number of audit log reads. Each covers a few thousand events, so that a long log does not keep a node busy
+/// with one user.
 const MOST_LOOKS: usize = 100;
 
-/// The document; `None`: there is no such person.
+/// Builds the export document, or returns `None` if the user does not exist.
 ///
 /// # Errors
-/// When the caller may not have it, or the store gives no answer.
+/// When the caller lacks the permission, or the store is unavailable.
 pub async fn own_data(
     store: &Store,
     request: &Request,

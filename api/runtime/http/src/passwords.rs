@@ -1,8 +1,8 @@
-//! Password hashing on a bounded pool: so many at once, so many waiting, and no more.
+//! Password hashing on a bounded pool, with limits on concurrent hashes and on waiting requests.
 //!
-//! A hash takes tens of milliseconds of a core and 19 MiB. Without a bound a crowd of sign-ins would take the node's
-//! memory and its other requests with it. Sign-ins wait for their [`Turn`] before their first transaction, so that a crowd's
-//! transactions come at the pace of the hashes, and whoever is sent away has cost nothing.
+//! A hash takes tens of milliseconds of CPU time and 19 MiB. Without a bound, a burst of sign-ins would exhaust the
+//! node's memory and take its other requests down too. Sign-ins wait for a [`Turn`] before their first transaction, so
+//! that a burst's transactions run at the pace of the hashes, and a rejected sign-in costs nothing.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -16,22 +16,23 @@ use zeroize::Zeroizing;
 use crate::error::Unavailable;
 use crate::metrics::{HashOutcome, Metrics};
 
-/// Hashes at once, where nobody says otherwise: two cores' worth at most, and 38 MiB.
+/// Default number of concurrent hashes: at most two cores and 38 MiB.
 const DEFAULT_THREADS: NonZeroUsize = NonZeroUsize::MIN.saturating_add(1);
-/// Requests that may wait, where nobody says otherwise: a second or two of work for the default threads.
+/// Default number of waiting requests: one or two seconds of work for the default threads.
 pub const DEFAULT_QUEUE: usize = 64;
-/// How long a sign-in waits for its turn. Without a quorum those ahead of it take their whole deadline each.
+/// Maximum time that a sign-in waits for its permit. Without a quorum, each sign-in ahead of it uses its whole
+/// deadline.
 const LONGEST_WAIT: Duration = Duration::from_secs(15);
 /// The `nice` value of a hashing thread. It gets about a tenth of the CPU time that each competing thread of normal priority gets.
 const NICENESS: i32 = 10;
 
-/// Why a password was not hashed.
+/// The pool's failure to hash a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PoolError {
-    /// As many are waiting as may.
+    /// The queue is full.
     #[error("too many passwords are being hashed")]
     Full,
-    /// The pool is no more, or a hash broke off.
+    /// The pool is closed, or the computation failed.
     #[error("the password could not be hashed")]
     Broken,
 }
@@ -45,31 +46,33 @@ impl From<PoolError> for Unavailable {
     }
 }
 
-/// A sign-in's turn to be counted and hashed; it ends when this is dropped.
+/// A permit for a sign-in to be counted and hashed. It is released when dropped.
 #[derive(Debug)]
 pub struct Turn {
     _in_line: OwnedSemaphorePermit,
     _admitted: OwnedSemaphorePermit,
 }
 
-/// A handle on the pool. Cheap to clone.
+/// A handle to the password hashing pool. Cheap to clone.
 #[derive(Clone)]
 pub struct PasswordPool {
-    /// A permit for each hash that is being computed.
+    /// One permit per running hash.
     threads: Arc<Semaphore>,
-    /// A permit for each request that waits or is being computed.
+    /// One permit per waiting or running hash.
     places: Arc<Semaphore>,
-    /// A permit for each sign-in that has its turn: two for a thread, so that one is counted while the other is hashed.
+    /// One permit per active sign-in. There are two per thread, so that one sign-in is counted while the other is
+    /// hashed.
     turns: Arc<Semaphore>,
-    /// A permit for each sign-in that waits for its turn or has it.
+    /// One permit per waiting or active sign-in.
     line: Arc<Semaphore>,
-    /// The memory of hashes that are not being computed: as many as were ever computed at once.
+    /// Hash memory that is not in use. The number of buffers is the peak number of concurrent hashes.
     idle: Arc<Mutex<Vec<HashMemory>>>,
     metrics: Metrics,
 }
 
 impl PasswordPool {
-    /// A pool that computes `threads` hashes at once and lets `queue` more wait. Their memory is `threads` × 19 MiB.
+    /// Creates a pool that computes `threads` hashes concurrently and lets `queue` more wait. It uses `threads` × 19
+    /// MiB of memory.
     #[must_use]
     pub fn new(threads: NonZeroUsize, queue: usize, metrics: Metrics) -> Self {
         let places = threads.get().saturating_add(queue).min(Semaphore::MAX_PERMITS);
@@ -84,7 +87,7 @@ impl PasswordPool {
         }
     }
 
-    /// A pool for this machine.
+    /// Creates a pool with the default limits, and no more threads than this machine has cores.
     #[must_use]
     pub fn for_this_machine(metrics: Metrics) -> Self {
         let cores = std::thread::available_parallelism().unwrap_or(DEFAULT_THREADS);
@@ -94,7 +97,7 @@ impl PasswordPool {
     /// Waits until a sign-in may begin.
     ///
     /// # Errors
-    /// [`PoolError::Full`] when too many wait, or it has waited too long.
+    /// [`PoolError::Full`] when the queue is full, or the wait times out.
     pub async fn turn(&self) -> Result<Turn, PoolError> {
         let Ok(in_line) = Arc::clone(&self.line).try_acquire_owned() else {
             return self.failed(HashOutcome::Refused, PoolError::Full);
@@ -110,7 +113,7 @@ impl PasswordPool {
     /// Hashes a new password with a fresh salt.
     ///
     /// # Errors
-    /// Inner: it can't be a password. Outer: see [`PoolError`].
+    /// Inner: the password is not acceptable. Outer: see [`PoolError`].
     pub async fn hash(
         &self,
         password: Zeroizing<String>,
@@ -119,7 +122,7 @@ impl PasswordPool {
         self.run(move |memory| password::hash_in(memory, HashParams::default(), salt, &password)).await
     }
 
-    /// Whether a password is the one behind a hash.
+    /// Verifies a password against a hash.
     ///
     /// # Errors
     /// See [`PoolError`].
@@ -127,7 +130,7 @@ impl PasswordPool {
         self.run(move |memory| password::verify_in(memory, &hash, &password)).await
     }
 
-    /// Runs one piece of work. It keeps its places until it ends, whether or not anybody waits for it still.
+    /// Runs one job. It holds its permits until it finishes, even if the caller has stopped waiting.
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut HashMemory) -> T + Send + 'static,
@@ -145,7 +148,7 @@ impl PasswordPool {
         let held: (OwnedSemaphorePermit, OwnedSemaphorePermit) = (place, thread);
         let idle = Arc::clone(&self.idle);
         let done = tokio::task::spawn_blocking(move || {
-            // A panic loses the memory that it worked in; then new memory is made.
+            // A panic loses the job's memory buffer. A new one is allocated later.
             let mut memory = idle.lock().pop().unwrap_or_default();
             let out = in_background(|| work(&mut memory))?;
             idle.lock().push(memory);
@@ -167,12 +170,12 @@ impl PasswordPool {
     }
 }
 
-/// Does work in a thread that gives way to others; `None`: it broke off. The thread is its own, because a priority can't be raised
-/// again without privileges.
+/// Runs work on a low-priority thread, and returns `None` if that fails. It uses a dedicated thread, because the
+/// priority cannot be raised again without privileges.
 fn in_background<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().name("password".to_owned()).spawn_scoped(scope, || {
-            // On Linux this concerns the calling thread alone. If it fails, the hash is only less polite.
+            // On Linux this affects only the calling thread. If it fails, the hash just runs at normal priority.
             let _ = rustix::process::nice(NICENESS);
             work()
         });

@@ -1,4 +1,5 @@
-//! The credential that a request presented, and what became of it, for the counting of wrong ones (`guarded.rs`).
+//! Tracks the credential that a request presented and its outcome, for counting failed authentications
+//! (`auth_throttle.rs`).
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -15,11 +16,11 @@ struct Presented {
     source: Source,
     named: Named,
     credential: Credential,
-    /// Somebody has the name that the credential is for.
+    /// The user or client that the credential is for exists.
     known: AtomicBool,
-    /// The credential was issued here, so it is no guess, even if it is no longer valid.
+    /// The credential was issued here, so it is not a guess, even if it is no longer valid.
     genuine: AtomicBool,
-    /// The credential was refused, whatever the answer's status says.
+    /// The credential was rejected, regardless of the response status.
     wrong: AtomicBool,
 }
 
@@ -30,7 +31,7 @@ impl std::fmt::Debug for Presentation {
 }
 
 impl Presentation {
-    /// Notes what was presented. Only the first credential of a request counts.
+    /// Records the presented credential. Only the first credential of a request is tracked.
     pub(crate) fn begin(&self, throttle: &Arc<Throttle>, source: Source, named: Named, credential: Credential) {
         let _ = self.0.set(Presented {
             throttle: Arc::clone(throttle),
@@ -43,7 +44,7 @@ impl Presentation {
         });
     }
 
-    /// Notes that the credential was issued here. If it is refused, as an expired token is, that does not count as a
+    /// Records that the credential was issued here. If it is rejected, like an expired token, that does not count as a
     /// guess.
     pub(crate) fn is_genuine(&self) {
         if let Some(presented) = self.0.get() {
@@ -51,22 +52,22 @@ impl Presentation {
         }
     }
 
-    /// Notes that somebody has the name that the credential is for.
+    /// Records that the user or client that the credential is for exists.
     pub(crate) fn is_known(&self) {
         if let Some(presented) = self.0.get() {
             presented.known.store(true, Ordering::Relaxed);
         }
     }
 
-    /// Notes that the credential was refused, for requests that answer this with another status than 401.
+    /// Records that the credential was rejected, for requests that report this with a status other than 401.
     pub(crate) fn is_wrong(&self) {
         if let Some(presented) = self.0.get() {
             presented.wrong.store(true, Ordering::Relaxed);
         }
     }
 
-    /// Notes how the request ended. Only a success shows that the credential is right: an error may have occurred
-    /// before the credential was checked.
+    /// Reports the request's outcome to the throttle. Only a success shows that the credential is valid, because an
+    /// error may have occurred before it was checked.
     pub(crate) fn ended(&self, status: StatusCode) {
         let Some(presented) = self.0.get() else { return };
         let named = Some(presented.named).filter(|_| presented.known.load(Ordering::Relaxed));
@@ -74,7 +75,7 @@ impl Presentation {
             presented.throttle.failed(presented.source, named);
             return;
         }
-        // 410 is the answer to a one-time link that never existed or is no longer valid.
+        // 410 is the response to a one-time link that never existed or is no longer valid.
         if status == StatusCode::UNAUTHORIZED || status == StatusCode::GONE {
             if presented.genuine.load(Ordering::Relaxed) {
                 return;

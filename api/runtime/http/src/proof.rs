@@ -1,6 +1,8 @@
-//! What a client's proof rests on outside of the store: the keys at its `jwks_uri`, and the judgement over its certificate.
+//! Resolves the parts of client authentication that lie outside the store: the keys at the client's `jwks_uri`, and the
+//! validation of its certificate.
 //!
-//! It is brought along before the operation begins, which then judges the client within its own view or transaction.
+//! This happens before the operation starts. The operation then authenticates the client within its own view or
+//! transaction.
 
 use raft_store_core::{Freshness, Read as _, Stored, View};
 use woad_identity::ClientId;
@@ -14,7 +16,7 @@ use crate::context::RequestContext;
 use crate::credentials::{Credentials, KeyProof};
 use crate::services::Services;
 
-/// A client's proof to be completed.
+/// Completes a client's proof with its published keys or its validated certificate.
 pub(crate) struct Completing<'a> {
     pub(crate) services: &'a Services,
     pub(crate) context: &'a RequestContext,
@@ -22,7 +24,7 @@ pub(crate) struct Completing<'a> {
 }
 
 impl Services {
-    /// Completes the proof of a client that was registered after its request came.
+    /// Completes the proof of a client that was registered after its request arrived.
     pub async fn complete_proof(
         &self,
         context: &RequestContext,
@@ -32,7 +34,8 @@ impl Services {
         Completing { services: self, context, realm }.complete(credentials).await;
     }
 
-    /// The keys at the `jwks_uri` of the client that a request object names; `None`: it has none, or they can't be fetched.
+    /// Returns the keys at the `jwks_uri` of a request object's client, or `None` if it has none or they cannot be
+    /// fetched.
     pub async fn keys_for_request(
         &self,
         context: &RequestContext,
@@ -46,11 +49,12 @@ impl Services {
 }
 
 impl Completing<'_> {
-    /// Adds what the client's method needs. Where that can't be had, the proof stays as it is, and will not do.
+    /// Adds the keys or certificate that the client's authentication method needs. If they are unavailable, the proof
+    /// is left incomplete and authentication will fail.
     pub(crate) async fn complete(&self, credentials: &mut Credentials) {
         let certificate = credentials.secret.is_none() && self.context.chain.is_some();
         if credentials.work_once() || certificate {
-            // On the heap, so that other requests don't have to have room for it.
+            // Boxed, so that this future does not enlarge the futures of all other requests.
             Box::pin(self.look_up(credentials)).await;
         }
     }
@@ -63,8 +67,8 @@ impl Completing<'_> {
         }
     }
 
-    /// How the client authenticates. A quorum is asked only if this replica does not know it as one that does so by
-    /// `method`, so that a client that was made or changed through another replica is found at once.
+    /// Looks up the client's authentication settings. A quorum is consulted only if this replica has no such client
+    /// with an `expected` method, so that a client created or changed through another replica is found immediately.
     async fn registered(&self, id: &str, expected: impl Fn(AuthMethod) -> bool) -> Option<Registered> {
         let request = self.context.request();
         for fresh in [Freshness::Local, Freshness::Linearizable] {
@@ -86,7 +90,7 @@ impl Completing<'_> {
         let uri = registered.jwks_uri?;
         let request = self.context.request();
         let now = self.services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await.ok()?.answer;
-        // What is of no use to anybody leads to no request.
+        // An assertion that is invalid anyway must not trigger an outgoing request.
         assertion.check(&self.realm.row.issuer, now).ok()?;
         self.fetched(id, &uri, |keys| assertion.is_signed_by(keys)).await
     }
@@ -96,13 +100,13 @@ impl Completing<'_> {
         match self.services.client_keys.fitting(client, uri, fits).await {
             Ok(keys) => Some(keys),
             Err(error) => {
-                tracing::warn!(client_id = id, uri, %error, "a client's keys can't be fetched");
+                tracing::warn!(client_id = id, uri, %error, "cannot fetch a client's keys");
                 None
             }
         }
     }
 
-    /// The connection's certificate, if the client is one that has one.
+    /// Returns the connection's certificate as a proof, if the client authenticates with a certificate.
     async fn certificate(&self, id: &str) -> Option<KeyProof> {
         let registered = self.registered(id, AuthMethod::needs_certificate).await?;
         if registered.method == AuthMethod::SelfSignedTlsClientAuth {
@@ -113,10 +117,10 @@ impl Completing<'_> {
             };
             return Some(KeyProof::Certificate(own, fetched));
         }
-        let refused = |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate refused");
+        let refused = |why: &dyn std::fmt::Display| tracing::info!(client_id = id, %why, "client certificate rejected");
         match self.services.host_certificate_of(self.context) {
-            // Whoever was lent a proxy is not the service itself.
-            Ok(presented) if presented.proxies > 0 => refused(&"a proxy certificate"),
+            // The holder of a delegated proxy certificate is not the service itself.
+            Ok(presented) if presented.proxies > 0 => refused(&"proxy certificates are not accepted"),
             Ok(presented) => {
                 return ClientCertificate::vouched(&presented.certificate)
                     .map(|certificate| KeyProof::Certificate(certificate, None));

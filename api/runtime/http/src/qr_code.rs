@@ -1,25 +1,25 @@
-//! QR codes as SVG, for what authenticator apps scan.
+//! QR codes as SVG, for authenticator apps to scan.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use qrcode::{Color, EcLevel};
 
-/// Light modules around the code (ISO/IEC 18004 §9.1).
+/// Width of the light border around the code, in modules (ISO/IEC 18004 §9.1).
 const QUIET: usize = 4;
-/// Pixels that a module takes where nothing else says how large the picture is.
+/// Size of a module in pixels, unless the image is scaled.
 const PIXELS: usize = 4;
 
-/// The picture of a text.
+/// A QR code.
 #[derive(Clone, PartialEq, Eq)]
 pub struct QrCode {
-    /// Its width and height, in modules.
+    /// The width and height, in modules.
     pub size: usize,
-    /// Its dark modules, as the `d` of an SVG path.
+    /// The dark modules, as the `d` attribute of an SVG path.
     pub path: String,
 }
 
 impl QrCode {
-    /// `None`: the text is too long for one.
+    /// Encodes a text, or returns `None` if it is too long for a QR code.
     #[must_use]
     pub fn of(text: &str) -> Option<Self> {
         let code = qrcode::QrCode::with_error_correction_level(text, EcLevel::L).ok()?;
@@ -36,7 +36,7 @@ impl QrCode {
         Some(Self { size: width + 2 * QUIET, path: runs.concat() })
     }
 
-    /// As the source of an `img`.
+    /// Returns the code as a data URI, for the `src` of an `img`.
     #[must_use]
     pub fn data_uri(&self) -> String {
         let (Self { size, path }, pixels) = (self, self.size * PIXELS);

@@ -1,5 +1,5 @@
-//! How many requests a client may make in a minute, and how many tokens about one person may be issued. Realms say so; without a
-//! word there is no limit.
+//! Per-minute rate limits on a client's requests and on the tokens issued for a user. Realms configure them; by default
+//! there is no limit.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use woad_admission::{RateKey, Source};
@@ -14,7 +14,7 @@ use crate::credentials::Credentials;
 use crate::guarded::seconds;
 use crate::services::Services;
 
-/// The same at every node.
+/// Derives the counter key, which is the same on every node.
 fn key(of: Counted, realm: &RealmId, id: &str) -> RateKey {
     let hash = digest(&SHA256, format!("{} {realm} {id}", of.name()).as_bytes());
     let mut first = [0; 16];
@@ -23,19 +23,19 @@ fn key(of: Counted, realm: &RealmId, id: &str) -> RateKey {
 }
 
 impl ClientCall {
-    /// Notes whose call this is: only then it counts.
+    /// Records the authenticated client. Only then does the call count towards a rate limit.
     pub fn is_of(&self, realm: &Realm, client: &Client) {
         let limit = match client.requests_per_minute {
             0 => realm.client_requests_per_minute,
             own => own,
         };
-        // The same client, however often it is looked at.
+        // Setting it again changes nothing: it is always the same client.
         let _ = self.rate.0.set(limit);
     }
 }
 
-/// The key by which requests are counted: the client's id, and for clients that prove nothing the address as well. Everybody can
-/// send such an id, and would otherwise use up the requests of the client's other users.
+/// Returns the key under which requests are counted: the client ID, plus the IP address for clients without
+/// credentials. Anyone can send such an ID, and could otherwise exhaust the limit for the client's other users.
 fn caller(context: &RequestContext, credentials: &Credentials) -> String {
     let id = &credentials.client_id;
     match context.client().filter(|_| credentials.prove_nothing()) {
@@ -45,7 +45,7 @@ fn caller(context: &RequestContext, credentials: &Credentials) -> String {
 }
 
 impl Services {
-    /// Whether a client may make a further request.
+    /// Checks that the client may make another request.
     pub(crate) fn client_may_call(
         &self,
         context: &RequestContext,
@@ -55,7 +55,7 @@ impl Services {
         self.within(Counted::Client, realm, || caller(context, credentials))
     }
 
-    /// Whether there may be a further token about a person.
+    /// Checks that another token may be issued for a user.
     ///
     /// # Errors
     /// See [`TooMany`].
@@ -78,14 +78,14 @@ impl Services {
         }
     }
 
-    /// Counts a call, if its client has proved who it is.
+    /// Counts a call, if its client has authenticated.
     pub fn count_call(&self, call: &ClientCall) {
         if let Some(limit) = call.rate.0.get() {
             self.count(Counted::Client, &call.realm.key, || caller(&call.context, &call.credentials), *limit);
         }
     }
 
-    /// Counts a token about a person.
+    /// Counts a token issued for a user.
     pub fn count_token(&self, call: &ClientCall, id: UserId) {
         self.count(Counted::Person, &call.realm.key, || id.to_string(), call.realm.row.person_tokens_per_minute);
     }

@@ -1,8 +1,8 @@
-//! Routes that say what they require.
+//! Routes that declare their authentication requirement.
 //!
-//! A handler takes, beside the state, one [`Requirement`]: what must be true of a request before the handler sees
-//! it, and the only way to the request's content. So a route that requires nothing in particular has to say
-//! [`PublicCall`](crate::PublicCall), and one that says nothing does not compile.
+//! Besides the state, a handler takes one [`Requirement`]: the conditions that a request must meet before the handler
+//! runs, and the only access to the request's content. A route without conditions must therefore declare
+//! [`PublicCall`](crate::PublicCall), and a route that declares nothing does not compile.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -20,42 +20,42 @@ use crate::error::{RequestRejected, Shape};
 use crate::incoming::{Incoming, Rejection};
 use crate::limits::CORS_MAX_AGE_SECONDS;
 
-/// What a route requires, for listings and tests.
+/// The kind of requirement that a route has, for listings and tests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Requires {
-    /// Nothing: anyone may call.
+    /// No authentication: anyone may call.
     Public,
-    /// A confidential client's credentials; the operation proves them.
+    /// A confidential client's credentials, which the operation verifies.
     ClientCredentials,
-    /// A token that a realm issued; the requirement verifies it.
+    /// An access token issued by a realm, which the requirement verifies.
     AccessToken,
-    /// Nothing, but what the caller may do depends on who it is.
+    /// Authentication is optional, but the caller's permissions depend on it.
     Anyone,
-    /// An access token, or the session of somebody who is signed in at our own pages.
+    /// An access token, or the session of a user who is signed in on our own pages.
     Member,
-    /// Nothing: a page for people. What it shows depends on the session.
+    /// No authentication: a browser page whose content depends on the session.
     Page,
     /// A form that one of our own pages showed to this browser.
     OwnForm,
-    /// An operator of the cluster.
+    /// A cluster operator.
     Operator,
 }
 
-/// What must be true of a request before a handler sees it.
+/// The conditions that a request must meet before it reaches its handler.
 pub trait Requirement<S>: Sized + Send {
     /// The requirement's kind, for listings and tests.
     const REQUIRES: Requires;
 
-    /// Admits a request, or answers it instead of the handler.
+    /// Admits a request, or responds to it in place of the handler.
     ///
     /// # Errors
-    /// The answer to a request that is not admitted.
+    /// The response to a request that is not admitted.
     fn admit(state: &S, incoming: Incoming) -> impl Future<Output = Result<Self, Rejection>> + Send;
 }
 
 type Handler<S> = Arc<dyn Fn(S, Request) -> BoxFuture<'static, Response> + Send + Sync>;
 
-/// A method and path template, what the route requires, and its handler.
+/// A method and path template, with the route's requirement and handler.
 pub struct Route<S> {
     method: Method,
     path: &'static str,
@@ -66,7 +66,7 @@ pub struct Route<S> {
 }
 
 impl<S: Clone + Send + Sync + 'static> Route<S> {
-    /// A route of any method.
+    /// Creates a route for any method.
     pub fn new<C, F, Fut, R>(method: Method, path: &'static str, handler: F) -> Self
     where
         C: Requirement<S> + 'static,
@@ -86,15 +86,16 @@ impl<S: Clone + Send + Sync + 'static> Route<S> {
         Self { method, path, requires: C::REQUIRES, cors: false, shares: false, handler }
     }
 
-    /// Shares its path with another protocol, which has other methods there and answers wrong ones.
+    /// Marks the path as shared with another protocol, which serves other methods on it and responds to unsupported
+    /// ones.
     #[must_use]
     pub const fn sharing_its_path(mut self) -> Self {
         self.shares = true;
         self
     }
 
-    /// Lets scripts of any origin call this route (CORS). Never for a route that a cookie authenticates, unless it does so
-    /// for our own pages alone, as in [`AnyoneCall`](crate::AnyoneCall).
+    /// Lets scripts from any origin call this route (CORS). Never use it for a route that authenticates by cookie,
+    /// unless the cookie is accepted only from our own pages, as in [`AnyoneCall`](crate::AnyoneCall).
     #[must_use]
     pub const fn with_cors(mut self) -> Self {
         self.cors = true;
@@ -129,21 +130,21 @@ pub struct Routes<S> {
 }
 
 impl<S: Clone + Send + Sync + 'static> Routes<S> {
-    /// No routes yet; wrong methods are answered in this shape.
+    /// Creates an empty set of routes. Unsupported methods are rejected in this error format.
     #[must_use]
     pub const fn new(shape: Shape) -> Self {
         Self { shape, declared: Vec::new(), with_slash: false, doubled: false }
     }
 
-    /// Also answers each path with a `/` at its end: some clients that join URLs send it so.
+    /// Also serves each path with a trailing `/`, which some clients add when they join URLs.
     #[must_use]
     pub const fn or_with_slash(mut self) -> Self {
         self.with_slash = true;
         self
     }
 
-    /// Also answers each path with a second `/` at its start: some programs join an issuer, whose last character is a `/`,
-    /// and a path. Which of these requests are let in, [`edge`](crate::edge) decides.
+    /// Also serves each path with a second leading `/`: some clients join an issuer that ends in `/` and a path.
+    /// [`edge`](crate::edge) decides which of these requests are admitted.
     #[must_use]
     pub const fn or_doubled(mut self) -> Self {
         self.doubled = true;
@@ -157,12 +158,12 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
         self
     }
 
-    /// Method, path template and requirement of every route, as declared.
+    /// Returns the method, path template and requirement of every route, as declared.
     pub fn declared(&self) -> impl Iterator<Item = (&Method, &'static str, Requires)> {
         self.declared.iter().map(|route| (&route.method, route.path, route.requires))
     }
 
-    /// The routes as a router, without fallback or [`edge`](crate::edge).
+    /// Converts the routes to a router, without a fallback or [`edge`](crate::edge).
     pub fn into_router(self, state: S) -> Router {
         let shape = self.shape;
         let mut paths: Vec<(&'static str, MethodRouter<S>, bool, bool)> = Vec::new();
@@ -202,7 +203,7 @@ impl<S: Clone + Send + Sync + 'static> Routes<S> {
     }
 }
 
-/// Lets scripts of any origin read an answer, except to requests with cookies: no such route uses them.
+/// Lets scripts from any origin read the response, except for requests with cookies, which no such route uses.
 fn open(response: &mut Response) {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));

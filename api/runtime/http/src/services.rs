@@ -34,18 +34,18 @@ use crate::metrics::Metrics;
 use crate::page::{PageRenderer, PlainPages};
 use crate::passwords::{PasswordPool, PoolError};
 
-/// A source of unpredictable bytes. A test gives its own.
+/// A source of cryptographically random bytes. Tests can supply their own.
 pub trait Random: Send + Sync {
-    /// Fills `out`.
+    /// Fills `out` with random bytes.
     ///
     /// # Errors
-    /// When the system has none to give.
+    /// When the system's random source fails.
     fn fill(&self, out: &mut [u8]) -> Result<(), NoRandomness>;
 }
 
 /// The system's random source failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("no randomness")]
+#[error("the random number generator failed")]
 pub struct NoRandomness;
 
 impl From<NoRandomness> for Unavailable {
@@ -54,7 +54,7 @@ impl From<NoRandomness> for Unavailable {
     }
 }
 
-/// The cryptographic provider's generator.
+/// The cryptographic provider's random number generator.
 #[derive(Clone, Copy, Debug)]
 pub struct SystemRandom;
 
@@ -64,12 +64,12 @@ impl Random for SystemRandom {
     }
 }
 
-/// Returns false if the identity source of a session's user does not confirm them. The node supplies this function, because
-/// the crate that queries sources depends on this one.
+/// A function that returns false if the identity source of a session's user does not confirm that user. The node
+/// supplies it, because the crate that queries sources depends on this one.
 pub type SessionCheck =
     for<'a> fn(&'a Services, &'a RequestContext, &'a RealmId, &'a TokenHash) -> BoxFuture<'a, Result<bool, StoreError>>;
 
-/// Shared by all protocols. Cheap to clone: a request passes it on some ten times.
+/// The services shared by all protocols. Cheap to clone, since a request passes it on about ten times.
 #[derive(Clone)]
 pub struct Services(Arc<Parts>);
 
@@ -80,43 +80,43 @@ pub struct Parts {
     pub store: Store,
     /// A cache of parsed keys.
     pub keys: Arc<KeyCache>,
-    /// Randomness.
+    /// The source of random bytes.
     pub random: Arc<dyn Random>,
-    /// Counters.
+    /// The HTTP metrics.
     pub metrics: Metrics,
-    /// Where passwords are hashed.
+    /// The password hashing pool.
     pub passwords: PasswordPool,
-    /// Limits wrong credentials by the client's address.
+    /// Throttles failed authentications by client IP address.
     pub throttle: Arc<Throttle>,
-    /// Counts what clients and people ask for.
+    /// The per-minute rate limit counters of clients and users.
     pub rates: Arc<Rates>,
     /// Renders the pages that any protocol may have to show.
     pub pages: Arc<dyn PageRenderer>,
-    /// Where refused operations are counted for the audit chains.
+    /// Counts rejected operations for the audit chains.
     pub refusals: Arc<Refusals>,
-    /// Who was active, until it is written down.
+    /// Recent activity, buffered until it is stored.
     pub uses: Arc<Uses>,
-    /// Sign-ins and tokens, until they are written down.
+    /// Sign-in and token counts, buffered until they are stored.
     pub figures: Arc<Figures>,
-    /// The same for the tokens of each client.
+    /// Token counts per client, buffered until they are stored.
     pub tokens_by_client: Arc<ByClient>,
-    /// How the cluster fares; `None`: this store belongs to none.
+    /// The source of cluster health, or `None` if this store is not part of a cluster.
     pub cluster: Option<Arc<dyn ClusterNews>>,
-    /// The realms of the hosts that were asked for lately.
+    /// A cache of the realms of recently requested hosts.
     pub(crate) hosts: Arc<Glances<HostName, Stored<Realms>>>,
-    /// Whether a client's id, as it stands in a Basic header that can be read in two ways, is meant so.
+    /// Caches, for each client ID from an ambiguous Basic header, whether the literal reading is the right one.
     pub(crate) readings: Arc<Glances<(RealmId, String), bool>>,
-    /// The lists of users and groups, in memory.
+    /// The in-memory listings of users and groups.
     pub listings: Arc<Listings>,
-    /// How fast devices poll.
+    /// The rate limits of the device flow.
     pub device_flow: Arc<DeviceFlow>,
-    /// Which client certificates are accepted; `None`: none are.
+    /// The client certificate configuration. With `None`, no certificates are accepted.
     pub certificates: Option<Arc<ClientCertificates>>,
-    /// The keys that clients publish.
+    /// A cache of the keys that clients publish.
     pub client_keys: Arc<ClientKeys>,
-    /// Sends requests to other servers; `None`: none are sent.
+    /// Sends requests to other servers. With `None`, no requests are sent.
     pub outgoing: Option<Arc<Outgoing>>,
-    /// `None`: sessions are not confirmed with identity sources.
+    /// With `None`, sessions are not confirmed with identity sources.
     pub(crate) session_check: Option<SessionCheck>,
     /// See [`Services::memory`].
     memories: Arc<Mutex<BTreeMap<TypeId, Arc<dyn Any + Send + Sync>>>>,
@@ -130,7 +130,7 @@ impl Deref for Services {
     }
 }
 
-/// A change applies to this copy and to copies made of it later.
+/// A change applies to this copy and to clones made from it later.
 impl DerefMut for Services {
     fn deref_mut(&mut self) -> &mut Parts {
         Arc::make_mut(&mut self.0)
@@ -138,8 +138,8 @@ impl DerefMut for Services {
 }
 
 impl Services {
-    /// Services over a store, with the system's randomness, a password pool for this machine, and plain pages. They fetch
-    /// nothing from elsewhere.
+    /// Creates the services for a store, with the system's random source, a default password pool and plain-text pages.
+    /// They send no outgoing requests.
     #[must_use]
     pub fn new(store: Store, metrics: Metrics) -> Self {
         Self(Arc::new(Parts {
@@ -168,21 +168,21 @@ impl Services {
         }))
     }
 
-    /// With another renderer of pages.
+    /// Replaces the page renderer.
     #[must_use]
     pub fn with_pages(mut self, pages: Arc<dyn PageRenderer>) -> Self {
         self.pages = pages;
         self
     }
 
-    /// With another password pool.
+    /// Replaces the password pool.
     #[must_use]
     pub fn with_passwords(mut self, passwords: PasswordPool) -> Self {
         self.passwords = passwords;
         self
     }
 
-    /// Fetches the keys that clients publish, and asks identity managers.
+    /// Enables outgoing requests, for fetching clients' published keys and querying identity sources.
     #[must_use]
     pub fn with_outgoing(mut self, outgoing: Arc<Outgoing>) -> Self {
         self.client_keys = Arc::new(ClientKeys::new(Some(Arc::clone(&outgoing)), self.metrics.clone()));
@@ -197,7 +197,7 @@ impl Services {
         self
     }
 
-    /// The presented session, unless it fails the [`SessionCheck`].
+    /// Returns the presented session, unless it fails the [`SessionCheck`].
     pub(crate) async fn confirm_session(
         &self,
         context: &RequestContext,
@@ -208,7 +208,8 @@ impl Services {
         Ok(check(self, context, realm, &hash).await?.then_some(hash))
     }
 
-    /// This node's one value of a type, for crates above this one that keep something between requests.
+    /// Returns this node's single value of type `T`, creating it on first use. For dependent crates that keep state
+    /// between requests.
     #[must_use]
     pub fn memory<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
         let mut all = self.memories.lock();
@@ -216,14 +217,14 @@ impl Services {
         Arc::clone(kept).downcast().unwrap_or_default()
     }
 
-    /// Tells pages how the cluster fares.
+    /// Makes the cluster's health available to pages.
     #[must_use]
     pub fn with_cluster(mut self, cluster: Arc<dyn ClusterNews>) -> Self {
         self.cluster = Some(cluster);
         self
     }
 
-    /// With another limit on wrong credentials.
+    /// Replaces the throttle for failed authentications.
     #[must_use]
     pub fn with_throttle(mut self, throttle: Arc<Throttle>) -> Self {
         self.throttle = throttle;
@@ -233,7 +234,7 @@ impl Services {
     /// Reads from a view of the given freshness.
     ///
     /// # Errors
-    /// The answer with which `look` stopped, or the store's failure as the protocol's error.
+    /// The error returned by `look`, or the store's failure converted to the protocol's error.
     pub async fn view<T: Send, E: From<StoreError> + Send>(
         &self,
         request: &Request,
@@ -246,7 +247,7 @@ impl Services {
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.
     ///
     /// # Errors
-    /// The answer with which a step stopped, or the store's failure as the protocol's error.
+    /// The error returned by a step, or the store's failure converted to the protocol's error.
     pub async fn transact<T: Send, E: From<StoreError> + Send>(
         &self,
         request: &Request,
@@ -256,11 +257,12 @@ impl Services {
         Ok(Done { answer: done.answer?, revision: done.revision, age: done.age })
     }
 
-    /// Verifies the password of an attempt to sign in, which was counted. If that is not possible, as when the hashing pool
-    /// is full, the attempt is no longer counted: otherwise, whoever keeps the pool full could lock people out.
+    /// Verifies the password of a sign-in attempt that has already been counted. If that is impossible, for example
+    /// because the hashing pool is full, the attempt is taken off the count. Otherwise an attacker who keeps the pool
+    /// full could lock users out.
     ///
     /// # Errors
-    /// When the password was not verified.
+    /// When the password could not be checked.
     pub async fn prove<E: From<StoreError> + From<PoolError>>(
         &self,
         request: &Request,
@@ -274,7 +276,7 @@ impl Services {
                 return Err(error.into());
             }
         };
-        // If it can't be hashed anew with today's parameters, the old hash stays: that is no reason to refuse.
+        // If rehashing with the current parameters fails, keep the old hash. That is no reason to reject the sign-in.
         let rehash = match verified.needs_rehash.then(|| self.random()) {
             Some(Ok(salt)) => self.passwords.hash(password, salt).await.ok().and_then(Result::ok),
             _ => None,
@@ -282,10 +284,10 @@ impl Services {
         Ok(Proof { verified: verified.ok, rehash })
     }
 
-    /// `N` unpredictable bytes.
+    /// Returns `N` cryptographically random bytes.
     ///
     /// # Errors
-    /// When the system has none to give.
+    /// When the system's random source fails.
     pub fn random<const N: usize>(&self) -> Result<[u8; N], NoRandomness> {
         let mut out = [0; N];
         self.random.fill(&mut out)?;

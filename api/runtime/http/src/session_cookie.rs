@@ -1,7 +1,8 @@
-//! How a browser keeps its session's token.
+//! The cookies in which a browser stores its session token.
 //!
-//! INDIGO IAM's dashboard stands on the same host, and signs people out by removing INDIGO IAM's own cookies. Where a realm
-//! has it, the second half of the token is in a cookie of that name: without it the rest opens nothing.
+//! INDIGO IAM's dashboard runs on the same host, and signs users out by removing INDIGO IAM's own cookies. If a realm
+//! has the dashboard, the second half of the token is stored in a cookie of that name, and the first half is useless
+//! without it.
 
 use http::{HeaderMap, HeaderValue};
 use woad_identity::opaque::{OpaqueToken, TokenHash};
@@ -11,10 +12,10 @@ use crate::cookie::{Cookie, SESSION};
 
 /// INDIGO IAM's session cookie.
 const INDIGO: Cookie = Cookie::named("SESSION");
-/// Characters of the first half of a token. Each half alone has over 120 random bits.
+/// Length of the first half of a token, in characters. Each half has over 120 random bits.
 const HALF: usize = 22;
 
-/// The session's token in a request, as its hash.
+/// Returns the hash of the session token in a request.
 #[must_use]
 pub fn presented(headers: &HeaderMap) -> Option<TokenHash> {
     let first = SESSION.of(headers)?;
@@ -24,7 +25,7 @@ pub fn presented(headers: &HeaderMap) -> Option<TokenHash> {
     TokenHash::of_presented(&format!("{first}{}", INDIGO.of(headers)?))
 }
 
-/// `Set-Cookie` for a new session.
+/// Builds the `Set-Cookie` headers for a new session.
 pub fn set(token: &OpaqueToken, realm: &Realm) -> impl Iterator<Item = HeaderValue> {
     let whole = token.reveal();
     let halves = whole.split_at_checked(HALF).filter(|_| realm.has_indigo_dashboard());
@@ -38,7 +39,7 @@ mod tests {
 
     use super::*;
 
-    /// What a browser sends after these were set.
+    /// Returns the headers that a browser sends after these cookies were set.
     fn cookies(set: &[HeaderValue]) -> HeaderMap {
         let pairs = set.iter().map(|one| one.to_str().unwrap().split(';').next().unwrap());
         let line = pairs.collect::<Vec<_>>().join("; ");
@@ -57,7 +58,8 @@ mod tests {
         for one in &both {
             assert_eq!(presented(&cookies(std::slice::from_ref(one))), None);
         }
-        // Who signed in before the realm had the dashboard stays signed in, whatever else is on the host.
+        // A user who signed in before the realm had the dashboard stays signed in, whatever other cookies are on the
+        // host.
         let foreign = HeaderValue::from_static("SESSION=YWJj");
         assert_eq!(presented(&cookies(&[usual[0].clone(), foreign])), Some(token.hash()));
     }

@@ -1,4 +1,5 @@
-//! Long work in short views, with pauses between them: whoever goes through 10⁵ people must not hold up tokens.
+//! Splits long work into short views with pauses between them, so that iterating over 10⁵ users does not delay token
+//! requests.
 
 use std::time::Duration;
 
@@ -6,10 +7,10 @@ use raft_store_core::{Freshness, Request, Store, StoreError, View};
 use tokio::time::{Instant, sleep};
 use woad_identity::step::{self, Stop};
 
-/// Timers know nothing shorter.
+/// The resolution of the timers.
 const SHORTEST_PAUSE: Duration = Duration::from_millis(1);
 
-/// Keeps work to half of one processor.
+/// Limits work to half of one CPU.
 #[derive(Debug)]
 pub struct Pace(Instant);
 
@@ -20,7 +21,8 @@ impl Default for Pace {
 }
 
 impl Pace {
-    /// Rests for as long as the work since the last rest has taken, up to 50 ms: what took longer was waiting.
+    /// Sleeps for as long as the work since the last pause took, up to 50 ms. Anything longer was spent waiting, not
+    /// working.
     pub async fn rest(&mut self) {
         let worked = self.0.elapsed();
         if worked >= SHORTEST_PAUSE {
@@ -30,11 +32,11 @@ impl Pace {
     }
 }
 
-/// Takes steps for as long as they say that there is more, and for `longest` at most. Each sees this node's newest state, which is
-/// never older than what the request has read before.
+/// Runs `step` repeatedly while it reports more work, for at most `longest`. Each step sees this node's newest state,
+/// which is never older than what the request has already read.
 ///
 /// # Errors
-/// The answer with which a step stopped, or the store's failure as the protocol's error.
+/// The error returned by a step, or the store's failure converted to the protocol's error.
 pub async fn in_steps<E: From<StoreError> + Send>(
     store: &Store,
     request: &Request,
@@ -43,7 +45,7 @@ pub async fn in_steps<E: From<StoreError> + Send>(
 ) -> Result<(), E> {
     let (began, mut pace) = (Instant::now(), Pace::default());
     loop {
-        // Each has a deadline of its own.
+        // Each step gets its own deadline.
         let request = Request::new(&*request.id);
         let more = store.view(&request, Freshness::Local, |view| step::answered(step(view))).await?.answer?;
         if !more || began.elapsed() >= longest {

@@ -1,4 +1,4 @@
-//! A realm with a person and a client on a store in memory, for this crate's tests.
+//! A test fixture for this crate: a realm with a user and a client, on an in-memory store.
 
 use std::ops::Deref;
 
@@ -28,7 +28,7 @@ impl Deref for World {
 }
 
 impl World {
-    /// Realm `vo` with the client `robot` and Anna.
+    /// Creates the realm `vo` with the client `robot` and the user Anna.
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(crate::tables());
         realm.robot();
@@ -37,7 +37,7 @@ impl World {
         Self { services: Services::new(realm.store(), metrics), realm }
     }
 
-    /// The CSRF proof for a form that is shown to a browser with this cookie.
+    /// Returns the CSRF proof for a form that is shown to a browser with this cookie.
     pub(crate) fn proof(&self, browser: &TokenHash) -> String {
         self.memory.look(|view| woad_identity::csrf::token(view, &vo(), browser)).unwrap()
     }

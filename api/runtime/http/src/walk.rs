@@ -1,14 +1,14 @@
-//! Reads all records of a table, page by page, each in a view of its own: a long list must not hold up everybody else's
+//! Scans all records of a table page by page, each page in its own view, so that a long list does not delay other
 //! requests.
 
 use raft_store_core::{Abort, Freshness, Read, Request, Store, StoreError, Stored, Table, View};
 use woad_identity::access::{Right, Seen, see};
 use woad_identity::{Caller, RealmId};
 
-/// What `keep` makes of each record of a table, for a caller with this right. `page` reads the records after a key; an empty
-/// page is the end. `None`: there are more than `most` records.
+/// Applies `keep` to each record of a table and collects the results, for a caller with this permission. `page` reads
+/// the records after a key, and an empty page ends the scan. Returns `None` if there are more than `most` records.
 ///
-/// The pages are of different times: a record that is written meanwhile may be among them or not.
+/// The pages are read at different times, so a record written during the scan may or may not be included.
 ///
 /// # Errors
 /// As [`Store::view`].

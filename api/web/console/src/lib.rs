@@ -1,7 +1,7 @@
-//! The console: pages for whoever is signed in, from their own applications to the administration of the whole organisation.
+//! The console: pages for signed-in users, from their own clients to the administration of the whole organisation.
 //!
-//! A page calls the functions of the domain that the API calls, as the person who is signed in: who may do what is decided there.
-//! What all pages share is in `woad-ui`. Everything works without JavaScript.
+//! Pages call the same domain functions as the API, on behalf of the signed-in user, so authorization is decided in the
+//! domain. Code shared by all pages is in `woad-ui`. Everything works without JavaScript.
 
 mod access;
 mod applications;
@@ -26,7 +26,7 @@ mod testing;
 
 use woad_http::{Routes, Services, Shape};
 
-/// Every route, with what it requires.
+/// Returns all routes, each with its access requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let all = [

@@ -1,4 +1,4 @@
-//! Tells an administrator what refers to an object before it is deleted.
+//! Shows an administrator what refers to an object before it is deleted.
 
 use woad_identity::access::Right;
 use woad_identity::references::{GroupNameError, OnDelete, Reference, ReferrerKind, Target};
@@ -6,7 +6,7 @@ use woad_ui::error::PageError;
 use woad_ui::text::Lang;
 use woad_ui::visitor::Visitor;
 
-/// Referrers that a page lists.
+/// The maximum number of referrers listed on a page.
 const MAX_LISTED: usize = 20;
 
 fn list(lang: Lang, references: &[Reference]) -> String {
@@ -32,14 +32,14 @@ fn list(lang: Lang, references: &[Reference]) -> String {
 
 /// The sentences about the referrers of objects that are to be deleted.
 pub(crate) struct DeletionNotice {
-    /// The reason why they cannot be deleted.
+    /// The reason the objects cannot be deleted.
     pub(crate) refusal: Option<String>,
     /// The references that are removed with them.
     pub(crate) cascade: Option<String>,
 }
 
 impl DeletionNotice {
-    /// Reads the referrers for a visitor with this permission.
+    /// Reads the referrers on behalf of a caller with this permission.
     pub(crate) async fn read(visitor: &Visitor, permission: Right, targets: &[Target]) -> Result<Self, PageError> {
         let all = visitor.read(|view| {
             let seen = visitor.see(view, permission)?;
@@ -53,7 +53,7 @@ impl DeletionNotice {
     }
 }
 
-/// The key of the message for a name that a group cannot get or lose.
+/// Returns the message key for a name that a group cannot be given or cannot give up.
 pub(crate) const fn name_error_key(error: &GroupNameError) -> &'static str {
     match error {
         GroupNameError::Locked(_) => "group-name-locked",

@@ -1,4 +1,4 @@
-//! A realm on a store in memory, with people and clients, and browsers in which they are signed in.
+//! A test realm in an in-memory store, with users, clients and signed-in browsers.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ pub(crate) use woad_test_realm::{Answer, Browser, Page, vo};
 use woad_test_realm::{TestRealm, cheap_password};
 use woad_ui::error::Pages;
 
-/// See the module's documentation.
+/// An in-memory realm and the console's router.
 pub(crate) struct World {
     realm: TestRealm,
     pub(crate) router: Router,
@@ -30,11 +30,11 @@ impl Deref for World {
 pub(crate) const ADA: UserId = UserId([0xad; 16]);
 /// `mira`, who has no role.
 pub(crate) const MIRA: UserId = UserId([0x31; 16]);
-/// `ben`, who has none either.
+/// `ben`, who has no role.
 pub(crate) const BEN: UserId = UserId([0xbe; 16]);
 
 impl World {
-    /// Realm `vo` with [`ADA`], [`MIRA`] and [`BEN`].
+    /// Creates the realm `vo` with [`ADA`], [`MIRA`] and [`BEN`].
     pub(crate) fn new() -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let services = Services::new(realm.store(), Metrics::register(&Registry::new()).unwrap());
@@ -50,13 +50,13 @@ impl World {
         world
     }
 
-    /// One more person, who can sign in.
+    /// Creates another user who can sign in.
     pub(crate) fn somebody(&self, name: &str, id: UserId) {
         let display_name = format!("{}{}", name[..1].to_uppercase(), &name[1..]);
         self.realm.person(id, name, &display_name, Some(&cheap_password()));
     }
 
-    /// A browser in which this person is signed in.
+    /// Returns a browser in which the named user is signed in.
     pub(crate) fn browser(&self, name: &str) -> Browser<'_> {
         Browser::signed_in(&self.router, &self.realm.session_of(name))
     }

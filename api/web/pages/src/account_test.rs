@@ -1,4 +1,4 @@
-//! The account page and one-time links, over HTTP.
+//! HTTP-level tests of the account page and one-time links.
 
 use std::time::Duration;
 
@@ -179,8 +179,8 @@ async fn a_realm_has_its_logo_on_every_page() {
     assert_eq!(logo.headers["cache-control"], "public, max-age=31536000, immutable");
 }
 
-/// Refresh tokens last for weeks, even if the approval is not remembered: because the user chose so, or because anybody
-/// can imitate the client (a public one on loopback).
+/// Refresh tokens last for weeks even if the consent is not remembered, either because the user chose so or because
+/// anyone can impersonate the client (a public client on loopback).
 #[tokio::test]
 async fn access_that_is_not_remembered_is_withdrawn_too() {
     let native = "http://127.0.0.1:4711/cb";

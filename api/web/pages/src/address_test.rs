@@ -1,4 +1,4 @@
-//! People change their e-mail address, over HTTP.
+//! HTTP-level tests of users changing their email address.
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ fn address(world: &World) -> String {
     world.seen(|seen| seen.user(UserId([1; 16]))).unwrap().row.emails[0].value.clone()
 }
 
-/// Asks for this address; the path of the link that was mailed there.
+/// Requests a change to this email address, and returns the path of the link that was sent to it.
 async fn ask(world: &World, browser: &Browser<'_>, email: &str) -> String {
     let asked = browser.fill("/account/email", &[("email", email)]).await;
     let page = browser.get(asked.location()).await;
@@ -41,7 +41,7 @@ async fn a_new_address_counts_once_the_button_behind_the_link_was_pressed() {
     let alice = world.signed_in("alice").await;
     assert!(alice.get("/account").await.text.contains("href=\"/account/email\""));
     let link = ask(&world, &alice, NEW).await;
-    // The mail is read on a telephone, where nobody is signed in yet.
+    // The email is read on a phone, where no user is signed in yet.
     let phone = world.browser();
     let login = phone.get(&link).await.location().to_owned();
     assert_eq!(phone.sign_in(&login, "alice", PASSWORD).await.location(), link);

@@ -1,4 +1,4 @@
-//! What people see of their own groups, identities and sessions, over HTTP.
+//! HTTP-level tests of what users see of their own groups, identities and sessions.
 
 use std::time::Duration;
 
@@ -44,7 +44,7 @@ async fn people_see_their_own_groups_with_their_ends() {
     assert!(other.says("You are in no group yet.") && !other.says("river"));
 }
 
-/// Somebody looks after one group, and is in many others that come before it by name.
+/// The user manages one group, and belongs to many others that sort before it by name.
 #[tokio::test]
 async fn what_people_look_after_comes_first_and_no_page_is_heavy() {
     let world = World::new();

@@ -1,4 +1,4 @@
-//! Signing in with a certificate, and linking one.
+//! Tests of signing in with a certificate and of linking one.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ fn chain(file: &str) -> Vec<CertificateDer<'static>> {
     CertificateDer::pem_file_iter(path).unwrap().map(Result::unwrap).collect()
 }
 
-/// A world whose browsers present the certificates of a file, at every port.
+/// Returns a fixture whose browsers present the certificate chain in `file`, on every port.
 fn presenting(file: Option<&str>, port: Option<u16>) -> World {
     let trust = Trust::open(&Path::new(DATA).join("authorities"), EndedLists::Use, UnixTime::now()).unwrap();
     assert_eq!(trust.authorities().len(), 1, "{:?}", trust.authorities().findings());
@@ -84,7 +84,7 @@ async fn who_is_refused_reads_why() {
         assert_eq!(page.status, 403, "{file:?}");
         assert!(page.says(words), "{file:?}: {}", page.text);
         assert!(!page.page().iter().any(|element| element.name == "form"), "{file:?}");
-        // A form of another page of ours proves the browser, not the certificate.
+        // The CSRF token from another of our pages authenticates the browser, not the certificate.
         let csrf = browser.get("/login").await.field("csrf");
         let answer = browser.post("/login/certificate", &[("csrf", &csrf)]).await;
         assert_eq!(answer.status, 403, "{file:?}");

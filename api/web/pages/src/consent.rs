@@ -1,4 +1,4 @@
-//! `/consent`: asks the user in plain words whether a client may act for them.
+//! `/consent`: asks the user in plain language whether a client may act on their behalf.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -41,14 +41,14 @@ struct ConsentTemplate {
     returns: Safe<String>,
 }
 
-/// How long the decision may be remembered.
+/// An option for how long the consent is remembered.
 struct Choice {
     value: &'static str,
     words: String,
     chosen: bool,
 }
 
-/// What to answer, given the request, the client and the session.
+/// The response to give, based on the request, the client and the session.
 enum Next {
     Show(Box<ConsentTemplate>),
     Login,
@@ -59,7 +59,7 @@ enum Next {
     Refused(PageFault),
 }
 
-/// `GET /consent`.
+/// Handles `GET /consent`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -80,7 +80,8 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     })
 }
 
-/// The request in a continuation. A quorum is asked before it is called stale: it may have been pushed a moment ago.
+/// Loads the request from a continuation. A quorum is consulted before it is reported as stale, because it may have
+/// been pushed just now.
 async fn waiting(visit: &Visit, text: &str) -> Result<Pending, PageError> {
     let opener = visit.call.opener();
     for fresh in [Freshness::Local, Freshness::Linearizable] {
@@ -105,7 +106,7 @@ fn next(visit: &Visit, read: &impl Read, pending: &Pending) -> Result<Next, Abor
         (Evaluation::Rules, _) => Next::Rules,
         (Evaluation::Grant(_), _) => Next::Authorize,
         (Evaluation::RedirectError { url, error }, _) => {
-            tracing::info!(client_id = pending.request.client_id(), %error, "authorization refused");
+            tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
             Next::Client(url)
         }
         (Evaluation::Refused(fault), _) => Next::Refused(fault.into()),
@@ -147,12 +148,12 @@ fn template(
     })
 }
 
-/// The choices, one of them made beforehand.
+/// Returns the options for remembering the consent, with one preselected.
 ///
-/// A remembered decision lets the application fetch new tokens without the person noticing. Where it can only read, that
-/// saves a question at each sign-in. Where it can start jobs or change files, the question is what stops an application
-/// that was taken over, so it is asked again after an hour: long enough for one piece of work, in which an application
-/// may send people here several times. "Only this time" would have them answer each time, and stop reading.
+/// A remembered consent lets the client obtain new tokens without the user noticing. If the client can only read, that
+/// saves a prompt at each sign-in. If it can start jobs or change files, the prompt is what stops a compromised client,
+/// so it is shown again after an hour: long enough for one task, during which a client may send the user here several
+/// times. "Only this time" would make users confirm every time, and they would stop reading.
 fn choices(lang: Lang, scopes: &ScopeList) -> Vec<Choice> {
     let reads = scopes.iter().all(|scope| scopes::only_reads(scope.as_str()));
     let first = if reads { Remember::UntilRevoked } else { Remember::OneHour };
@@ -164,14 +165,14 @@ fn choices(lang: Lang, scopes: &ScopeList) -> Vec<Choice> {
     all.map(|(choice, key)| Choice { value: choice.name(), words: lang.text(key), chosen: choice == first }).into()
 }
 
-/// Where the code is sent, in words for the user: the redirect URI's host or, if it has none, its scheme.
+/// Describes for the user where the code is sent: the redirect URI's host or, if it has none, its scheme.
 fn place(redirect_uri: &str) -> String {
     let url = Url::parse(redirect_uri).ok();
     let host = url.as_ref().and_then(|url| url.host_str().map(str::to_owned));
     host.or_else(|| url.map(|url| format!("{}:", url.scheme()))).unwrap_or_default()
 }
 
-/// `POST /consent`: everything is evaluated again, in the transaction that issues the code.
+/// Handles `POST /consent`. Everything is evaluated again, in the transaction that issues the code.
 pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let form = &visit.call.form;
@@ -210,15 +211,15 @@ fn approve(
     authorize::approve(tx, &realm, &pending.with(session.as_ref()), Consented::Now(approval), seed, &caller)
 }
 
-/// The answer when no code was issued. If the user would have to be asked again, other scopes would be granted now than
-/// the page showed: the page has expired.
+/// Builds the response when no code was issued. If the user would have to be asked again, the scopes to be granted now
+/// differ from those that the page showed, so the page has expired.
 fn otherwise(visit: &Visit, pending: &Pending, evaluation: Evaluation) -> Result<Response, PageError> {
     match evaluation {
         Evaluation::Login(_) => Ok(page::see_other(&pending.login())),
         Evaluation::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
         Evaluation::Rules => Ok(page::see_other(&rules::address(Some(&pending.text)))),
         Evaluation::RedirectError { url, error } => {
-            tracing::info!(client_id = pending.request.client_id(), %error, "authorization refused");
+            tracing::info!(client_id = pending.request.client_id(), %error, "authorization request rejected");
             Ok(to_client(&Pages, &visit.call, &url))
         }
         Evaluation::Refused(fault) => Err(visit.fail(fault.into())),

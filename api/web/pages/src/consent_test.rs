@@ -1,4 +1,4 @@
-//! The consent page, over HTTP.
+//! HTTP-level tests of the consent page.
 
 use std::time::Duration;
 
@@ -41,7 +41,8 @@ async fn from_the_login_over_the_consent_to_a_code() {
     assert_eq!(answer.parameter("state").as_deref(), Some("s&1"));
     assert_eq!(answer.parameter("iss").as_deref(), Some("https://iam.example.org/"));
 
-    // Remembered: nothing is asked again until it is taken back, also by a page of release 0.2 that is still open.
+    // The consent is remembered: there is no further prompt until it is revoked, which also works from a release 0.2
+    // page that is still open.
     let (_, page) = open(&browser, &text).await;
     assert_eq!(page.location(), format!("/authorize?continue={text}"));
     let csrf = browser.get("/account").await.field("csrf");
@@ -76,7 +77,7 @@ async fn other_scopes_than_were_shown_are_refused() {
     for (field, value) in [("scope", "a\"b"), ("remember", "always")] {
         assert_eq!(browser.answer(&path, &page, &[(field, value)]).await.status, 400, "{field}");
     }
-    // The client loses a scope while the person reads.
+    // The client loses a scope while the user is reading the page.
     let fields = ClientPatch { scope: Some("openid".to_owned()), ..ClientPatch::default() };
     world.patch_client("rp", &fields);
     let answer = browser.answer(&path, &page, &[]).await;

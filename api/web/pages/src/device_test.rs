@@ -1,4 +1,4 @@
-//! The pages about devices, over HTTP.
+//! HTTP-level tests of the device flow pages.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::testing::{Answer, Browser, PASSWORD, Page, World, vo};
 const DEVICE: &str = "urn:ietf:params:oauth:grant-type:device_code";
 
 impl World {
-    /// A realm with the clients `tool` and `other`, which use device codes.
+    /// Creates a realm with the clients `tool`, `other` and `wild`, which use device codes.
     fn with_devices() -> Self {
         let world = Self::new();
         for id in ["tool", "other", "wild"] {
@@ -24,7 +24,7 @@ impl World {
         world
     }
 
-    /// A device asks for its codes. Each `number` gives others.
+    /// Requests codes as a device. Each `number` yields different codes.
     fn device(&self, client: &str, number: u8) -> Begun {
         let id = ClientId::parse(client).unwrap();
         let scope = [("scope".to_owned(), "openid storage.read:/data".to_owned())];
@@ -39,7 +39,7 @@ impl World {
         })
     }
 
-    /// What the device's poll gives: the scopes of its token.
+    /// Polls as the device, and returns the scopes of its token.
     fn poll(&self, client: &str, begun: &Begun) -> Result<String, PollError> {
         let polled = self.memory.run(|tx| {
             let realm = realm::get(tx, &vo())?.unwrap();
@@ -65,7 +65,8 @@ async fn open(browser: &Browser<'_>, begun: &Begun) -> Answer {
     page
 }
 
-/// Typed or by a link, signed in before or on the way: the same page, and in the end a token.
+/// Whether the code is entered or linked, and whether the user signs in before or on the way, the result is the same
+/// page and finally a token.
 #[tokio::test]
 async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
     let world = World::with_devices();
@@ -94,7 +95,7 @@ async fn code_and_link_lead_to_the_same_page_signed_in_or_not() {
         assert_eq!(answer.location(), "/device?done=allowed", "{}", answer.text);
         assert!(browser.get(answer.location()).await.says("Access allowed"));
         assert_eq!(world.poll("tool", &begun).unwrap(), "openid storage.read:/data");
-        // The next device of the same program is asked about again.
+        // The next device of the same client needs consent again.
         let next = world.device("tool", number + 100);
         open(&browser, &next).await;
         assert_eq!(world.poll("tool", &next), Err(PollError::Pending));

@@ -1,4 +1,4 @@
-//! Second factors in the browser. Names begin with the case that a test is about, as `docs/second-factors.md` lists them.
+//! Browser-level tests of second factors. A test's name begins with the ID of its case in `docs/second-factors.md`.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ const SHOW: &str = "/login/factor";
 const NEW: &str = "/login/factor/new";
 const ORIGIN: &str = "https://iam.example.org";
 
-/// The next code of an app.
+/// Advances the clock and returns the app's next code.
 fn next(world: &World, app: &App) -> String {
     world.pass(Duration::from_secs(30));
     app.code_at(world.memory.look(|view| Ok(view.now().seconds())).unwrap())
@@ -37,14 +37,14 @@ async fn page_for_new(browser: &Browser<'_>) -> Answer {
     browser.get(NEW).await
 }
 
-/// Adds an app on the page that is open; also returns what comes after it.
+/// Adds an authenticator app on the open page, and returns the app and the response.
 async fn add_app(world: &World, browser: &Browser<'_>, page: &Answer) -> (App, Answer) {
     let app = App::of_page(&page.text).unwrap();
     let after = browser.answer(NEW, page, &[("code", &next(world, &app))]).await;
     (app, after)
 }
 
-/// Alice with an app and recovery codes, signed in.
+/// Signs Alice in and sets her up with an authenticator app and recovery codes.
 async fn with_app(world: &World) -> (Browser<'_>, App, Vec<String>) {
     let browser = world.signed_in("alice").await;
     let (app, after) = add_app(world, &browser, &page_for_new(&browser).await).await;
@@ -60,7 +60,7 @@ async fn by_passkey(browser: &Browser<'_>, path: &str, passkey: &mut Passkey, mo
     browser.answer(path, &page, &fields).await
 }
 
-/// A browser in which Alice has given her password, and is sent here.
+/// Returns a browser in which Alice has entered her password and has been redirected to `to`.
 async fn after_password<'a>(world: &'a World, to: &str) -> Browser<'a> {
     let browser = world.browser();
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), to);

@@ -1,6 +1,6 @@
-//! `/forgotten`: somebody says which account is theirs, and gets a link by mail with which they choose a new password.
+//! `/forgotten`: a user identifies their account and receives an email with a link for choosing a new password.
 //!
-//! The page says the same whether or not there is such an account.
+//! The response is the same whether or not the account exists.
 
 use askama::Template;
 use axum::response::Response;
@@ -24,7 +24,7 @@ use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, page, shell, support};
 
-/// The field, and the parameter with which it begins.
+/// The form field, and the query parameter that prefills it.
 const LOGIN: &str = "username";
 
 #[derive(Template)]
@@ -37,7 +37,7 @@ struct ForgottenTemplate {
     login: Input,
 }
 
-/// Where somebody begins who has typed this name already; `None`: the realm sends no mails.
+/// Returns the page's URL with this username prefilled, or `None` if the realm sends no email.
 pub(crate) fn offered(realm: &Realm, username: &str) -> Option<String> {
     let query = || Serializer::new(String::new()).append_pair(LOGIN, username).finish();
     let address = if username.is_empty() { "/forgotten".to_owned() } else { format!("/forgotten?{}", query()) };
@@ -70,7 +70,7 @@ async fn draw(
     Ok(response)
 }
 
-/// `GET /forgotten`.
+/// Handles `GET /forgotten`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -94,7 +94,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     message::show(&visit, StatusCode::OK, message).await
 }
 
-/// `POST /forgotten`.
+/// Handles `POST /forgotten`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let lang = visit.lang;

@@ -1,4 +1,4 @@
-//! A new password by mail, in a browser.
+//! Browser-level tests of password reset by email.
 
 use woad_identity::Caller;
 use woad_identity::outbox::{self, Content, Kind, State};
@@ -17,7 +17,7 @@ fn world() -> World {
     world
 }
 
-/// Where the links in the mails that wait lead.
+/// Returns the paths of the links in the queued emails.
 fn links(world: &World) -> Vec<String> {
     let read = world.memory.look(|view| {
         let found = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;
@@ -53,7 +53,8 @@ async fn whoever_forgot_their_password_gets_a_link_by_mail() {
     assert!(gone.says("Get a new link") && gone.text.contains("href=\"/forgotten\""), "{}", gone.text);
 }
 
-/// A stranger applies with somebody's address and a password of their own. The owner confirms elsewhere, and is approved.
+/// An attacker registers with another user's email address and a password of their own. The address's owner confirms in
+/// another browser, and the request is approved.
 #[tokio::test]
 async fn a_password_from_before_the_address_was_proved_opens_nothing() {
     let world = register_test::world(SettingsPatch::default());

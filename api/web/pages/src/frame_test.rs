@@ -1,11 +1,11 @@
-//! What every page offers beside its own matter, over HTTP: another language, and help.
+//! HTTP-level tests of what every page offers besides its content: language switching and help.
 
 use woad_identity::Caller;
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 
 use crate::testing::{Page, World, vo};
 
-/// The address to which the footer's link to a language leads.
+/// Returns the URL of the footer's link to a language.
 fn link(answer: &crate::testing::Answer, tag: &str) -> String {
     let page = answer.page();
     let link = page.iter().find(|element| element.get("hreflang") == Some(tag));
@@ -23,7 +23,7 @@ async fn a_chosen_language_is_kept_and_comes_before_the_applications() {
     assert!(cookie.starts_with("de; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age="), "{cookie}");
     assert!(browser.get(&path).await.text.contains("<html lang=\"de\""));
     assert!(browser.get("/link/x").await.says("Dieser Link funktioniert nicht mehr"), "error pages too");
-    // The answer to a form is switched at the address where the form is.
+    // On the response to a form, the language links point to the form's own URL.
     let refused = browser.sign_in(&path, "alice", "wrong horse").await;
     let back = browser.get(&link(&refused, "en")).await;
     assert_eq!(back.location(), path);

@@ -1,4 +1,4 @@
-//! A member asks to join a group, and a manager decides.
+//! Tests of group requests: a member requests to join a group, and a manager decides.
 
 use woad_identity::group::{self, NewGroup};
 use woad_identity::user::{self, Authority};
@@ -9,7 +9,7 @@ use crate::testing::{Answer, Browser, Page, World, vo};
 const ATLAS: GroupId = GroupId([0x11; 16]);
 const PAGE: &str = "/requests/groups";
 
-/// Bob manages `atlas`, and there is `atlas/<b>production`.
+/// Creates the groups `atlas`, which Bob manages, and `atlas/<b>production`.
 fn world() -> World {
     let world = World::new();
     for (id, name, parent) in [(ATLAS, "atlas", None), (GroupId([0x12; 16]), "<b>production", Some(ATLAS))] {
@@ -20,14 +20,14 @@ fn world() -> World {
     world
 }
 
-/// The names of the boxes on the page of requests.
+/// Returns the names of the checkboxes on the requests page.
 async fn boxes(browser: &Browser<'_>) -> Vec<String> {
     let page = browser.get(PAGE).await.page();
     let all = page.iter().filter_map(|element| element.get("name")).filter(|name| name.starts_with("request-"));
     all.map(str::to_owned).collect()
 }
 
-/// The value of the first button of this name.
+/// Returns the value of the first button with this name.
 fn button(page: &Answer, name: &str) -> String {
     let elements = page.page();
     let found = elements.iter().find(|element| element.name == "button" && element.get("name") == Some(name));
@@ -63,7 +63,7 @@ async fn a_member_asks_and_a_manager_lets_them_in() {
     assert!(decide(&bob, &[(request, "true"), ("act", "refuse")]).await.says("Say why: the person is told."));
     let wrong = decide(&bob, &[(request, "true"), ("act", "approve"), ("ends", "soon")]).await;
     assert!(wrong.status == 400 && wrong.says("This is no day."));
-    // Somebody who may not decide sends the same form.
+    // A user who may not decide submits the same form.
     let tried = decide(&alice, &[(request, "true"), ("act", "approve")]).await;
     assert!(alice.get(tried.location()).await.says("still waits for the group"));
 
@@ -73,13 +73,13 @@ async fn a_member_asks_and_a_manager_lets_them_in() {
     assert!(after.says("is in the group") && after.says("Nobody waits for a decision of yours."));
     let member = world.seen(|seen| seen.membership(UserId([1; 16]), ATLAS)).unwrap();
     assert_eq!(member.row.ends_ms, 1_830_297_600_000);
-    // Pressed once more, it changes nothing.
+    // Submitting again changes nothing.
     let again = decide(&bob, &[(request, "true"), ("act", "refuse"), ("reason", "x")]).await;
     assert!(bob.get(again.location()).await.says("is in the group"));
     assert!(alice.get("/account/groups").await.says("You are in the group."));
 }
 
-/// Under "Your groups" an administrator is a member like all others, and sees their own requests alone.
+/// Under "Your groups" an administrator is a member like any other, and sees only their own requests.
 #[tokio::test]
 async fn an_administrator_asks_the_managers_as_everybody_does() {
     let world = world();

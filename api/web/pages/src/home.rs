@@ -1,4 +1,4 @@
-//! `GET /`: people who type the address alone want their account.
+//! `GET /`: users who enter only the host name want their account, so it redirects to `/home`.
 
 use axum::response::Response;
 use woad_http::Services;

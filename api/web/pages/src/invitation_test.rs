@@ -1,4 +1,4 @@
-//! Invitations, over HTTP.
+//! HTTP-level tests of invitations.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ fn with_team() -> World {
     world
 }
 
-/// Invites somebody to the team; the path of the mailed link.
+/// Invites an email address to the team, and returns the path of the emailed link.
 async fn invite(world: &World, by: &Browser<'_>, email: &str) -> String {
     let page = by.get("/requests/invitations").await;
     let once = page.field("once");
@@ -54,7 +54,7 @@ async fn an_administrator_who_opens_an_invitation_stays_who_they_are() {
         "{}",
         page.text
     );
-    // "Not you?" signs out, and leads back.
+    // "Not you?" signs out and returns to the invitation.
     let (csrf, back) = (page.field("csrf"), page.field("continue"));
     assert_eq!(alice.post("/logout", &[("csrf", &csrf), ("continue", &back)]).await.location(), path);
     let form = alice.get(&path).await;

@@ -1,7 +1,9 @@
-//! HTML for people: sign-in, consent, logout, sessions, one-time links. Plain forms that work without JavaScript.
+//! HTML pages for end users: sign-in, consent, logout, sessions and one-time links. They are plain forms that work
+//! without JavaScript.
 //!
-//! What all pages share is in `woad-ui`. Handlers read the request, call the domain, and draw. Every form carries a proof that this browser was shown it, every answer to
-//! a form is a redirect (303) or the same page with what is wrong, and no page allows a script but our own.
+//! The code that all pages share is in `woad-ui`. Handlers read the request, call the domain layer, and render. Every
+//! form carries a CSRF token proving that it was shown to this browser, every response to a form is a redirect (303) or
+//! the same page with the errors, and no page allows any script but our own.
 
 mod account;
 mod certificate;
@@ -74,7 +76,7 @@ use woad_ui::{
     shell, support, text, ui, visit,
 };
 
-/// Those by which people sign in elsewhere, and those for SAML applications.
+/// Returns the routes for signing in at external identity providers, and those for SAML applications.
 fn of_providers() -> Routes<Services> {
     saml::idp::routes()
         .into_iter()
@@ -98,7 +100,7 @@ fn of_providers() -> Routes<Services> {
         .with(Route::get("/login/welcome", login::provider::welcome))
 }
 
-/// Every route, with what it requires.
+/// Returns all page routes, each with the authentication it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     of_providers()
@@ -122,7 +124,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/login/passkey", factor::sign_in_with_passkey))
         .with(Route::get("/rules", rules::show))
         .with(Route::post("/rules", rules::submit))
-        // INDIGO IAM's address of the same.
+        // INDIGO IAM's path for the same page.
         .with(Route::get("/iam/aup/sign", rules::show))
         .with(Route::post("/iam/aup/sign", rules::submit))
         .with(Route::get("/login/certificate", certificate::show_sign_in))
@@ -177,13 +179,14 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/woad/passkey.js", ui::passkey_script))
         .with(Route::get("/woad/icon.svg", ui::icon))
         .with(Route::get("/woad/logo", ui::logo))
-        // Where they were in release 0.2: pages of that time may be open, and its nodes beside this one.
+        // The asset paths of release 0.2: its pages may still be open, and its nodes may be running beside this one.
         .with(Route::get("/ui/style.css", ui::style))
         .with(Route::get("/ui/icon.svg", ui::icon))
         .with(Route::get("/ui/logo", ui::logo))
 }
 
-/// The pages alone, with limits, log and metrics around them; unknown paths are answered as well.
+/// Builds a router with only the pages, wrapped in the limit, logging and metrics middleware. It also responds to
+/// unknown paths.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
     let answers = Answers::from(Shape::OAuth).with_pages(services.clone());

@@ -1,6 +1,6 @@
-//! `/link/{token}`: a one-time link, with which a user sets their password.
+//! `/link/{token}`: a one-time link with which a user sets their password.
 //!
-//! Opening the link does not use it up, because programs such as mail filters open links before people do.
+//! Opening the link does not consume it, because programs such as email filters open links before users do.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -38,14 +38,14 @@ async fn draw(
     new_password::draw(visit, chooser, said, faults).await
 }
 
-/// The link that the path names, if it may still be used.
+/// Loads the link in the path, if it is still valid.
 async fn look(visit: &Visit) -> Result<(TokenHash, LiveLink), PageError> {
     let hash = mailed_link::token(visit)?;
     let look = visit.view(Freshness::Linearizable, |view| link::look(view, &visit.call.realm.key, &hash)).await?;
     look.map(|link| (hash, link)).map_err(|_| visit.fail(PageFault::LinkGone))
 }
 
-/// `GET /link/{token}`.
+/// Handles `GET /link/{token}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -55,7 +55,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, &link, (StatusCode::OK, None), Faults::none()).await
 }
 
-/// `POST /link/{token}`. The link is used up only when the password is set.
+/// Handles `POST /link/{token}`. The link is consumed only when the password is set.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (hash, link) = look(&visit).await?;
@@ -68,7 +68,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Err(faults) => return draw(&visit, &link, (StatusCode::BAD_REQUEST, None), faults).await,
     };
     let (realm, user) = (&visit.call.realm.key, link.user.key.1);
-    // A temporary password that is set meanwhile ends the link.
+    // Setting a temporary password in the meantime invalidates the link.
     let temporary = visit.view(Freshness::Linearizable, |view| password::temporary(view, realm, user)).await?;
     if let Some(temporary) = temporary
         && let Some(faults) = new_password::stays(&visit, temporary, &new).await?

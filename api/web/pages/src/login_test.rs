@@ -1,4 +1,4 @@
-//! Signing in and out, over HTTP.
+//! HTTP-level tests of signing in and out.
 
 use std::time::Duration;
 
@@ -119,7 +119,7 @@ async fn a_form_without_this_browsers_proof_signs_nobody_in() {
         let answer = mine.send("POST", "/login", &headers, &crate::testing::encoded(&fields(own))).await;
         assert_eq!(answer.status, 403, "{header:?}");
     }
-    // The cookie is gone: what was typed stays, and the form works again.
+    // The cookie is gone: the entered text is kept, and the form works again.
     mine.jar.borrow_mut().clear();
     let again = mine.post("/login", &fields(own)).await;
     assert_eq!(again.status, 403);
@@ -224,7 +224,7 @@ async fn the_login_page_leads_to_registered_addresses_alone() {
     }
 }
 
-/// People in hundreds of groups have one of many kilobytes.
+/// The ID token of a user in hundreds of groups is many kilobytes long.
 #[tokio::test]
 async fn a_client_signs_somebody_out_by_an_id_token_that_no_address_holds() {
     let world = World::new();

@@ -1,7 +1,7 @@
 //! `/logout` (OpenID Connect RP-Initiated Logout 1.0), and the sign-out buttons of our own pages.
 //!
-//! The session ends without a question if the request has an ID token of the session's user, or comes from one of our
-//! own forms. Otherwise, the user is asked.
+//! The session is terminated without confirmation if the request has an ID token of the session's user, or comes from
+//! one of our own forms. Otherwise, the user is asked to confirm.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -25,11 +25,11 @@ use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, page};
 
-/// The parameter with the ID token, which says whose session is meant.
+/// The parameter with the ID token that identifies the user whose session is meant.
 const HINT: &str = "id_token_hint";
-/// Bytes of an ID token that may stand in a URL: half of what a URL may have.
+/// The maximum size in bytes of an ID token in a URL: half of the limit for a URL.
 const MAX_HINT_IN_ADDRESS: usize = 4 * 1024;
-/// The parameters that a client may send; the page that asks the user passes them on.
+/// The parameters that a client may send; the confirmation page passes them on.
 const PARAMETERS: [&str; 4] = [HINT, "client_id", "post_logout_redirect_uri", "state"];
 
 #[derive(Template)]
@@ -63,7 +63,7 @@ fn seen(visit: &Visit, read: &impl Read, form: &Form) -> Result<Seen, Abort> {
     Ok(Seen { logout, session: visit.session_to_terminate(read)? })
 }
 
-/// `GET /logout`.
+/// Handles `GET /logout`.
 pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -97,8 +97,8 @@ fn template(visit: &Visit, read: &impl Read, logout: &Logout, session: &LiveSess
     })
 }
 
-/// `POST /logout`, from one of our own forms or from a client. A client's request is redirected to `GET`, because a
-/// browser does not send the session cookie along with a form that another site posts.
+/// Handles `POST /logout`, from one of our own forms or from a client. A client's request is redirected to `GET`,
+/// because a browser does not send the session cookie with a cross-site form post.
 pub(crate) async fn submit(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let form = &visit.call.form;
@@ -123,7 +123,7 @@ pub(crate) async fn submit(services: Services, SessionlessCall(call): Sessionles
 }
 
 /// Redirects to `GET /logout` with the same parameters. An ID token that is too long for a URL is replaced by a short
-/// text that stands for it.
+/// reference to it.
 async fn by_get(visit: &Visit) -> Result<Response, PageError> {
     let form = &visit.call.form;
     let long = form.get(HINT).filter(|hint| hint.len() > MAX_HINT_IN_ADDRESS);
@@ -142,7 +142,8 @@ async fn by_get(visit: &Visit) -> Result<Response, PageError> {
     Ok(page::see_other(&format!("/logout?{query}")))
 }
 
-/// Ends the session, unless it has ended meanwhile, and leads to `next`: by way of its institute, if it began at one, and of its SAML applications.
+/// Terminates the session, unless that has already happened, and redirects to `next`: by way of its SAML IdP, if it
+/// began at one, and of its SAML applications.
 async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Response, PageError> {
     let caller = visit.call.caller(Some(session));
     let realm = &visit.call.realm.key;
@@ -151,12 +152,12 @@ async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Respons
     Ok(cleared(saml::sp::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
 }
 
-/// Where the client wants the browser, else the login page.
+/// Returns the client's post-logout redirect URI, or else the sign-in page.
 fn next(logout: &Logout) -> &str {
     logout.redirect.as_ref().map_or("/login?done=logout", |url| url.as_str())
 }
 
-/// The response, which now also clears the session cookie.
+/// Makes the response also clear the session cookie.
 pub(crate) fn cleared(mut response: Response) -> Response {
     if let Some(cookie) = cookie::SESSION.clear() {
         response.headers_mut().append(SET_COOKIE, cookie);

@@ -1,4 +1,4 @@
-//! Links that were mailed: the secret stands in the path.
+//! Links sent by email, which carry their secret in the path.
 
 use woad_http::page::PageFault;
 use woad_identity::opaque::TokenHash;
@@ -6,7 +6,7 @@ use woad_identity::opaque::TokenHash;
 use crate::error::PageError;
 use crate::visit::Visit;
 
-/// The hash of the secret in the path. Whoever guesses is slowed down, as with passwords.
+/// Returns the hash of the secret in the path. Guessing is throttled, as with passwords.
 pub(crate) fn token(visit: &Visit) -> Result<TokenHash, PageError> {
     let text = visit.call.path.first().map(String::as_str).unwrap_or_default();
     visit.services.guard(&visit.call.context, "link", text).map_err(|refused| {

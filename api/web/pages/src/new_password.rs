@@ -1,4 +1,4 @@
-//! Choosing a password: what the pages have in common on which people do it.
+//! Logic shared by the pages on which users choose a new password.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -20,7 +20,7 @@ use crate::text::Lang;
 use crate::visit::Visit;
 use crate::{page, shell};
 
-/// The fields, in the order in which they stand.
+/// The form fields, in display order.
 const NEW: &str = "password";
 const AGAIN: &str = "again";
 
@@ -37,19 +37,20 @@ struct NewPasswordTemplate {
     hint: String,
 }
 
-/// A page on which somebody chooses a password, and does nothing else.
+/// The content of a page whose only purpose is choosing a password.
 pub(crate) struct Chooser<'a> {
     pub(crate) title: &'a str,
-    /// For which account, and why.
+    /// The text that says for which account the password is, and why it is needed.
     pub(crate) words: Safe<String>,
     pub(crate) user_name: &'a str,
-    /// Whether the answer to its form may lead to an application.
+    /// Whether the response to the form may redirect to a client.
     pub(crate) leads_on: bool,
-    /// The pending sign-in that it belongs to. One of somebody else in the same browser doesn't take its form.
+    /// The pending sign-in that the form is bound to. Another user's sign-in in the same browser does not accept the
+    /// form.
     pub(crate) sign_in: Option<&'a TokenHash>,
 }
 
-/// The page, with what was wrong before.
+/// Renders the page, with the errors of the previous submission.
 pub(crate) async fn draw(
     visit: &Visit,
     chooser: Chooser<'_>,
@@ -78,12 +79,12 @@ pub(crate) async fn draw(
     Ok(response)
 }
 
-/// The hint beside the field.
+/// Returns the hint shown beside the password field.
 pub(crate) fn hint(lang: Lang, realm: &Realm) -> String {
     lang.with("password-hint", "minimum", realm.password_min_length)
 }
 
-/// The new password in a form, if it may be this person's.
+/// Reads the new password from the form and validates it for this user.
 pub(crate) fn of_form(visit: &Visit, person: &User, mut faults: Faults) -> Result<Zeroizing<String>, Faults> {
     let lang = visit.lang;
     let form = &visit.call.form;
@@ -101,7 +102,7 @@ pub(crate) fn of_form(visit: &Visit, person: &User, mut faults: Faults) -> Resul
     if faults.is_empty() { Ok(Zeroizing::new(new.to_owned())) } else { Err(faults) }
 }
 
-/// What is wrong with a new password that is the temporary one, which somebody else knows; `None`: it is another one.
+/// Returns an error if the new password equals the temporary one, which someone else knows; `None` if it differs.
 pub(crate) async fn stays(
     visit: &Visit,
     temporary: PasswordHash,
@@ -112,11 +113,11 @@ pub(crate) async fn stays(
     Ok(same.ok.then(|| Faults::one(NEW, visit.lang.text("password-temporary"))))
 }
 
-/// Hashes it on the pool.
+/// Hashes the password on the hashing pool.
 pub(crate) async fn hash(visit: &Visit, new: Zeroizing<String>) -> Result<PasswordHash, PageError> {
     let salt = visit.random()?;
     let hashed = visit.services.passwords.hash(new, salt).await.map_err(|error| visit.unavailable(error))?;
-    // The password was checked before, so hashing can only fail for lack of memory.
+    // The password has already been validated, so hashing can only fail for lack of memory.
     hashed.map_err(|_| visit.fail(PageFault::Unavailable))
 }
 

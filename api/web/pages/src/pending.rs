@@ -1,4 +1,4 @@
-//! The request that waits while a user signs in: an authorization request, or a device's code.
+//! The destination that waits while a user signs in: an authorization request, a device's code, or one of our pages.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::authorize::{self, Arrival, AuthorizationRequest, MAX_WAIT};
@@ -12,25 +12,27 @@ use crate::device;
 
 /// An authorization request that waits while the user signs in or is asked for consent.
 pub(crate) struct Pending {
-    /// The continuation, as it travels.
+    /// The encoded continuation.
     pub(crate) text: String,
-    /// The request in it.
+    /// The request in the continuation.
     pub(crate) request: AuthorizationRequest,
-    /// When the request was made, cluster time in ms.
+    /// When the request was made, in milliseconds of cluster time.
     pub(crate) issued_ms: u64,
-    /// What the client calls itself.
+    /// The client's self-declared name.
     pub(crate) client_name: Option<String>,
-    /// Whether the answer can go to the client: it exists and is active, and the redirect URI is its own.
+    /// Whether the response can be sent to the client: it exists and is active, and the redirect URI is registered for
+    /// it.
     pub(crate) leads_on: bool,
 }
 
 impl Pending {
-    /// Opens a continuation; `None` if it is not one of this realm's, or is older than [`MAX_WAIT`].
+    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
     pub(crate) fn open(read: &impl Read, realm: &Stored<Realms>, text: &str) -> Result<Option<Self>, Abort> {
         Self::read(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
     }
 
-    /// The same with all of a pushed request, of which the continuation has a part; `None` in another browser than its own.
+    /// Opens a continuation and loads the whole of a pushed request, of which the continuation holds only a part;
+    /// `None` in any browser but the one that opened the request.
     pub(crate) fn resume(
         read: &impl Read,
         realm: &Stored<Realms>,
@@ -62,37 +64,38 @@ impl Pending {
         }))
     }
 
-    /// The request with the browser's present session. A sign-in after the request was made counts as one for this
-    /// request.
+    /// Combines the request with the browser's current session. A sign-in after the request was made counts as a
+    /// sign-in for this request.
     pub(crate) const fn with<'a>(&'a self, session: Option<&'a LiveSession>) -> Arrival<'a> {
         Arrival { request: &self.request, session, login_after_ms: Some(self.issued_ms) }
     }
 
-    /// Where the request continues. The text needs no encoding: if it were not URL-safe, it would not have opened.
+    /// Returns the URL at which the request continues. The continuation needs no encoding: if it were not URL-safe, it
+    /// would not have opened.
     pub(crate) fn authorize(&self) -> String {
         format!("/authorize?continue={}", self.text)
     }
 
-    /// Where the user signs in for this request.
+    /// Returns the URL at which the user signs in for this request.
     pub(crate) fn login(&self) -> String {
         format!("/login?continue={}", self.text)
     }
 }
 
-/// Where somebody goes on after signing in or out.
+/// The destination of a user after signing in or out.
 pub(crate) enum Onwards {
-    /// To the answer to an authorization request.
+    /// An authorization request.
     Request(Box<Pending>),
-    /// To the page that asks about a device.
+    /// The consent page for a device.
     Device {
-        /// The continuation, as it travels.
+        /// The encoded continuation.
         text: String,
-        /// The text that was typed for the device's code; may be empty.
+        /// The user code as it was entered; may be empty.
         typed: String,
     },
-    /// To another of our pages.
+    /// Another of our pages.
     Page {
-        /// The continuation, as it travels.
+        /// The encoded continuation.
         text: String,
         /// The page's path and query.
         address: String,
@@ -100,7 +103,7 @@ pub(crate) enum Onwards {
 }
 
 impl Onwards {
-    /// Opens a continuation; `None` if it is not one of this realm's, or is older than [`MAX_WAIT`].
+    /// Opens a continuation; `None` if it does not belong to this realm, or is older than [`MAX_WAIT`].
     pub(crate) fn open(read: &impl Read, realm: &Stored<Realms>, text: &str) -> Result<Option<Self>, Abort> {
         if let Some(pending) = Pending::open(read, realm, text)? {
             return Ok(Some(Self::Request(Box::new(pending))));
@@ -115,12 +118,12 @@ impl Onwards {
         Ok(read_as(Kind::Page)?.map(|address| Self::Page { text: text.to_owned(), address }))
     }
 
-    /// A continuation that leads back to one of our pages, over the login page.
+    /// Creates a continuation that returns to one of our pages after the sign-in page.
     pub(crate) fn to_page(read: &impl Read, realm: &RealmId, address: &str) -> Result<String, Abort> {
         continuation::write(read, realm, Kind::Page, address.as_bytes())
     }
 
-    /// The authorization request, if it is one.
+    /// Returns the authorization request, if the target is one.
     pub(crate) fn request(&self) -> Option<&Pending> {
         match self {
             Self::Request(pending) => Some(pending),
@@ -128,12 +131,12 @@ impl Onwards {
         }
     }
 
-    /// The languages that a client asks for.
+    /// Returns the languages that the client requested.
     pub(crate) fn ui_locales(&self) -> Option<&str> {
         self.request().and_then(|pending| pending.request.ui_locales())
     }
 
-    /// The continuation, as it travels. URL-safe.
+    /// Returns the encoded continuation, which is URL-safe.
     pub(crate) fn text(&self) -> &str {
         match self {
             Self::Request(pending) => &pending.text,
@@ -141,7 +144,7 @@ impl Onwards {
         }
     }
 
-    /// Where the user goes on.
+    /// Returns the URL at which the user continues.
     pub(crate) fn there(&self) -> String {
         match self {
             Self::Request(pending) => pending.authorize(),
@@ -150,7 +153,7 @@ impl Onwards {
         }
     }
 
-    /// Where the user signs in first.
+    /// Returns the URL at which the user signs in first.
     pub(crate) fn login(&self) -> String {
         format!("/login?continue={}", self.text())
     }

@@ -1,5 +1,5 @@
-//! A page on which people fill in a few fields about themselves: what is missing when they sign in, or what they change on their
-//! account.
+//! The page on which users fill in a few profile fields: those that are missing when they sign in, or those that they
+//! edit on their account.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -27,18 +27,18 @@ struct ProfileTemplate {
     refusal: Option<String>,
     faults: Faults,
     csrf: String,
-    /// Who fills it in, if they are signed in.
+    /// The ID of the user who fills it in, if they are signed in.
     by: Option<String>,
     inputs: Vec<Input>,
     submit: String,
 }
 
-/// See the module's documentation.
+/// The texts and inputs of the profile page.
 pub(crate) struct ProfilePage {
-    /// Keys of messages.
+    /// The message keys of the title and of the submit button.
     pub(crate) title: &'static str,
     pub(crate) submit: &'static str,
-    /// What this is about.
+    /// The introductory text.
     pub(crate) words: Safe<String>,
     pub(crate) inputs: Vec<Input>,
 }
@@ -59,7 +59,8 @@ impl ProfilePage {
     }
 }
 
-/// The page during a sign-in, with what was wrong before. `leads_on`: the answer to its form may lead to an application.
+/// Renders the page during a sign-in, with the errors of the previous submission. `leads_on` is set if the response to
+/// its form may redirect to a client.
 pub(crate) async fn draw(
     visit: &Visit,
     page: ProfilePage,
@@ -77,7 +78,7 @@ pub(crate) async fn draw(
     Ok(response)
 }
 
-/// The page of somebody's account, with what was wrong before.
+/// Renders the page for a signed-in user's account, with the errors of the previous submission.
 pub(crate) async fn draw_own(
     visitor: &Visitor,
     page: ProfilePage,

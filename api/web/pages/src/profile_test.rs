@@ -1,4 +1,4 @@
-//! What people fill in of their own profile.
+//! Tests of users filling in and editing their own profile.
 
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{self, Provenance, User, UserPatch};

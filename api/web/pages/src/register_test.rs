@@ -1,4 +1,4 @@
-//! Applying for an account, over HTTP: from the form to the first sign-in.
+//! HTTP-level tests of user registration, from the form to the first sign-in.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub(crate) const MIRA: [(&str, &str); 5] = [
     ("notes", "I work on pulsars.\r\nInes Falk knows me."),
 ];
 
-/// A realm in which somebody decides; `alice` is its administrator.
+/// Creates a realm in which registrations need approval; `alice` is its administrator.
 pub(crate) fn world(settings: SettingsPatch) -> World {
     let world = World::new();
     let registration = settings.registration.clone().or_else(|| Some("approval".into()));
@@ -29,7 +29,7 @@ pub(crate) fn world(settings: SettingsPatch) -> World {
     world
 }
 
-/// Fills in a form as people do, which takes a while.
+/// Fills in a form at human speed.
 pub(crate) async fn slowly(world: &World, browser: &Browser<'_>, path: &str, fields: &[(&str, &str)]) -> Answer {
     let page = browser.get(path).await;
     assert_eq!(page.status, 200, "{}", page.text);
@@ -37,7 +37,7 @@ pub(crate) async fn slowly(world: &World, browser: &Browser<'_>, path: &str, fie
     browser.answer(path, &page, fields).await
 }
 
-/// The path of the link in the newest mail.
+/// Returns the path of the link in the newest email.
 pub(crate) fn link(world: &World) -> String {
     let (_, text) = mails(world).pop().expect("a mail");
     let line = text.lines().find_map(|line| line.strip_prefix("https://iam.example.org/")).expect("a link");
@@ -94,7 +94,7 @@ async fn opening_the_mailed_link_changes_nothing_and_a_day_later_another_browser
     assert_eq!(requests(&world, RequestStatus::Confirmed), 1);
 }
 
-/// The names of the boxes by which registrations are chosen.
+/// Returns the names of the checkboxes that select registration requests.
 pub(crate) fn boxes(page: &Answer) -> Vec<String> {
     let boxes = page.page().into_iter().filter(|element| element.get("type") == Some("checkbox"));
     boxes.filter_map(|one| one.get("name").map(str::to_owned)).filter(|name| name.starts_with("request-")).collect()

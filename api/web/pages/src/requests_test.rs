@@ -1,4 +1,4 @@
-//! Deciding on registrations, over HTTP.
+//! HTTP-level tests of deciding registration requests.
 
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ async fn many_are_decided_at_once_each_with_its_outcome_and_nothing_twice() {
     let page = alice.get("/requests").await;
     assert!(page.says("5 people ask for an account.") && page.says("Hello <b>"));
     let (csrf, chosen) = (page.field("csrf"), boxes(&page));
-    // Somebody else refuses one of them meanwhile.
+    // Another approver rejects one of them in the meantime.
     world.decided(|tx| {
         user::set_authority(tx, &vo(), UserId([2; 16]), Authority::Administrator, true, &Caller::system())
     });
@@ -73,7 +73,7 @@ async fn a_registration_that_has_ended_keeps_back_none_of_those_chosen_with_it()
     let bob = world.signed_in("bob").await;
     let page = bob.get("/requests").await;
     let (csrf, chosen) = (page.field("csrf"), boxes(&page));
-    // Ann confirms one of her two applications, which ends the other.
+    // Ann confirms one of her two registration requests, which cancels the other.
     world.browser().fill(&link(&world), &[]).await;
     let mut fields = vec![("csrf", csrf.as_str()), ("act", "approve")];
     fields.extend(chosen.iter().map(|name| (name.as_str(), "true")));

@@ -1,6 +1,6 @@
-//! `/rules`: people read the rules of use, and sign them. Anybody may read them; who signs is signed in.
+//! `/rules`: users read and sign the acceptable use policy. Anyone may read it; signing requires being signed in.
 //!
-//! INDIGO IAM has this page at `/iam/aup/sign`, where its mails and dashboards lead.
+//! INDIGO IAM has this page at `/iam/aup/sign`, which its emails and dashboards link to.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -23,7 +23,7 @@ use crate::text::Lang;
 use crate::visit::Visit;
 use crate::{language, moment, page};
 
-/// The page.
+/// The path of this page.
 pub(crate) const PATH: &str = "/rules";
 
 #[derive(Template)]
@@ -33,31 +33,31 @@ struct RulesTemplate {
     refusal: Option<String>,
     shown: Shown,
     form: Option<Form>,
-    /// Where somebody signs in who wants to sign them.
+    /// The sign-in URL, for an anonymous visitor who wants to sign the policy.
     sign_in: Option<String>,
 }
 
-/// What the rules say.
+/// The content of the policy.
 struct Shown {
     description: String,
-    /// "In force since 14 November 2027."
+    /// The effective date as text, such as "In force since 14 November 2027."
     since: String,
     /// The lines of each paragraph.
     paragraphs: Vec<Vec<String>>,
-    /// Where they stand, if that is elsewhere.
+    /// A link to the policy, if it is published elsewhere.
     there: Option<Safe<String>>,
 }
 
-/// The form by which they are signed.
+/// The form for signing the policy.
 pub(crate) struct Form {
     pub(crate) action: &'static str,
     pub(crate) csrf: String,
     pub(crate) continuation: Option<String>,
-    /// Who signs.
+    /// The text that identifies the signing user.
     pub(crate) signer: Safe<String>,
-    /// By when, or until when the last signature counts.
+    /// The deadline for signing, or the expiry of the last signature, as text.
     pub(crate) words: String,
-    /// Which version it is for.
+    /// The version of the policy that the form signs.
     pub(crate) version: u64,
 }
 
@@ -74,14 +74,14 @@ impl Form {
     }
 }
 
-/// How somebody stands with the rules.
+/// A user's status regarding the policy.
 pub(crate) struct Standing {
     pub(crate) words: String,
-    /// Whether they should sign soon.
+    /// Whether the user should sign soon.
     pub(crate) is_due: bool,
 }
 
-/// See [`Standing`].
+/// Describes whether and until when the user's signature is valid, or by when they have to sign.
 pub(crate) fn standing(lang: Lang, rules: &Rules, person: &User, now: Timestamp) -> Standing {
     let day = |ms| moment::day(lang, ms).words;
     let signed_ms = rules::signed_ms(person).filter(|at| rules.terms.is_for_them(*at));
@@ -90,7 +90,7 @@ pub(crate) fn standing(lang: Lang, rules: &Rules, person: &User, now: Timestamp)
         (Some(stop), None) => (lang.with("rules-due-by", "day", moment::minute(lang, stop).words), true),
         (Some(stop), Some(_)) => (lang.with("rules-signed-until", "day", day(stop)), false),
         (None, Some(signed)) => (lang.with("rules-signed", "day", day(signed)), false),
-        // A program's account.
+        // A service account, which does not sign.
         (None, None) => (lang.text("rules-not-needed"), false),
     };
     Standing { words, is_due }
@@ -109,12 +109,12 @@ impl Shown {
     }
 }
 
-/// Where somebody signs who is signed in, and then goes on.
+/// Returns the URL at which a signed-in user signs the policy and then continues.
 pub(crate) fn address(continuation: Option<&str>) -> String {
     continuation.map_or_else(|| PATH.to_owned(), |text| format!("{PATH}?continue={text}"))
 }
 
-/// The page with a form or, for who is not signed in, without.
+/// Renders the page: with the form for a signed-in user, and otherwise with a sign-in link.
 pub(crate) async fn draw(
     visit: &Visit,
     rules: &Rules,
@@ -141,7 +141,7 @@ fn template(
     RulesTemplate { refusal, shown: Shown::of(visit.lang, rules), form, sign_in, shell }
 }
 
-/// What a request to this page finds.
+/// The state loaded for a request to this page.
 struct Found {
     rules: Option<Rules>,
     session: Option<LiveSession>,
@@ -167,7 +167,7 @@ async fn find(visit: &mut Visit) -> Result<Found, PageError> {
     Ok(found)
 }
 
-/// `GET /rules`.
+/// Handles `GET /rules`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -180,7 +180,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
 async fn shown(visit: &Visit, found: Found, said: (StatusCode, Option<String>)) -> Result<Response, PageError> {
     let Found { rules, session, onwards, now } = found;
     let Some(rules) = rules else {
-        // They were taken away while somebody was on the way here.
+        // The policy was removed while the user was on the way here.
         return onwards.map_or_else(|| Err(visit.fail(PageFault::NotFound)), |on| Ok(page::see_other(&on.there())));
     };
     let realm = &visit.call.realm.key;
@@ -190,7 +190,7 @@ async fn shown(visit: &Visit, found: Found, said: (StatusCode, Option<String>)) 
         let csrf = visit.view(Freshness::Local, |view| csrf::token(view, realm, session.hash())).await?;
         let form = Form { csrf, continuation, ..Form::new(visit.lang, PATH, &session.user().row, &rules, now) };
         if onwards.is_none() {
-            // Nothing waits for the signature: this is a page like the others of their account.
+            // Nothing is waiting for the signature, so render this like the other account pages.
             let shell = visit.view(Freshness::Linearizable, |view| beside_menu(visit, view, session)).await?;
             let template = template(visit, shell, &rules, (Some(form), None), said.clone());
             return Ok(page::show_console(said.0, &template));
@@ -203,19 +203,19 @@ async fn shown(visit: &Visit, found: Found, said: (StatusCode, Option<String>)) 
     draw(visit, &rules, form, said, leads_on).await
 }
 
-/// The frame with the navigation.
+/// Returns the page layout with the navigation menu.
 fn beside_menu(visit: &Visit, read: &impl Read, session: &LiveSession) -> Result<Shell, Abort> {
     let who = (session, &visit.call.caller(Some(session)));
     let menu = Menu::of(read, (&visit.call.realm.key, visit.lang), who, None)?;
     Ok(Shell { menu: Some(menu), ..visit.shell(read)? })
 }
 
-/// The continuation that leads back here over the login page, or on to what waits.
+/// Returns the continuation for the sign-in page: the pending one if there is one, or else one that returns here.
 fn back(read: &impl Read, visit: &Visit, continuation: Option<&str>) -> Result<String, Abort> {
     continuation.map_or_else(|| Onwards::to_page(read, &visit.call.realm.key, PATH), |text| Ok(text.to_owned()))
 }
 
-/// `POST /rules`.
+/// Handles `POST /rules`.
 pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let found = find(&mut visit).await?;
@@ -228,7 +228,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     });
     let there = found.onwards.as_ref().map_or_else(|| "/account?done=rules".to_owned(), Onwards::there);
     match signed.await? {
-        // Nobody is signed in any more: the page says how to.
+        // The user is no longer signed in: the page shows how to sign in.
         None => Ok(page::see_other(&address(found.onwards.as_ref().map(Onwards::text)))),
         Some(Err(SignError::Changed)) => {
             let refusal = Some(visit.lang.text("rules-changed"));
@@ -244,7 +244,7 @@ pub(crate) fn current(read: &impl Read, visit: &Visit) -> Result<Option<Rules>, 
     rules::get(read, &visit.call.realm.key)
 }
 
-/// Which version a form is for.
+/// Parses the policy version that the form was shown for.
 pub(crate) fn version(visit: &Visit) -> Result<u64, PageError> {
     let sent = visit.call.form.get("version").and_then(|text| text.parse().ok());
     sent.ok_or_else(|| visit.fail(PageFault::BadRequest))

@@ -1,4 +1,4 @@
-//! Reading and signing rules of use, over HTTP.
+//! HTTP-level tests of reading and signing the acceptable use policy.
 
 use std::time::Duration;
 
@@ -42,7 +42,7 @@ async fn a_sign_in_leads_over_the_rules_to_the_application() {
     assert_eq!(world.browser().sign_in("/login", "alice", PASSWORD).await.location(), "/home");
 }
 
-/// One tab must not sign for somebody who began a sign-in in another.
+/// One tab must not sign on behalf of a user who started a sign-in in another tab.
 #[tokio::test]
 async fn a_form_for_one_person_signs_for_nobody_else() {
     let world = World::new();

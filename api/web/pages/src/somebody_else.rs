@@ -1,4 +1,4 @@
-//! Who is signed in, and the way for somebody else: pages that ask for a decision say it first.
+//! Shows who is signed in and offers to switch users. Pages that ask for a decision show this first.
 
 use askama::filters::Safe;
 use woad_identity::session::LiveSession;
@@ -6,10 +6,10 @@ use woad_identity::session::LiveSession;
 use crate::html::around;
 use crate::text::Lang;
 
-/// For `templates/who.html` and `templates/somebody_else.html`.
+/// The data for `templates/who.html` and `templates/somebody_else.html`.
 pub(crate) struct SomebodyElse {
     pub(crate) signed_in: Safe<String>,
-    /// What goes on once somebody else has signed in.
+    /// The continuation to resume once another user has signed in.
     pub(crate) continuation: String,
 }
 

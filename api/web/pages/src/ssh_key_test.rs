@@ -1,4 +1,4 @@
-//! People add and remove their SSH keys, over HTTP.
+//! HTTP-level tests of users adding and removing their SSH keys.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ async fn add(browser: &Browser<'_>, key: &str) -> crate::testing::Answer {
     browser.fill(PAGE, &[("lines-key", key)]).await
 }
 
-/// What was done, and the way back, stay until somebody goes on.
+/// The success message and its undo button remain until the user navigates away.
 #[tokio::test]
 async fn a_removed_key_can_be_had_back_minutes_later() {
     let world = World::new();

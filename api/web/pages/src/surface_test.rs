@@ -1,4 +1,4 @@
-//! What holds for every page: headers, escaping, limits.
+//! Tests of the properties of every page: headers, escaping and limits.
 
 use woad_identity::Caller;
 use woad_identity::client::ClientPatch;
@@ -22,8 +22,8 @@ const PAYLOADS: [&str; 12] = [
     "\u{202e}<b>\u{2066}\u{fffd}--><!--",
 ];
 
-/// The markup of an answer must be well-formed, of known elements without handlers, whatever is in it; what is checked
-/// here beside that is that the payload itself is nowhere.
+/// Asserts that a response's markup is well-formed and has only known elements without event handlers, whatever the
+/// input, and that the payload itself appears nowhere.
 fn harmless(answer: &crate::testing::Answer, payload: &str) {
     if answer.headers.get("content-type").is_some_and(|media| media == "text/html; charset=utf-8") {
         answer.page();
@@ -109,11 +109,11 @@ async fn every_page_forbids_others_scripts_frames_and_referrers() {
         {
             assert!(policy.contains(directive), "{path}: {policy}");
         }
-        // Only beside the navigation there is a script, our own.
+        // Only pages with the navigation menu have a script, which is our own.
         assert_eq!(policy.contains("script-src 'self'"), path == "/account", "{path}: {policy}");
         assert_eq!(answer.text.contains("<script"), path == "/account", "{path}");
         assert!(!policy.contains("unsafe"));
-        // The consent page leads on to the application.
+        // The consent page redirects to the client.
         assert_eq!(policy.contains("form-action 'self'"), path != consent, "{path}: {policy}");
         for (name, value) in [
             ("x-frame-options", "DENY"),
@@ -176,7 +176,7 @@ async fn errors_speak_the_persons_language_and_name_a_reference() {
     assert!(answer.text.contains(&format!("Kennung: <code>{end}</code>")), "{reference} in {}", answer.text);
 }
 
-/// Also where no page is, of which no handler knows.
+/// This includes unknown paths, which no handler sees.
 #[tokio::test]
 async fn every_error_names_the_organisation_and_one_way_on() {
     let world = World::new();
@@ -209,7 +209,7 @@ async fn style_and_icon_are_kept_for_ever_under_their_own_name() {
     let tag = plain.headers["etag"].to_str().unwrap();
     assert_eq!(browser.send("GET", "/woad/style.css", &[("if-none-match", tag)], "").await.status, 304);
     assert_eq!(browser.get("/woad/icon.svg").await.headers["content-type"], "image/svg+xml");
-    // Where INDIGO's dashboard is installed, what is below /ui comes from there.
+    // Where INDIGO's dashboard is installed, it serves everything below `/ui`.
     let files = page.iter().filter(|element| matches!(element.name.as_str(), "link" | "img"));
     let mut files = files.filter_map(|file| file.get("src").or_else(|| file.get("href")));
     assert!(files.all(|file| !file.starts_with("/ui/")));

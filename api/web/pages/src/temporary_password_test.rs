@@ -1,4 +1,4 @@
-//! Signing in with a password that somebody else chose, over HTTP.
+//! HTTP-level tests of signing in with a temporary password, which someone else chose.
 
 use std::future::ready;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ const PAGE: &str = "/login/password";
 const PENDING: &str = "__Host-woad-sign-in";
 const OWN: &str = "nine slow herons";
 
-/// Alice with a temporary password.
+/// Returns a fixture in which Alice has a temporary password.
 fn world() -> World {
     let world = World::new();
     world.decided(|tx| password::set_temporary(tx, &vo(), UserId([1; 16]), hash(), &Caller::system()));
@@ -88,7 +88,8 @@ async fn nobody_chooses_a_password_without_the_sign_in_or_by_another_sites_form(
     assert_eq!(browser.sign_in("/login", "alice", PASSWORD).await.location(), PAGE);
 }
 
-/// What is typed for one person must never become the password of another, who signed in with the same browser meanwhile.
+/// A password entered for one user must never become the password of another user who has since signed in with the same
+/// browser.
 #[tokio::test]
 async fn a_form_for_one_person_sets_nobody_elses_password() {
     let world = world();
@@ -116,10 +117,10 @@ async fn a_temporary_password_does_not_stay_by_a_one_time_link() {
     assert_eq!(answer.status, 303, "{}", answer.text);
 }
 
-/// A store that refuses one transaction, as when a leader is lost and the next one is there a moment later.
+/// A store that fails one transaction, as when the leader is lost and a new one is elected a moment later.
 struct LosesLeader {
     memory: Arc<MemoryStore>,
-    /// How many transactions come before it.
+    /// The number of transactions that succeed before the failing one.
     before: AtomicU32,
 }
 
@@ -145,7 +146,7 @@ impl Backend for LosesLeader {
 async fn whoever_gets_no_session_after_choosing_signs_in_with_the_new_password_and_goes_on() {
     let mut world = world();
     let request = world.continuation("rp", &[]);
-    // The attempt, the pending sign-in and the new password come before the session.
+    // Three transactions precede the session's: the attempt, the pending sign-in and the new password.
     let store = Store::new(Arc::new(LosesLeader { memory: world.memory.clone(), before: AtomicU32::new(3) }));
     let services = Services::new(store, Metrics::register(&Registry::new()).unwrap());
     world.router = crate::router(services.with_pages(Arc::new(woad_ui::error::Pages)));

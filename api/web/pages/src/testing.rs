@@ -1,4 +1,5 @@
-//! A realm with people and clients on a store in memory, and a browser that keeps cookies and follows forms.
+//! Test fixture: a realm with users and clients on an in-memory store, and a browser that keeps cookies and submits
+//! forms.
 
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
@@ -42,7 +43,7 @@ impl Deref for World {
     }
 }
 
-/// The mails that wait: to whom, and what they say; the oldest first.
+/// Returns the recipient and text of each queued email, oldest first.
 pub(crate) fn mails(world: &World) -> Vec<(String, String)> {
     let system = Caller::system();
     let text = |view: &View<'_>| {
@@ -56,24 +57,24 @@ pub(crate) fn mails(world: &World) -> Vec<(String, String)> {
     world.memory.look(text).unwrap()
 }
 
-/// Whether a page sends whoever opens it to the sign-in, from where they come back.
+/// Returns whether the response redirects to the sign-in page, with a continuation for returning.
 pub(crate) fn asks_to_sign_in(answer: &Answer) -> bool {
     answer.status == 303 && answer.location().starts_with("/login?continue=")
 }
 
-/// The hash of [`PASSWORD`]. Made only once, because hashing at the real cost is slow.
+/// Returns the hash of [`PASSWORD`]. It is computed only once, because hashing at the real cost is slow.
 pub(crate) fn hash() -> &'static PasswordHash {
     static HASH: OnceLock<PasswordHash> = OnceLock::new();
     HASH.get_or_init(|| password::hash(HashParams::default(), [7; 16], PASSWORD).unwrap())
 }
 
 impl World {
-    /// Realm `vo` with `alice` and `bob`, both with [`PASSWORD`], and the client `rp`.
+    /// Creates the realm `vo` with `alice` and `bob`, both with [`PASSWORD`], and the client `rp`.
     pub(crate) fn new() -> Self {
         Self::with(|services| services)
     }
 
-    /// The same with services that are not as usual.
+    /// Creates the same realm with customised services.
     pub(crate) fn with(change: impl FnOnce(Services) -> Services) -> Self {
         let realm = TestRealm::new(woad_http::tables());
         let patch = RealmPatch { display_name: Some("The <Virtual> Organisation".to_owned()), ..RealmPatch::default() };
@@ -96,7 +97,7 @@ impl World {
         self.realm.person(UserId([id; 16]), name, &format!("{name} <b>"), Some(hash()));
     }
 
-    /// Somebody without a password.
+    /// Creates a user without a password.
     pub(crate) fn without_password(&self, name: &str, id: u8) {
         self.realm.person(UserId([id; 16]), name, name, None);
     }
@@ -114,7 +115,7 @@ impl World {
         self.realm.client("vo", &NewClient { dynamically_registered: id.as_str() == "wild", id, fields });
     }
 
-    /// A continuation as the authorization endpoint writes it.
+    /// Creates a continuation as the authorization endpoint does.
     pub(crate) fn continuation(&self, client: &str, more: &[(&str, &str)]) -> String {
         let mut parameters: Vec<(String, String)> = Vec::new();
         let base = [
@@ -141,7 +142,7 @@ impl World {
         format!("/link/{}", token.reveal())
     }
 
-    /// Redeems the code that the browser was sent to the client with, and returns the refresh token.
+    /// Redeems the code in the redirect to the client, and returns the refresh token.
     pub(crate) fn redeem(&self, client: &str, redirect_uri: &str, sent: &Answer) -> String {
         let (code, id) = (sent.parameter("code").unwrap(), ClientId::parse(client).unwrap());
         let method = self.seen(|seen| seen.client(&id)).unwrap().row.auth_method().unwrap();
@@ -165,7 +166,7 @@ impl World {
         redeemed.refresh.unwrap().reveal().to_owned()
     }
 
-    /// Whether a refresh token is still valid.
+    /// Returns whether a refresh token is still valid.
     pub(crate) fn refreshes(&self, token: &str) -> bool {
         self.memory.look(|view| refresh::look(view, &vo(), token)).unwrap().is_ok()
     }
@@ -174,7 +175,7 @@ impl World {
         Browser::new(&self.router)
     }
 
-    /// A browser in which `name` has signed in.
+    /// Returns a browser in which `name` has signed in.
     pub(crate) async fn signed_in(&self, name: &str) -> Browser<'_> {
         let browser = self.browser();
         let answer = browser.sign_in("/login", name, PASSWORD).await;

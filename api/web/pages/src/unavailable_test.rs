@@ -1,4 +1,4 @@
-//! What people see when no quorum answers, and when there is too much to do.
+//! Tests of what users see when there is no quorum, and when the server is overloaded.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -26,7 +26,7 @@ async fn without_a_quorum_nobody_signs_in_and_is_told_so() {
         assert_eq!(answer.status, 503);
         assert!(answer.says(words));
         assert_eq!(answer.headers["retry-after"], "1");
-        // Whoever came from an application gets back to it, by the page that they had.
+        // A user who came from a client can get back to it through the page that they were on.
         let login = format!("/login?continue={consent}");
         let failed = browser.sign_in(&login, "alice", PASSWORD).await;
         assert!(
@@ -50,7 +50,8 @@ async fn more_passwords_than_fit_the_pool_are_sent_away() {
     let pool = PasswordPool::new(NonZeroUsize::MIN, 0, metrics.clone());
     let services = Services::new(world.store(), metrics);
     world.router = crate::router(services.with_passwords(pool).with_pages(Arc::new(woad_ui::error::Pages)));
-    // More often than a name may be tried without a delay: what nobody looked at is no guess.
+    // More tries than a username is allowed without throttling: a password that was never checked is not a failed
+    // attempt.
     for _ in 0..8 {
         let (one, other) = (world.browser(), world.browser());
         let (one, other) =

@@ -1,4 +1,4 @@
-//! What access means to the person who allows it, in few sentences: what a client learns, and what it can do.
+//! Summarises requested access in a few sentences for the user who grants it: what a client learns, and what it can do.
 
 use std::collections::BTreeSet;
 
@@ -13,24 +13,24 @@ use crate::html::{escaped, fill};
 use crate::scopes::{self, OwnWords};
 use crate::text::Lang;
 
-/// For `templates/access.html`.
+/// The summary of a client's access, for `templates/access.html`.
 pub struct AccessWords {
-    /// "It learns your name and groups."
+    /// Sentences such as "It learns your name and groups."
     pub learns: Vec<String>,
-    /// The rest, a sentence each.
+    /// The remaining permissions, one sentence each.
     pub rights: Vec<RightLine>,
 }
 
-/// One thing that a client can do.
+/// One permission that a client gets.
 pub struct RightLine {
-    /// In a sentence.
+    /// The sentence that describes the permission.
     pub words: Safe<String>,
-    /// Whether it changes or starts something.
+    /// Whether the permission lets the client change or start something.
     pub acts: bool,
 }
 
-/// Scopes that let a client know something of the person, and the messages that name it, in the order in which they are
-/// said. A path may follow a scope.
+/// The scopes that disclose user data to a client, with the messages that name the data, in display order. A scope may
+/// be followed by a path.
 const KNOWLEDGE: [(&str, &str); 11] = [
     ("profile", "learns-name"),
     ("profile", "learns-profile"),
@@ -46,8 +46,8 @@ const KNOWLEDGE: [(&str, &str); 11] = [
 ];
 const GROUPS: &str = "learns-groups";
 
-/// Scopes that concern the same things, so that one sentence tells several of them: the message with the things, and the
-/// verbs in the order in which they are said.
+/// Scopes that apply to the same resource, so that one sentence describes several of them. Each entry has the scope,
+/// the resource's message and the verb's message, in display order.
 const TOGETHER: [(&str, &str, &str); 8] = [
     ("storage.read", "can-data", "can-data-read"),
     ("storage.create", "can-data", "can-data-create"),
@@ -59,18 +59,18 @@ const TOGETHER: [(&str, &str, &str); 8] = [
     ("compute.cancel", "can-jobs", "can-jobs-stop"),
 ];
 
-/// Scopes that one sentence tells.
+/// Scopes that one sentence describes.
 struct Right<'a> {
-    /// What they concern: a message of [`TOGETHER`] and a path; `None`: there is one scope, in its own words.
+    /// The resource: a message from [`TOGETHER`] and a path. `None` for a single scope with its own description.
     things: Option<(&'static str, &'a str)>,
     scopes: Vec<&'a str>,
 }
 
 impl AccessWords {
-    /// What these scopes mean for a client.
+    /// Summarises what these scopes allow a client.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub fn of(lang: Lang, own: &OwnWords, realm: &Realm, client: &Client, scopes: &ScopeList) -> Result<Self, Abort> {
         let profile = Profile::choose(&client.scopes()?, realm.default_profile()?);
         Ok(Self::new(lang, own, scopes, profile))
@@ -85,7 +85,7 @@ impl AccessWords {
     }
 }
 
-/// A scope's name, and the path after it.
+/// Splits a scope into its name and its path.
 fn parts(scope: &str) -> (&str, &str) {
     let (name, path) = scope.find(":/").map_or((scope, ""), |colon| scope.split_at(colon));
     (name, path.trim_start_matches(':'))
@@ -96,7 +96,7 @@ fn learns(lang: Lang, own: &OwnWords, scopes: &ScopeList, profile: Profile) -> O
         let mut all = scopes.iter().map(Scope::as_str);
         all.any(|scope| parts(scope).0 == name && !own.describes(scope))
     };
-    // These tokens name groups without being asked to.
+    // Tokens of these profiles include groups even if they were not requested.
     let groups = profile == Profile::Kc || profile == Profile::Iam && scopes.has("profile");
     let things = KNOWLEDGE.iter().filter(|(name, message)| asked(name) || groups && *message == GROUPS);
     let mut things: Vec<&str> = things.map(|(_, message)| *message).collect();
@@ -123,7 +123,7 @@ fn rights<'a>(own: &OwnWords, scopes: &'a ScopeList) -> Vec<Right<'a>> {
             continue;
         }
         let together = TOGETHER.iter().find(|(known, ..)| *known == name && !described);
-        // Data lies in a folder; a scope that names none is said in its own words.
+        // Storage scopes refer to a directory. One without a path is described on its own.
         let things = together.map(|(_, things, _)| (*things, path)).filter(|things| *things != ("can-data", ""));
         match rights.iter_mut().find(|right| things.is_some() && right.things == things) {
             Some(right) => right.scopes.push(scope),

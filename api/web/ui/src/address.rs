@@ -1,10 +1,10 @@
-//! Addresses of lists: the page's own, with something else looked for.
+//! Builds URLs for list pages, such as the current URL with different search parameters.
 
 use url::form_urlencoded::{Serializer, byte_serialize};
 use woad_http::page::PageCall;
 
-/// The address that was called, with these parameters in place of those of the same name. An empty value leaves one out. What the
-/// page was told once, and where its list began, does not come along.
+/// Returns the request's URL with these parameters replacing those of the same name. An empty value removes a
+/// parameter. One-time parameters and the list position are dropped.
 #[must_use]
 pub fn with(call: &PageCall, changed: &[(&str, &str)]) -> String {
     const ONCE: [&str; 4] = ["told", "from", "after", "lang"];
@@ -13,7 +13,7 @@ pub fn with(call: &PageCall, changed: &[(&str, &str)]) -> String {
     of(call.parts.uri.path(), &kept.chain(changed.iter().copied()).collect::<Vec<_>>())
 }
 
-/// An address with these parameters; those without a value are left out.
+/// Builds a URL with these parameters, omitting those with an empty value.
 #[must_use]
 pub fn of(path: &str, parameters: &[(&str, &str)]) -> String {
     let mut query = Serializer::new(String::new());
@@ -24,7 +24,8 @@ pub fn of(path: &str, parameters: &[(&str, &str)]) -> String {
     }
 }
 
-/// The address of one thing below a path. Its id may hold any visible character but `/`, `\` and `%`: none of these is let into a path.
+/// Appends an ID to a path as one segment. The ID may contain any visible character except `/`, `\` and `%`, which are
+/// not accepted in a path.
 #[must_use]
 pub fn below(path: &str, id: &str) -> String {
     format!("{path}/{}", byte_serialize(id.as_bytes()).collect::<String>())

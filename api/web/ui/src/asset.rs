@@ -1,14 +1,14 @@
-//! A request for a file that is the same in every realm.
+//! Requests for static files, which are the same in every realm.
 
 use http::{HeaderMap, Uri};
 use woad_http::{Incoming, Rejection, Requirement, Requires};
 
-/// Anyone's request for a style or an icon. No realm needs to answer under its host: the page that says that none does
-/// looks like the others.
+/// An unauthenticated request for a stylesheet or an icon. The host does not have to belong to a realm, so that the
+/// error page for an unknown host is styled like the others.
 pub struct AssetCall {
-    /// What was asked for.
+    /// The request URI.
     pub uri: Uri,
-    /// With what.
+    /// The request headers.
     pub headers: HeaderMap,
 }
 

@@ -1,4 +1,4 @@
-//! What a page says of a client that asks for access: what it will be able to do, and who runs it.
+//! Describes a client that requests access: what it will be able to do, and who runs it.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, Read, Stored};
@@ -14,31 +14,31 @@ use crate::html::around;
 use crate::scopes::{self, OwnWords, ScopeLine};
 use crate::text::Lang;
 
-/// For `templates/access.html`.
+/// The description of a client, for `templates/access.html`.
 pub struct ClientWords {
-    /// What it learns and may do.
+    /// A summary of what the client learns and may do.
     pub access: AccessWords,
-    /// The scopes of which this consists.
+    /// The individual scopes behind the summary.
     pub scopes: Vec<ScopeLine>,
-    /// Where it tells of itself.
+    /// Links to the client's own pages.
     pub links: Vec<Link>,
-    /// Whom to ask about it.
+    /// The sentence that lists the client's contacts.
     pub contacts: Option<Safe<String>>,
 }
 
-/// One of the client's own links.
+/// A link to one of the client's own pages.
 pub struct Link {
-    /// Its address.
+    /// The link's URL.
     pub href: String,
-    /// What it is called.
+    /// The link's text.
     pub words: String,
 }
 
 impl ClientWords {
-    /// How people read this client.
+    /// Builds the description of a client and its requested scopes.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub fn new(
         lang: Lang,
         own: &OwnWords,
@@ -56,20 +56,20 @@ impl ClientWords {
     }
 }
 
-/// What it calls itself, else its id.
+/// Returns the client's name, or its ID if it has none.
 #[must_use]
 pub fn name(client: &Stored<Clients>) -> &str {
     if client.row.client_name.is_empty() { client.key.1.as_str() } else { &client.row.client_name }
 }
 
-/// The warning of a client that nobody of the organisation has looked at.
+/// Returns the warning for a dynamically registered client, which the organisation has not reviewed.
 #[must_use]
 pub fn warning(lang: Lang, client: &Stored<Clients>, organisation: &str) -> Option<Safe<String>> {
     let registered = client.row.dynamically_registered;
     registered.then(|| around(lang, "consent-warn-registered", "organisation", organisation))
 }
 
-/// The sentence that lists the audiences of a request, if it has any. A client is shown with its name and id.
+/// Renders the sentence that lists the audiences of a request, if it has any. A client is shown with its name and ID.
 /// The client's role audiences are always listed, because it can still choose them at the token endpoint.
 ///
 /// # Errors
@@ -93,7 +93,7 @@ pub fn audiences(
     Ok((!labels.is_empty()).then(|| around(lang, "consent-audiences", "services", &labels.join(", "))))
 }
 
-/// The client's links to its home page, policy and terms, if they are web addresses.
+/// Returns the client's links to its home page, policy and terms, if they are HTTP or HTTPS URLs.
 fn links(lang: Lang, client: &Client) -> Vec<Link> {
     let all = [
         ("consent-home", &client.client_uri),

@@ -1,4 +1,4 @@
-//! Pages for which people have to sign in first: they come back afterwards.
+//! Redirects users to sign in, and brings them back to the requested page afterwards.
 
 use axum::response::Response;
 use raft_store_core::Freshness;
@@ -10,19 +10,20 @@ use crate::error::PageError;
 use crate::visit::Visit;
 use crate::{language, page};
 
-/// A continuation that leads to this address, which is one of ours.
+/// Creates a continuation that leads to this URL, which must be one of Woad's own.
 ///
 /// # Errors
-/// When the store gives no answer.
+/// When the store is unavailable.
 pub async fn continuation(visit: &Visit, address: &str) -> Result<String, PageError> {
     let realm = &visit.call.realm.key;
     visit.view(Freshness::Local, |view| continuation::write(view, realm, Kind::Page, address.as_bytes())).await
 }
 
-/// The browser's session. A user who has none, or whose privileges need a second factor, is redirected and returns here.
+/// Returns the browser's session. A user who has none, or whose privileges need a second factor, is redirected and
+/// later returns to this page.
 ///
 /// # Errors
-/// When the store gives no answer.
+/// When the store is unavailable.
 pub async fn signed_in(visit: &Visit) -> Result<Result<LiveSession, Response>, PageError> {
     let (session, needs_step_up) = visit
         .view(Freshness::Linearizable, |view| {
@@ -40,10 +41,10 @@ pub async fn signed_in(visit: &Visit) -> Result<Result<LiveSession, Response>, P
     Ok(Err(page::see_other(&format!("{path}?continue={text}"))))
 }
 
-/// Sends the user to sign in again, and then back to this page.
+/// Redirects the user to sign in again, and then back to this page.
 ///
 /// # Errors
-/// When the store gives no answer.
+/// When the store is unavailable.
 pub async fn reauthenticate(visit: &Visit) -> Result<Response, PageError> {
     let text = continuation(visit, &language::address(&visit.call)).await?;
     Ok(page::see_other(&format!("/login?done=again&continue={text}")))

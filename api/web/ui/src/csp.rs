@@ -1,20 +1,21 @@
-//! The content security policy of our pages: they may do nothing but show our own style and pictures. Only pages for people who
-//! are signed in, those for passkeys and the one that posts an answer have a script, our own; where passwords are typed and access is granted there is none.
+//! The content security policies of Woad's pages, which may load only Woad's own styles and images. Only pages for
+//! signed-in users, passkey pages and the `form_post` page run a script, and only Woad's own. Pages on which passwords
+//! are typed or access is granted run none.
 
-/// For a page whose forms lead to us alone.
+/// The policy for a page whose forms submit only to Woad.
 pub(crate) const OWN: &str = "default-src 'none'; style-src 'self'; img-src 'self'; frame-ancestors 'none'; \
     base-uri 'none'; form-action 'self'";
-/// For one whose form leads on to an application. Chromium and Safari hold every redirect that follows a form to
-/// `form-action`, also those of the application, which may send people on to any host: so there is none. Scripts are
-/// forbidden and every value is escaped, so that the page has no form but ours.
+/// The policy for a page whose form redirects to a client. Chromium and Safari apply `form-action` to every redirect
+/// after a form submission, including the client's redirects, which may lead to any host, so this policy omits the
+/// directive. Scripts are forbidden and every value is escaped, so the page can contain only Woad's own forms.
 pub(crate) const LEADING_ON: &str =
     "default-src 'none'; style-src 'self'; img-src 'self'; frame-ancestors 'none'; base-uri 'none'";
-/// For a page of the console, whose script asks us for a list while somebody types.
+/// The policy for a console page, whose script fetches lists from Woad while the user types.
 pub(crate) const CONSOLE: &str = "default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self'; \
     connect-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
-/// As [`OWN`], with a script of ours: for passkeys, or to post an answer.
+/// Like [`OWN`], but allows Woad's scripts, for passkeys or to post a response.
 pub(crate) const SCRIPTED: &str = "default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self'; \
     frame-ancestors 'none'; base-uri 'none'; form-action 'self'";
-/// As [`LEADING_ON`], with that script.
+/// Like [`LEADING_ON`], but allows Woad's scripts.
 pub(crate) const SCRIPTED_LEADING_ON: &str =
     "default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self'; frame-ancestors 'none'; base-uri 'none'";

@@ -1,4 +1,4 @@
-//! Lists as files for spreadsheets, which a browser saves.
+//! CSV downloads of lists.
 
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
@@ -6,7 +6,7 @@ use http::HeaderValue;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
 pub use woad_admin_api::csv::{heads, row};
 
-/// The answer with a file of this name, which the browser saves. It begins with its [`heads`].
+/// Builds a response that makes the browser save a CSV file with this name. The body starts with its [`heads`].
 #[must_use]
 pub fn download(name: &str, body: Body) -> Response {
     let mut response = body.into_response();

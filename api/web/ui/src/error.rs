@@ -1,4 +1,4 @@
-//! Error pages: what went wrong, in plain words, and a reference by which an operator finds it in the log.
+//! Error pages: a plain description of what went wrong, and a reference with which an operator finds it in the log.
 
 use askama::Template;
 use axum::response::{IntoResponse, Response};
@@ -14,10 +14,10 @@ use crate::shell::Shell;
 use crate::text::Lang;
 use crate::{form_post, locale, page};
 
-/// Characters of a reference that people see.
+/// The number of characters of a reference that users see.
 const SHOWN: usize = 8;
 
-/// Draws the pages that every protocol may have to show.
+/// Renders the pages that any protocol may need to show.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pages;
 
@@ -28,7 +28,7 @@ struct ErrorTemplate {
     title: String,
     words: String,
     detail: Option<String>,
-    /// The one way on: its address, and what it is called.
+    /// The URL and label of the page's only link.
     onwards: Option<(String, String)>,
     reference: String,
 }
@@ -60,12 +60,14 @@ impl PageRenderer for Pages {
     }
 }
 
-/// The end of a reference, which is random: short enough to be read out. Nodes explain a failed request by it, too.
+/// Returns the end of a reference, which is random and short enough to be read aloud. Nodes also accept it when
+/// explaining a failed request.
 fn shown(reference: &str) -> &str {
     reference.len().checked_sub(SHOWN).and_then(|start| reference.get(start..)).unwrap_or(reference)
 }
 
-/// Back to where the person was if the same may work in a moment, to a new link if theirs works no more, else to their account.
+/// Chooses the page's link: the same URL if a retry may succeed shortly, the password reset page if the user's link no
+/// longer works, and otherwise their account.
 fn onwards(lang: Lang, page: &ErrorPage) -> Option<(String, String)> {
     let is_password =
         page.fault == PageFault::LinkGone && page.address.as_ref().is_some_and(|at| at.starts_with("/link/"));
@@ -92,19 +94,19 @@ fn language(page: &ErrorPage) -> Lang {
     locale::choose(&headers, None)
 }
 
-/// What answers a request instead of the page that was asked for: an error, or the way to somewhere else.
+/// A response that replaces the requested page: an error page or a redirect.
 #[derive(Debug)]
 pub struct PageError(Box<Instead>);
 
 #[derive(Debug)]
-#[expect(clippy::large_enum_variant, reason = "it is always in a box")]
+#[expect(clippy::large_enum_variant, reason = "it is always boxed")]
 enum Instead {
     Error(ErrorPage),
     Answer(Response),
 }
 
 impl PageError {
-    /// This answer, which is no error: the person signs in first, say.
+    /// Wraps a response that is not an error, such as a redirect to the sign-in page.
     #[must_use]
     pub fn instead(response: Response) -> Self {
         Self(Box::new(Instead::Answer(response)))

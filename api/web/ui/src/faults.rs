@@ -1,19 +1,19 @@
-//! Messages about invalid fields of forms.
+//! Validation messages for form fields.
 
 use std::borrow::Cow;
 
 use crate::input::Input;
 
-/// One field's fault.
+/// A validation error for one field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// The field's name, and its id in the page.
+    /// The field's name, which is also its ID in the page.
     pub field: Cow<'static, str>,
-    /// In words.
+    /// The localised message.
     pub words: String,
 }
 
-/// The faults of a form, at most one a field, in the order of the fields.
+/// A form's validation errors, at most one per field, in field order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Faults(Vec<Fault>);
 
@@ -27,18 +27,18 @@ impl<'a> IntoIterator for &'a Faults {
 }
 
 impl Faults {
-    /// None.
+    /// Returns an empty set of errors.
     #[must_use]
     pub const fn none() -> Self {
         Self(Vec::new())
     }
 
-    /// One alone.
+    /// Returns a set with a single error.
     pub fn one(field: impl Into<Cow<'static, str>>, words: String) -> Self {
         Self(vec![Fault { field: field.into(), words }])
     }
 
-    /// Adds a fault, unless the field has one.
+    /// Adds an error, unless the field already has one.
     pub fn add(&mut self, field: impl Into<Cow<'static, str>>, words: String) {
         let field = field.into();
         if !self.has(&field) {
@@ -46,36 +46,36 @@ impl Faults {
         }
     }
 
-    /// Whether all is well.
+    /// Returns whether there are no errors.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Each, in the order of the fields.
+    /// Iterates over the errors in field order.
     pub fn iter(&self) -> std::slice::Iter<'_, Fault> {
         self.0.iter()
     }
 
-    /// Whether a field has a fault.
+    /// Returns whether a field has an error.
     #[must_use]
     pub fn has(&self, field: &str) -> bool {
         self.of(field).is_some()
     }
 
-    /// Whether one of these fields has a fault.
+    /// Returns whether any of these fields has an error.
     #[must_use]
     pub fn are_in(&self, inputs: &[Input]) -> bool {
         inputs.iter().any(|input| self.has(&input.id))
     }
 
-    /// What is wrong with a field.
+    /// Returns the error message for a field.
     #[must_use]
     pub fn of(&self, field: &str) -> Option<&str> {
         self.0.iter().find(|fault| fault.field == field).map(|fault| fault.words.as_str())
     }
 
-    /// The ids of the elements that describe a field.
+    /// Returns the IDs of the elements that describe a field: its hint and its error.
     #[must_use]
     pub fn describing(&self, field: &str, hinted: bool) -> Option<String> {
         match (hinted, self.has(field)) {

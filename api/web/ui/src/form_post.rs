@@ -1,4 +1,4 @@
-//! The page that posts an answer to the application that asked for it in this way (response mode `form_post`).
+//! The page that posts a response to a client that requested the response mode `form_post`.
 
 use askama::Template;
 use axum::response::Response;

@@ -1,4 +1,4 @@
-//! Text into HTML.
+//! Converts text and localised messages to safe HTML.
 
 use askama::filters::{Html, Safe, escape};
 
@@ -6,47 +6,48 @@ use fluent_bundle::FluentArgs;
 
 use crate::text::Lang;
 
-/// Stand for arguments while a message is put together; no message of ours holds them.
+/// Placeholders for arguments while a message is formatted. None of Woad's messages contains them.
 const PLACES: [char; 2] = ['\u{e000}', '\u{e001}'];
 
-/// Escaped for an element's content or a quoted attribute.
+/// Escapes text for use in an element's content or a quoted attribute.
 #[must_use]
 pub fn escaped(text: &str) -> String {
     escape(text, Html).map_or_else(|_| String::new(), |safe| safe.to_string())
 }
 
-/// Text as it is.
+/// Converts plain text to safe HTML.
 #[must_use]
 pub fn plain(text: &str) -> Safe<String> {
     Safe(escaped(text))
 }
 
-/// Somebody's text in an element of its own, so that its direction does not reach the words around it.
+/// Wraps user-supplied text in its own element, so that its writing direction does not affect the surrounding text.
 #[must_use]
 pub fn isolated(text: &str) -> String {
     format!("<bdi dir=\"auto\">{}</bdi>", escaped(text))
 }
 
-/// A message with somebody's text in it.
+/// Renders a message with one user-supplied text argument.
 #[must_use]
 pub fn around(lang: Lang, key: &str, name: &'static str, value: &str) -> Safe<String> {
     fill(lang, key, &[(name, isolated(value))])
 }
 
-/// A link to another page of ours.
+/// Renders a link to another page of Woad.
 #[must_use]
 pub fn inner_link(href: &str, words: &str) -> Safe<String> {
     Safe(format!("<a href=\"{}\">{}</a>", escaped(href), escaped(words)))
 }
 
-/// A link to another site or an e-mail address. A site opens beside our page, so that what was typed here stays.
+/// Renders a link to another site or an email address. A site opens in a new tab, so that form input is not lost.
 #[must_use]
 pub fn link(href: &str, words: &str) -> Safe<String> {
     let beside = if href.starts_with("mailto:") { "" } else { " target=\"_blank\" rel=\"noopener noreferrer\"" };
     Safe(format!("<a href=\"{}\"{beside}>{}</a>", escaped(href), isolated(words)))
 }
 
-/// That whoever sends a form accepts the rules of use, which open beside it, so that what was typed stays.
+/// Renders the statement that submitting the form accepts the acceptable use policy. The policy opens in a new tab, so
+/// that form input is not lost.
 #[must_use]
 pub fn rules_link(lang: Lang) -> Safe<String> {
     let words = escaped(&lang.text("register-rules-link"));
@@ -54,19 +55,19 @@ pub fn rules_link(lang: Lang) -> Safe<String> {
     fill(lang, "register-rules", &[("rules", link)])
 }
 
-/// A message with a [`link`] in it.
+/// Renders a message whose argument is a link rendered by [`link`].
 #[must_use]
 pub fn around_link(lang: Lang, key: &str, name: &'static str, href: &str, words: &str) -> Safe<String> {
     fill(lang, key, &[(name, link(href, words).0)])
 }
 
-/// The same with two texts.
+/// Renders a message with two user-supplied text arguments.
 #[must_use]
 pub fn around_two(lang: Lang, key: &str, one: (&'static str, &str), other: (&'static str, &str)) -> Safe<String> {
     fill(lang, key, &[one, other].map(|(name, value)| (name, isolated(value))))
 }
 
-/// A message whose arguments are HTML; at most two.
+/// Renders a message with at most two arguments, which are already HTML.
 #[must_use]
 pub fn fill(lang: Lang, key: &str, values: &[(&'static str, String)]) -> Safe<String> {
     let mut args = FluentArgs::new();
@@ -74,7 +75,8 @@ pub fn fill(lang: Lang, key: &str, values: &[(&'static str, String)]) -> Safe<St
         args.set(*name, place.to_string());
     }
     let mut out = escaped(&lang.format(key, &args));
-    // No value is put in before all places are known: one that holds a place's character stays as it is.
+    // Find all placeholders before inserting any value, so that a value that contains a placeholder character stays
+    // unchanged.
     let mut parts = vec![(String::new(), None)];
     for c in out.drain(..) {
         match PLACES.iter().zip(values).find(|(place, _)| **place == c) {

@@ -1,67 +1,68 @@
-//! Fields of forms, as `templates/inputs.html` draws them.
+//! Form fields, as rendered by `templates/inputs.html`.
 
 use woad_http::Form;
 
-/// How a field is typed.
+/// The kind of control that a field uses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Typed {
-    /// One line, with the keyboard that phones show for it: `text`, `email`, `tel`, `url`. Browsers check nothing: what they take
-    /// for an address is not what everybody has.
+    /// A single line, with the input mode that selects a phone's keyboard: `text`, `email`, `tel` or `url`. Browser
+    /// validation is not used, because it rejects some addresses that users really have.
     Line(&'static str),
-    /// Several lines. The field's name must begin with `lines-`, or forms with line ends are refused.
+    /// Several lines. The field's name must start with `lines-`, or forms with line breaks are rejected.
     Lines,
-    /// One of a few, all of which are seen.
+    /// Radio buttons, for a few choices that are all visible.
     Radio(Vec<Choice>),
-    /// One of many.
+    /// A drop-down list, for many choices.
     Select(Vec<Choice>),
-    /// A box to tick. Its value is `true` or empty.
+    /// A checkbox. Its value is `true` or empty.
     Tick,
 }
 
-/// A value to choose.
+/// One option of a radio group or drop-down list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
-    /// As the form sends it.
+    /// The value that the form submits.
     pub value: String,
-    /// What it is called.
+    /// The option's label.
     pub words: String,
-    /// What it means; empty: the words are enough.
+    /// An explanation of the option; empty if the label is enough.
     pub hint: String,
 }
 
 impl Choice {
-    /// One that needs no explanation.
+    /// Creates an option without a hint.
     #[must_use]
     pub fn new(value: impl Into<String>, words: impl Into<String>) -> Self {
         Self { value: value.into(), words: words.into(), hint: String::new() }
     }
 }
 
-/// A field.
+/// A form field.
 #[derive(Clone, Debug)]
 pub struct Input {
-    /// Its name in the form, and its id in the page.
+    /// The field's name in the form, which is also its ID in the page.
     pub id: String,
-    /// What it is called.
+    /// The field's label.
     pub label: String,
-    /// How it is typed.
+    /// The kind of control.
     pub typed: Typed,
-    /// What the browser may fill in (HTML's `autocomplete`).
+    /// The value of the HTML `autocomplete` attribute.
     pub complete: &'static str,
-    /// What it holds.
+    /// The current value.
     pub value: String,
-    /// What to know before typing; empty: nothing.
+    /// Help text for the field; may be empty.
     pub hint: String,
-    /// Characters that it takes.
+    /// The maximum length, in characters.
     pub max: usize,
-    /// Whether it must be filled in.
+    /// Whether the field is required.
     pub required: bool,
-    /// The stored value with which the form begins, so that it changes only what was changed in it: see [`crate::written`].
+    /// The stored value when the form was opened, so that submitting it changes only the fields that were edited. See
+    /// [`crate::written`].
     pub was: Option<String>,
 }
 
 impl Input {
-    /// A required line of text, without a value.
+    /// Creates an empty, required single-line text field.
     #[must_use]
     pub fn line(id: &str, label: String, complete: &'static str) -> Self {
         Self {
@@ -77,13 +78,13 @@ impl Input {
         }
     }
 
-    /// A field that shows what is stored, and may be left empty.
+    /// Creates an optional field that shows a stored value.
     #[must_use]
     pub fn stored(id: &str, label: String, value: &str) -> Self {
         Self { value: value.to_owned(), was: Some(value.to_owned()), required: false, ..Self::line(id, label, "off") }
     }
 
-    /// The same with what somebody typed in place of the value, if they sent the form.
+    /// Replaces the value with the user's input, if the form was submitted.
     #[must_use]
     pub fn typed_in(mut self, form: &Form) -> Self {
         if !form.parameters().is_empty() {
@@ -95,13 +96,14 @@ impl Input {
         self
     }
 
-    /// Whether it takes an address or a name for programs, and no words: nothing is to be corrected there.
+    /// Returns whether the field holds an address or an identifier rather than prose, so that it must not be
+    /// autocorrected.
     #[must_use]
     pub fn is_code(&self) -> bool {
         self.complete == "username" || !matches!(self.typed, Typed::Line("text") | Typed::Lines)
     }
 
-    /// The keyboard for a single line; `None`: it has several, or nothing is typed.
+    /// Returns the input mode of a single-line field, or `None` for other kinds.
     #[must_use]
     pub const fn mode(&self) -> Option<&'static str> {
         match self.typed {
@@ -110,13 +112,13 @@ impl Input {
         }
     }
 
-    /// Lines that are seen at once where several are typed: a long text is read without scrolling in a slit.
+    /// Returns the number of visible rows of a text area, so that long text can be read without much scrolling.
     #[must_use]
     pub fn rows(&self) -> usize {
         self.value.lines().count().clamp(3, 20)
     }
 
-    /// The values of which one is chosen, and whether all are seen.
+    /// Returns the field's options, if it has any, and whether they are shown as radio buttons.
     #[must_use]
     pub fn choices(&self) -> Option<(&[Choice], bool)> {
         match &self.typed {
@@ -126,7 +128,7 @@ impl Input {
         }
     }
 
-    /// Whether it is a box to tick.
+    /// Returns whether the field is a checkbox.
     #[must_use]
     pub fn is_tick(&self) -> bool {
         self.typed == Typed::Tick

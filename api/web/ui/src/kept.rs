@@ -1,4 +1,5 @@
-//! A form that was sent after its session had ended: what somebody typed stays in their browser while they sign in beside it.
+//! Handles a form that was submitted after its session expired. The user's input stays in the browser while they sign
+//! in again in another tab.
 
 use askama::Template;
 use axum::response::Response;
@@ -10,27 +11,27 @@ use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{come_back, page};
 
-/// The field that has a form shown again as it was filled in.
+/// The field that causes a form to be shown again with the submitted values.
 pub(crate) const KEPT: &str = "kept";
-/// The field that says who filled it in. Somebody else gets it empty.
+/// The field that identifies the user who filled in the form. A different user gets an empty form.
 pub(crate) const BY: &str = "by";
 
 #[derive(Template)]
 #[template(path = "kept.html")]
 struct KeptTemplate {
     shell: Shell,
-    /// Where they sign in.
+    /// The URL of the sign-in page.
     login: String,
     action: String,
     fields: Vec<(String, String)>,
 }
 
-/// Whether a field is not to come back: proofs, and what only the person should know.
+/// Returns whether a field must not be preserved: tokens, confirmations and secrets.
 fn goes(name: &str) -> bool {
     [KEPT, "csrf", "sure", "current", "again"].contains(&name) || name.contains("password") || name.contains("secret")
 }
 
-/// Says that nothing was saved, and keeps the rest.
+/// Renders the page that says that nothing was saved and preserves the other fields.
 pub(crate) async fn show(visit: &Visit) -> Result<Response, PageError> {
     let continuation = come_back::continuation(visit, "/home?done=tab").await?;
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;

@@ -1,4 +1,5 @@
-//! The language switch in the footer: links to the same page with `lang=de`, which keep the choice in a cookie.
+//! The language switcher in the footer: links to the same page with a parameter such as `lang=de`, which store the
+//! choice in a cookie.
 
 use std::time::Duration;
 
@@ -12,22 +13,22 @@ use woad_http::page::PageCall;
 use crate::text::Lang;
 use crate::{locale, page};
 
-/// The parameter that a link of the switch adds to an address.
+/// The query parameter that a language link adds to the URL.
 const PARAMETER: &str = "lang";
-/// How long a choice is kept.
+/// How long the chosen language is remembered.
 const REMEMBERED: Duration = Duration::from_secs(365 * 24 * 3600);
 
-/// A language in the footer.
+/// A language link in the footer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LanguageLink {
     /// The language.
     pub lang: Lang,
-    /// This page in that language; `None`: it is in that language already.
+    /// The URL of this page in that language, or `None` if it is the current language.
     pub href: Option<String>,
 }
 
-/// The answer to a link of the switch: the same address without the choice, which is kept in a cookie. So the language
-/// stays when the person goes on, and the address can be passed on without it.
+/// Handles a language link by storing the choice in a cookie and redirecting to the same URL without the parameter. The
+/// language then persists across pages, and the URL can be shared without it.
 pub fn switched(call: &PageCall) -> Option<Response> {
     let lang = locale::by_range(call.query.get(PARAMETER)?)?;
     let mut response = page::see_other(&without_choice(&call.parts.uri));
@@ -37,7 +38,7 @@ pub fn switched(call: &PageCall) -> Option<Response> {
     Some(response)
 }
 
-/// The links of the page that answers this request.
+/// Returns the language links for the page that responds to this request.
 pub fn links(call: &PageCall, spoken: Lang) -> Vec<LanguageLink> {
     let address = address(call);
     let separator = if address.contains('?') { '&' } else { '?' };
@@ -48,7 +49,8 @@ pub fn links(call: &PageCall, spoken: Lang) -> Vec<LanguageLink> {
     Lang::ALL.into_iter().map(link).collect()
 }
 
-/// Where the page can be opened again. A page that answers a form has the address that the form was sent to.
+/// Returns the URL at which the page can be opened again. For a response to a form, this is based on the URL that the
+/// form was submitted to.
 pub fn address(call: &PageCall) -> String {
     let uri = &call.parts.uri;
     if call.parts.method != Method::POST {
@@ -60,7 +62,7 @@ pub fn address(call: &PageCall) -> String {
         "/account/certificate" | "/account/email" | "/account/groups" | "/account/profile" | "/account/ssh-keys"
     );
     if let Some(below) = path.strip_prefix("/account/applications") {
-        // What asks before a step has no page of its own.
+        // Confirmation pages cannot be opened directly.
         let page = ["/withdraw", "/secret", "/delete"].iter().find_map(|step| below.strip_suffix(step));
         return format!("/account/applications{}", page.unwrap_or(below));
     }
@@ -77,7 +79,7 @@ pub fn address(call: &PageCall) -> String {
     }
 }
 
-/// Where a device's code is looked at.
+/// Returns the URL of the page that checks a device's user code.
 #[must_use]
 pub fn device_page(typed: &str) -> String {
     if typed.is_empty() {

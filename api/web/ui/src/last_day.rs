@@ -1,9 +1,10 @@
-//! A day that people type, as the last one of something.
+//! Parses and formats expiry dates, which users enter as the last valid day.
 
 use time::macros::format_description;
 use time::{Date, Month, OffsetDateTime, Time};
 
-/// The end of this day, cluster time in ms: `2027-01-31`, `31.1.2027` or `31/01/2027`. `None`: it is none.
+/// Parses a date such as `2027-01-31`, `31.1.2027` or `31/01/2027` and returns the end of that day, in cluster time in
+/// ms. Returns `None` if the text is not a date.
 #[must_use]
 pub fn end_of(text: &str) -> Option<u64> {
     let parts: Vec<&str> = text.split(['-', '.', '/']).map(str::trim).collect();
@@ -18,7 +19,8 @@ pub fn end_of(text: &str) -> Option<u64> {
     u64::try_from(end.unix_timestamp_nanos() / 1_000_000).ok()
 }
 
-/// The last day before an end, cluster time in ms, as people type it: `2027-01-31`. Zero: there is no end, and nothing is typed.
+/// Formats the last day before an expiry time (cluster time in ms) as users enter it: `2027-01-31`. Zero means no
+/// expiry and gives an empty string.
 #[must_use]
 pub fn typed(ends_ms: u64) -> String {
     let last = ends_ms.checked_sub(1).and_then(|ms| i64::try_from(ms / 1000).ok());

@@ -1,9 +1,10 @@
-//! What all pages for people have in common: the frame with its navigation, words in every language, fields of forms, errors,
-//! and what is asked before a step and told after it.
+//! The shared parts of all user-facing pages: the page layout and navigation, localised messages, form fields, error
+//! pages, confirmation pages and flash messages.
 //!
-//! A page is a template that extends `shell.html`: one card, and beside it the navigation if the page has one. Its words stand in `messages/`, its looks in `assets/style.css`.
+//! A page is a template that extends `shell.html`: one card, with the navigation beside it if the page has one. Its
+//! messages are in `messages/` and its styles in `assets/style.css`.
 
-// Templates name this crate, also those of its own.
+// Templates refer to this crate by name, including the crate's own templates.
 extern crate self as woad_ui;
 
 pub mod access_words;

@@ -1,5 +1,5 @@
-//! Which language a request gets: the one that the person chose on our pages, else what the application asks for by
-//! `ui_locales` (OpenID Connect Core §3.1.2.1), else what the browser prefers.
+//! Selects the language of a request: the one that the user chose on Woad's pages, or else the one that the client
+//! requests with `ui_locales` (OpenID Connect Core §3.1.2.1), or else the browser's preference.
 
 use http::HeaderMap;
 use http::header::ACCEPT_LANGUAGE;
@@ -7,10 +7,10 @@ use woad_http::cookie;
 
 use crate::text::Lang;
 
-/// Ranges that are looked at: nobody speaks more languages.
+/// The maximum number of language ranges that are considered. No user speaks more languages.
 const MAX_RANGES: usize = 16;
 
-/// The language for a request.
+/// Returns the language for a request.
 pub fn choose(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
     let chosen = cookie::LANGUAGE.of(headers).and_then(by_range);
     let asked = || ui_locales.unwrap_or_default().split(' ').take(MAX_RANGES).find_map(by_range);
@@ -18,7 +18,8 @@ pub fn choose(headers: &HeaderMap, ui_locales: Option<&str>) -> Lang {
     chosen.or_else(asked).or_else(accepted).unwrap_or(Lang::En)
 }
 
-/// RFC 9110 §12.5.4. Among ranges of one weight the first wins.
+/// Returns the best supported language in an `Accept-Language` header (RFC 9110 §12.5.4). Among ranges of equal weight,
+/// the first wins.
 fn preferred(header: &str) -> Option<Lang> {
     let mut best: Option<(Lang, u16)> = None;
     for item in header.split(',').take(MAX_RANGES) {
@@ -35,7 +36,7 @@ fn preferred(header: &str) -> Option<Lang> {
     best.map(|(lang, _)| lang)
 }
 
-/// `q=0.8` in thousandths.
+/// Parses a quality value such as `q=0.8` into thousandths.
 fn weight(parameter: &str) -> Option<u16> {
     let value = parameter.strip_prefix("q=")?;
     let (whole, fraction) = value.split_once('.').unwrap_or((value, ""));
@@ -47,7 +48,7 @@ fn weight(parameter: &str) -> Option<u16> {
     }
 }
 
-/// The language of a tag such as `de-AT`, if it is one of ours.
+/// Returns the language of a tag such as `de-AT`, if Woad supports it.
 #[must_use]
 pub fn by_range(range: &str) -> Option<Lang> {
     let primary = range.split('-').next().unwrap_or_default();

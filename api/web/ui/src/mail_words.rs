@@ -1,16 +1,17 @@
-//! What became of a mail, for whoever waits for its effect.
+//! The delivery status of an email, for users who are waiting for its effect.
 
 use woad_identity::outbox::{Message, State};
 
 use crate::text::Lang;
 
-/// Whether nobody will get the mail unless somebody does something.
+/// Returns whether the email will not arrive without manual intervention.
 #[must_use]
 pub fn is_lost(mail: &Message) -> bool {
     matches!(mail.state(), Ok(State::Failed | State::InDoubt | State::Dropped))
 }
 
-/// What is wrong with a mail, with the mail server's own words; `None`: it is on its way, or has arrived.
+/// Describes an email's delivery problem, quoting the mail server's response; `None` if the email is on its way or has
+/// arrived.
 #[must_use]
 pub fn trouble(lang: Lang, mail: &Message) -> Option<String> {
     let key = match mail.state() {

@@ -1,4 +1,4 @@
-//! The navigation beside every page of somebody who is signed in: an entry for each page that they have a right to.
+//! The navigation beside every page of a signed-in user, with an entry for each page that they may open.
 
 use raft_store_core::{Abort, Read};
 use woad_identity::access::{self, Right};
@@ -7,36 +7,36 @@ use woad_identity::{Caller, RealmId, csrf};
 
 use crate::text::Lang;
 
-/// A page of the navigation.
+/// A section of the navigation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Place {
-    /// Where people begin: their applications, and what waits for them.
+    /// The start page, with the user's applications and pending tasks.
     Home,
-    /// Their account.
+    /// The user's account.
     Account,
-    /// The groups that they are in or manage.
+    /// The groups that the user belongs to or manages.
     OwnGroups,
-    /// What they allowed, and their own applications.
+    /// The user's consents and their own clients.
     OwnApplications,
-    /// What needs whoever looks after the organisation.
+    /// The admin dashboard, with the items that need attention.
     Overview,
-    /// Applications for an account, requests to join groups, invitations.
+    /// Registration requests, group membership requests and invitations.
     Requests,
-    /// Everybody.
+    /// All users.
     People,
     /// All groups.
     Groups,
-    /// All applications.
+    /// All clients.
     Applications,
     /// Scopes and policies.
     Access,
-    /// Directories and providers from which people come.
+    /// Identity sources: directories and providers.
     IdentityManagers,
-    /// Who has access to what, reviews, and use over time.
+    /// Access reports, access reviews and usage over time.
     Reports,
-    /// What happened.
+    /// The audit log.
     History,
-    /// The organisation's settings and looks.
+    /// The organisation's settings and appearance.
     Settings,
 }
 
@@ -55,7 +55,7 @@ impl Place {
         Self::Settings,
     ];
 
-    /// Its address.
+    /// Returns the section's path.
     #[must_use]
     pub const fn href(self) -> &'static str {
         match self {
@@ -95,13 +95,13 @@ impl Place {
         }
     }
 
-    /// Any of these rights opens the page; none: everybody may.
+    /// Returns the permissions of which any one opens the page. If the list is empty, every user may open it.
     #[must_use]
     pub const fn rights(self) -> &'static [Right] {
         match self {
             Self::Home | Self::Account | Self::OwnGroups | Self::OwnApplications => &[],
             Self::Overview => &[Right::ReadRegistrations, Right::ReadClients, Right::ReadHistory],
-            // Managers of groups decide on requests to join them.
+            // Group managers decide requests to join their groups.
             Self::Requests => &[Right::DecideRegistration(None), Right::MakeSubgroups],
             Self::People => &[Right::FindPeople],
             Self::Groups => &[Right::ReadPeople],
@@ -112,37 +112,37 @@ impl Place {
     }
 }
 
-/// An entry of the navigation.
+/// An entry in the navigation.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// Where it leads.
+    /// The link's target.
     pub href: &'static str,
-    /// What it is called.
+    /// The link's text.
     pub words: String,
-    /// Whether the page belongs to it.
+    /// Whether the current page belongs to this entry.
     pub here: bool,
 }
 
-/// The navigation, with who is signed in.
+/// The navigation for the signed-in user.
 #[derive(Clone, Debug)]
 pub struct Menu {
-    /// The person's user name.
+    /// The user name of the signed-in user.
     pub user_name: String,
-    /// The proof for the form that signs them out.
+    /// The CSRF token for the sign-out form.
     pub csrf: String,
-    /// Their own pages.
+    /// The user's personal pages.
     pub own: Vec<Entry>,
-    /// Those about the organisation; empty for most people.
+    /// The administration pages; empty for most users.
     pub of_all: Vec<Entry>,
-    /// Whether they can search for people, groups and applications.
+    /// Whether the user can search for users, groups and clients.
     pub searches: bool,
 }
 
 impl Menu {
-    /// What the person of this session may open.
+    /// Builds the navigation with the pages that the session's user may open.
     ///
     /// # Errors
-    /// When the session counts no more, or storage fails.
+    /// When the session is no longer valid, or storage fails.
     pub fn of(
         read: &impl Read,
         (realm, lang): (&RealmId, Lang),

@@ -1,4 +1,4 @@
-//! A page that says one thing, and leads on.
+//! A page with a single message and a link to continue.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -11,13 +11,13 @@ use crate::page;
 use crate::shell::Shell;
 use crate::visit::Visit;
 
-/// What it says.
+/// The content of a message page.
 pub struct Message {
-    /// Its heading.
+    /// The page's heading.
     pub title: String,
-    /// One paragraph each.
+    /// The paragraphs of the message.
     pub words: Vec<Safe<String>>,
-    /// The way on: its address, and what it is called.
+    /// The URL and label of the link to continue.
     pub onwards: Option<(String, String)>,
 }
 
@@ -28,10 +28,10 @@ struct MessageTemplate {
     message: Message,
 }
 
-/// Draws the page.
+/// Renders the message page.
 ///
 /// # Errors
-/// When the store gives no answer.
+/// When the store is unavailable.
 pub async fn show(visit: &Visit, status: StatusCode, message: Message) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     Ok(page::show(status, &MessageTemplate { shell, message }))

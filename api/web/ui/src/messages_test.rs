@@ -31,7 +31,7 @@ const FAULTS: [PageFault; 17] = [
 
 type Messages = BTreeMap<String, BTreeSet<String>>;
 
-/// The keys of a language, with the arguments of each.
+/// Returns a language's message keys, each with its arguments.
 fn messages(lang: Lang) -> Messages {
     let mut out = Messages::new();
     for file in lang.files() {
@@ -52,7 +52,7 @@ fn messages(lang: Lang) -> Messages {
     out
 }
 
-/// The text of all files in a folder of the crate that may name a message.
+/// Returns the text of all files in a directory that may refer to a message.
 fn sources(folder: &Path) -> String {
     let mut out = String::new();
     for entry in std::fs::read_dir(folder).unwrap() {
@@ -102,7 +102,7 @@ fn every_message_is_used_and_every_used_message_is_there() {
 fn numbers_have_their_forms() {
     assert_eq!(Lang::En.with("account-session-count", "count", 1), "You are signed in at one place.");
     assert_eq!(Lang::De.with("account-session-count", "count", 3), "Sie sind an 3 Stellen angemeldet.");
-    // In French, zero has the form of one.
+    // In French, zero takes the singular form.
     assert_eq!(Lang::Fr.with("span-days", "count", 0), "0 jour");
     assert_eq!(Lang::It.with("span-days", "count", 0), "0 giorni");
     let thousands = Lang::ALL.map(|lang| lang.number(12_345));

@@ -1,4 +1,5 @@
-//! Times as people read them, in their language. They are UTC: a page without scripts does not know the reader's zone.
+//! Formats times in the reader's language. Times are in UTC, because a page without scripts does not know the reader's
+//! time zone.
 
 use fluent_bundle::FluentArgs;
 use time::format_description::well_known::Rfc3339;
@@ -7,22 +8,22 @@ use time::{Duration, OffsetDateTime};
 use crate::page;
 use crate::text::Lang;
 
-/// A time for `<time datetime>`.
+/// A time for a `<time datetime>` element.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Moment {
-    /// For programs (RFC 3339); empty for a time that no calendar holds.
+    /// The machine-readable time (RFC 3339); empty if the time is out of range.
     pub datetime: String,
-    /// For people.
+    /// The human-readable time.
     pub words: String,
 }
 
-/// Cluster time in ms as a date.
+/// Formats a cluster time in ms as a date.
 #[must_use]
 pub fn day(lang: Lang, ms: u64) -> Moment {
     written(lang, "moment-day", ms)
 }
 
-/// Cluster time in ms, to the minute.
+/// Formats a cluster time in ms as a date and time, to the minute.
 #[must_use]
 pub fn minute(lang: Lang, ms: u64) -> Moment {
     written(lang, "moment-minute", ms)
@@ -40,7 +41,7 @@ fn written(lang: Lang, key: &str, ms: u64) -> Moment {
     Moment { datetime: at.format(&Rfc3339).unwrap_or_default(), words: lang.format(key, &args) }
 }
 
-/// A span of time, rounded up to the unit in which people say it: "8 seconds", "3 minutes".
+/// Formats a duration, rounded up to a suitable unit: "8 seconds", "3 minutes".
 #[must_use]
 pub fn span(lang: Lang, seconds: u64) -> String {
     const MINUTE: u64 = 60;
@@ -55,7 +56,7 @@ pub fn span(lang: Lang, seconds: u64) -> String {
     lang.with(key, "count", seconds.div_ceil(unit))
 }
 
-/// The message after too many attempts.
+/// Returns the message shown after too many attempts.
 #[must_use]
 pub fn try_later(lang: Lang, retry_after: std::time::Duration) -> String {
     lang.with("shell-try-later", "span", span(lang, page::seconds(retry_after)))

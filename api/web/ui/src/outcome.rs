@@ -1,8 +1,8 @@
-//! What became of a step, told at the top of the page that follows it, until the person goes on. Where a step can be undone, the
-//! button for it stands beside the words.
+//! Flash messages: the result of an action, shown at the top of the next page until the user navigates away. If the
+//! action can be undone, an undo button appears beside the message.
 //!
-//! It travels in the address, as our own words to this very person: nobody can have another read something, or press a button,
-//! by a link.
+//! The message travels in the URL, authenticated by Woad and bound to one user, so a crafted link cannot make another
+//! user read a message or press a button.
 
 use std::time::Duration;
 
@@ -11,45 +11,45 @@ use serde::{Deserialize, Serialize};
 use woad_identity::continuation::{self, Kind};
 use woad_identity::{RealmId, UserId};
 
-/// How long it can be read, and undone.
+/// How long the message can be shown and the action undone.
 const KEPT: Duration = Duration::from_secs(3600);
-/// Lines that fit into an address.
+/// The maximum number of lines that fit into a URL.
 const LINES: usize = 20;
 
-/// See the module's documentation.
+/// The result of an action, shown at the top of the next page.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
-    /// A line each.
+    /// The lines of the message.
     pub words: Vec<String>,
-    /// Whether all that was asked for was done.
+    /// Whether everything that was requested succeeded.
     pub good: bool,
-    /// The way back.
+    /// The form that undoes the action, if there is one.
     pub undo: Option<Undo>,
 }
 
-/// A form that takes a step back.
+/// A form that undoes an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Undo {
-    /// Where it is sent to.
+    /// The URL that the form is submitted to.
     pub action: String,
-    /// Its fields, but for the CSRF proof.
+    /// The form's fields, except the CSRF token.
     pub fields: Vec<(String, String)>,
 }
 
 impl Outcome {
-    /// That all went well.
+    /// Creates a success message.
     #[must_use]
     pub fn good(words: impl Into<String>) -> Self {
         Self { words: vec![words.into()], good: true, undo: None }
     }
 
-    /// That something did not.
+    /// Creates a failure message.
     #[must_use]
     pub fn bad(words: impl Into<String>) -> Self {
         Self { words: vec![words.into()], good: false, undo: None }
     }
 
-    /// With a button that takes it back by sending these fields.
+    /// Adds an undo button that submits these fields.
     #[must_use]
     pub fn with_undo(mut self, action: impl Into<String>, fields: &[(&str, &str)]) -> Self {
         let fields = fields.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
@@ -57,7 +57,7 @@ impl Outcome {
         self
     }
 
-    /// As a parameter of an address, for this person alone.
+    /// Encodes the message as a URL parameter that is valid only for this user.
     pub(crate) fn write(&self, read: &impl Read, realm: &RealmId, person: UserId) -> Result<String, Abort> {
         let mut all = self.clone();
         let more = all.words.len().saturating_sub(LINES);
@@ -69,7 +69,8 @@ impl Outcome {
         continuation::write(read, realm, Kind::Outcome, &told)
     }
 
-    /// What [`write`](Self::write) wrote for this person; `None`: nothing of late.
+    /// Decodes what [`write`](Self::write) produced for this user. Returns `None` if it is invalid, has expired, or is
+    /// for another user.
     pub(crate) fn open(read: &impl Read, realm: &RealmId, person: UserId, text: &str) -> Result<Option<Self>, Abort> {
         let opened = continuation::open(read, realm, Kind::Outcome, text, KEPT)?;
         let told = opened.and_then(|opened| serde_json::from_slice::<(String, Self)>(&opened.payload).ok());

@@ -1,4 +1,4 @@
-//! A template as an answer.
+//! Renders templates as HTTP responses.
 
 use std::time::Duration;
 
@@ -12,26 +12,26 @@ use crate::csp;
 const OPENER_POLICY: HeaderName = HeaderName::from_static("cross-origin-opener-policy");
 const RESOURCE_POLICY: HeaderName = HeaderName::from_static("cross-origin-resource-policy");
 const PERMISSIONS_POLICY: HeaderName = HeaderName::from_static("permissions-policy");
-/// Pages use none of what a browser could lend them.
+/// Pages use none of the browser's device features.
 const NO_PERMISSIONS: &str = "accelerometer=(), camera=(), geolocation=(), gyroscope=(), magnetometer=(), microphone=(), \
     midi=(), payment=(), usb=()";
 
-/// A page whose forms lead to us alone.
+/// Renders a page whose forms submit only to Woad.
 pub fn show(status: StatusCode, template: &impl Template) -> Response {
     show_under(status, template, csp::OWN)
 }
 
-/// A page whose form leads on to an application, or not.
+/// Renders a page whose form redirects to a client if `on` is set.
 pub fn show_leading(status: StatusCode, template: &impl Template, on: bool) -> Response {
     show_under(status, template, if on { csp::LEADING_ON } else { csp::OWN })
 }
 
-/// The same for a page that takes a script: to make or use passkeys, or to post an answer.
+/// Like [`show_leading`], for a page that runs a script: to register or use passkeys, or to post a response.
 pub fn show_with_script(status: StatusCode, template: &impl Template, on: bool) -> Response {
     show_under(status, template, if on { csp::SCRIPTED_LEADING_ON } else { csp::SCRIPTED })
 }
 
-/// A page with the navigation, which has a script of ours. Without it everything works as well.
+/// Renders a page with the navigation, which runs Woad's script. Everything also works without the script.
 pub fn show_console(status: StatusCode, template: &impl Template) -> Response {
     show_under(status, template, csp::CONSOLE)
 }
@@ -40,7 +40,7 @@ fn show_under(status: StatusCode, template: &impl Template, policy: &'static str
     let mut response = match template.render() {
         Ok(html) => (status, html).into_response(),
         Err(error) => {
-            tracing::error!(%error, "page not rendered");
+            tracing::error!(%error, "failed to render page");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()
         }
     };
@@ -53,7 +53,8 @@ fn show_under(status: StatusCode, template: &impl Template, policy: &'static str
     response
 }
 
-/// 303: whatever was posted, the browser asks for the next page without it (RFC 9700 §4.12).
+/// Returns a 303 redirect, so that the browser requests the next page without resending the posted data (RFC 9700
+/// §4.12).
 pub fn see_other(location: &str) -> Response {
     let mut response = StatusCode::SEE_OTHER.into_response();
     match HeaderValue::from_str(location) {
@@ -62,19 +63,19 @@ pub fn see_other(location: &str) -> Response {
             response
         }
         Err(error) => {
-            tracing::error!(%error, "location is no header");
+            tracing::error!(%error, "redirect location is not a valid header value");
             StatusCode::INTERNAL_SERVER_ERROR.into_response()
         }
     }
 }
 
-/// How long to wait, in whole seconds, as `Retry-After` and the page's words say it.
+/// Returns the time to wait in whole seconds, as used in `Retry-After` and in the page's text.
 #[must_use]
 pub fn seconds(after: Duration) -> u64 {
     (after.as_secs() + u64::from(after.subsec_nanos() > 0)).max(1)
 }
 
-/// Says when it is worth trying again.
+/// Sets the `Retry-After` header.
 pub fn retry_after(response: &mut Response, after: Duration) {
     response.headers_mut().insert(RETRY_AFTER, HeaderValue::from(seconds(after)));
 }

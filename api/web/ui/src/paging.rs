@@ -1,4 +1,4 @@
-//! Where a page of a long list is, and the way to its neighbours: for `templates/lists.html`.
+//! Pagination of long lists, for `templates/lists.html`.
 
 use std::ops::Range;
 
@@ -8,36 +8,37 @@ use woad_http::page::PageCall;
 use crate::address;
 use crate::text::Lang;
 
-/// Rows of a page, unless somebody wants another number of them.
+/// The default number of rows per page.
 const USUAL: usize = 50;
-/// Rows of a page on which each has a box to tick. A form has room for few more parameters ([`woad_http::limits::MAX_PARAMETERS`]).
+/// The number of rows on a page where each row has a checkbox. A form has room for only a few more parameters
+/// ([`woad_http::limits::MAX_PARAMETERS`]).
 pub const MOST_BOXES: usize = 50;
-/// How many rows people can have on a page. More would make pages of over 100 KiB.
+/// The page sizes that users can choose. Larger ones would produce pages of over 100 KiB.
 const CHOICES: [usize; 3] = [10, USUAL, 100];
 
-/// See the module's documentation.
+/// The position of a page in a long list, with links to the neighbouring pages.
 #[derive(Clone, Debug)]
 pub struct Paging {
-    /// "51–100 of 2,140".
+    /// The position as text, such as "51–100 of 2,140".
     pub words: String,
-    /// Where the rows before are.
+    /// The URL of the previous page.
     pub before: Option<String>,
-    /// Where the next ones are.
+    /// The URL of the next page.
     pub next: Option<String>,
-    /// The same list with each number of rows that people can choose; `None`: this is the one in view.
+    /// Each selectable page size with its URL. The URL is `None` for the current size.
     pub sizes: Vec<(usize, Option<String>)>,
-    /// Where the whole list is as a file.
+    /// The URL of the whole list as a CSV file.
     pub csv: Option<String>,
 }
 
-/// How many rows a page has: what its address says with `rows`.
+/// Returns the page size, from the `rows` query parameter.
 #[must_use]
 pub fn rows(call: &PageCall) -> usize {
     let asked = call.query.get("rows").and_then(|rows| rows.parse().ok());
     asked.filter(|rows| CHOICES.contains(rows)).unwrap_or(USUAL)
 }
 
-/// The places in a list that a page shows: its address says with `from` where they begin.
+/// Returns the range of list positions that the page shows, starting at the `from` query parameter.
 #[must_use]
 pub fn places(call: &PageCall) -> Range<usize> {
     let from = call.query.get("from").and_then(|from| from.parse().ok()).unwrap_or(0);
@@ -45,7 +46,7 @@ pub fn places(call: &PageCall) -> Range<usize> {
 }
 
 impl Paging {
-    /// The page that [`places`] shows of a list with `total` rows.
+    /// Creates the pagination for the page that [`places`] selects from a list with `total` rows.
     #[must_use]
     pub fn new(lang: Lang, call: &PageCall, total: usize) -> Self {
         let places = places(call);
@@ -64,7 +65,8 @@ impl Paging {
         }
     }
 
-    /// A page of a list whose rows nobody counts: the next one begins behind the row that `next` names.
+    /// Creates the pagination for a list without a total count. The next page starts after the row that `next`
+    /// identifies.
     #[must_use]
     pub fn after(call: &PageCall, next: Option<&str>) -> Self {
         let at = |after: &str| address::with(call, &[("after", after)]);
@@ -72,7 +74,7 @@ impl Paging {
         Self { words: String::new(), before: first, next: next.map(at), sizes: Vec::new(), csv: None }
     }
 
-    /// The same, with a choice of how many [`rows`] a page has, if this one shows so many that it would make a difference.
+    /// Adds a choice of page size ([`rows`]), if the list is long enough for it to matter.
     #[must_use]
     pub fn with_sizes(self, call: &PageCall, shown: usize) -> Self {
         let is_long = self.before.is_some() || self.next.is_some() || CHOICES.iter().any(|size| shown > *size);
@@ -80,13 +82,13 @@ impl Paging {
         Self { sizes: CHOICES.into_iter().filter(|_| is_long).map(|size| (size, other(size))).collect(), ..self }
     }
 
-    /// The same, with a link to the whole list as a file: the same address, with `as=csv`.
+    /// Adds a link to the whole list as a CSV file: the same URL with `as=csv`.
     #[must_use]
     pub fn with_csv(self, call: &PageCall) -> Self {
         Self { csv: Some(address::with(call, &[("as", "csv")])), ..self }
     }
 
-    /// Whether there is anything to show.
+    /// Returns whether there is nothing to show.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.words.is_empty()

@@ -1,11 +1,11 @@
-//! The fields that a realm asks its people to fill in.
+//! Form inputs for the profile fields that a realm asks its users to fill in.
 
 use woad_identity::realm::{Need, ProfileField, ProfileFields};
 
 use crate::input::{Input, Typed};
 use crate::text::Lang;
 
-/// What a field is called.
+/// Returns a field's label.
 #[must_use]
 pub fn label(lang: Lang, field: &ProfileField) -> String {
     lang.text(match field {
@@ -16,12 +16,12 @@ pub fn label(lang: Lang, field: &ProfileField) -> String {
         ProfileField::Nickname => "field-nickname",
         ProfileField::Website => "field-website",
         ProfileField::Birthdate => "field-birthdate",
-        // The realm's own word.
+        // A custom attribute is labelled with the name that the realm gave it.
         ProfileField::Attribute(name) => return field.attribute().unwrap_or(name).to_owned(),
     })
 }
 
-/// One of these fields, with this value.
+/// Builds the input for one field, with this value.
 #[must_use]
 pub fn input(lang: Lang, field: &ProfileField, need: Need, value: String) -> Input {
     let (complete, mode) = match field {
@@ -43,7 +43,7 @@ pub fn input(lang: Lang, field: &ProfileField, need: Need, value: String) -> Inp
     }
 }
 
-/// The fields that people are asked for, with these values.
+/// Builds the inputs for the requested fields, with these values.
 #[must_use]
 pub fn inputs(lang: Lang, asked: &ProfileFields, value: impl Fn(&ProfileField) -> String) -> Vec<Input> {
     asked.iter().map(|(field, need)| input(lang, field, need, value(field))).collect()

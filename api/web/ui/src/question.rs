@@ -1,4 +1,5 @@
-//! The question before a step that is hard to take back: what will happen, with numbers, and one button.
+//! The confirmation page before an action that is hard to undo. It states what will happen, with numbers, and has one
+//! button.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -13,29 +14,30 @@ use crate::page;
 use crate::shell::Shell;
 use crate::visitor::Visitor;
 
-/// The field by which a form says what somebody agreed to.
+/// The form field that records what the user confirmed.
 const SURE: &str = "sure";
 
-/// See the module's documentation.
+/// The content of a confirmation page.
 #[derive(Default)]
 pub struct Question {
-    /// "Suspend 12 people?"
+    /// The heading, such as "Suspend 12 people?".
     pub title: String,
-    /// What will happen, a paragraph each.
+    /// The paragraphs that describe what will happen.
     pub words: Vec<Safe<String>>,
-    /// What is asked for as well, such as a reason.
+    /// Additional fields, such as a reason.
     pub inputs: Vec<Input>,
-    /// What is wrong with what was typed there.
+    /// The validation errors of the additional fields.
     pub faults: Faults,
-    /// The button: it names the step, and is never "OK".
+    /// The button's label. It names the action and is never "OK".
     pub submit: String,
-    /// Where the form is sent to.
+    /// The URL that the form is submitted to.
     pub action: String,
-    /// Its fields, but for the CSRF proof.
+    /// The form's fields, except the CSRF token.
     pub fields: Vec<(String, String)>,
-    /// What the person agrees to, as the handler knows it again: the number of people, say. It asks anew if that has changed.
+    /// A value by which the handler recognises what the user confirmed, such as the number of users. If it has changed,
+    /// the handler asks again.
     pub sure: String,
-    /// Where whoever thinks better of it goes.
+    /// The URL of the cancel link.
     pub back: String,
 }
 
@@ -44,16 +46,16 @@ pub struct Question {
 struct QuestionTemplate {
     shell: Shell,
     csrf: String,
-    /// Who is asked.
+    /// The ID of the user who is asked.
     by: String,
     question: Question,
 }
 
 impl Visitor {
-    /// Asks, as an answer to a form that was sent.
+    /// Renders a confirmation page in response to a submitted form.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn ask(&self, here: Place, question: Question) -> Result<Response, PageError> {
         let shell = self.read(|view| self.shell(view, here)).await?;
         let csrf = shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default();
@@ -62,7 +64,7 @@ impl Visitor {
         Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
     }
 
-    /// Whether the person agreed to this, which is what they would be asked now.
+    /// Returns whether the user confirmed exactly `of`, the value that they would be asked to confirm now.
     #[must_use]
     pub fn is_sure(&self, of: &str) -> bool {
         self.visit.call.form.get(SURE) == Some(of)

@@ -1,4 +1,4 @@
-//! Scopes in plain words, for the person who grants them.
+//! Describes scopes in plain language for the user who grants them.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, Read};
@@ -10,25 +10,25 @@ use crate::text::Lang;
 
 /// One line of the consent page.
 pub struct ScopeLine {
-    /// What it permits.
+    /// The description of what the scope permits.
     pub words: Safe<String>,
     /// The scope itself.
     pub scope: String,
 }
 
-/// How a scope is described: the message, and what its words name of it.
+/// How a scope is described: the message key, and the part of the scope that the message mentions.
 enum Words<'a> {
     Plain(&'static str),
     Path(&'static str, &'a str),
     Name(&'static str, &'a str),
-    /// One thing of the person's that the application learns: its message.
+    /// A single claim that the client learns, with the key of the message that names it.
     Thing(&'static str),
 }
 
-/// The message with a single thing that is learnt.
+/// The message for a scope that discloses a single claim.
 const SEE_THING: &str = "scope-thing";
 
-/// The message that names what a claim tells of the person, as "It learns your …" goes on.
+/// Returns the key of the message that names a claim's content, as a continuation of "It learns your …".
 #[must_use]
 pub fn thing(claim: &str) -> &'static str {
     match claim {
@@ -48,7 +48,7 @@ pub fn thing(claim: &str) -> &'static str {
     }
 }
 
-/// The messages of scopes that let an application know something, and change or start nothing.
+/// The messages of scopes that only disclose information, and do not let a client change or start anything.
 const READING: [&str; 21] = [
     SEE_THING,
     "scope-openid",
@@ -70,32 +70,33 @@ const READING: [&str; 21] = [
     "scope-voms-read",
     "scope-registration-read",
     "scope-admin-read",
-    // Only the form of the tokens.
+    // This scope only selects the token format.
     "scope-profile-choice",
 ];
 
-/// The realm's own scopes that somebody described: their names, and whether a path follows.
+/// The realm's custom scopes that have a description. Each entry has the name, whether a path follows, and the
+/// description.
 #[derive(Default)]
 pub struct OwnWords(pub Vec<(String, bool, String)>);
 
 impl OwnWords {
-    /// Those of a realm.
+    /// Loads a realm's custom scope descriptions.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub fn of(read: &impl Read, realm: &RealmId) -> Result<Self, Abort> {
         let own = realm_scope::list(read, realm)?.into_iter().map(|scope| scope.row);
         let described = own.filter(|scope| !scope.description.is_empty());
         Ok(Self(described.map(|scope| (scope.value, scope.path, scope.description)).collect()))
     }
 
-    /// Whether whoever added the scope said in words what it permits.
+    /// Returns whether the scope has a custom description.
     #[must_use]
     pub fn describes(&self, scope: &str) -> bool {
         self.words(scope).is_some()
     }
 
-    /// In the words of whoever added the scope, in one language.
+    /// Renders the scope's custom description, which exists in only one language.
     fn words(&self, scope: &str) -> Option<Safe<String>> {
         let (name, path) = scope.split_once(":/").map_or((scope, None), |(name, path)| (name, Some(path)));
         let own = self.0.iter().find(
@@ -110,7 +111,7 @@ impl OwnWords {
     }
 }
 
-/// Describes a scope. One that nobody described is shown by its name.
+/// Describes a scope. A scope without a description is shown by its name.
 #[must_use]
 pub fn line(lang: Lang, own: &OwnWords, scope: &str) -> ScopeLine {
     if let Some(words) = own.words(scope) {
@@ -125,13 +126,13 @@ pub fn line(lang: Lang, own: &OwnWords, scope: &str) -> ScopeLine {
     ScopeLine { words, scope: scope.to_owned() }
 }
 
-/// The path of a scope, as HTML.
+/// Renders the path of a scope as HTML.
 #[must_use]
 pub fn folder(lang: Lang, path: &str) -> String {
     if path == "/" { escaped(&lang.text("scope-storage-all")) } else { isolated(path) }
 }
 
-/// Whether a scope only lets an application know something. Any that is not known here counts as letting it act.
+/// Returns whether a scope only discloses information. Unknown scopes are assumed to allow changes.
 #[must_use]
 pub fn only_reads(scope: &str) -> bool {
     match words(scope) {

@@ -1,4 +1,4 @@
-//! What stands around every page: the realm's name and logo, help, the languages.
+//! The layout around every page: the realm's name and logo, the help link and the language switcher.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_http::page::PageCall;
@@ -11,33 +11,33 @@ use crate::outcome::Outcome;
 use crate::support;
 use crate::text::Lang;
 
-/// The frame of a page.
+/// The layout data of a page.
 #[derive(Clone, Debug)]
 pub struct Shell {
-    /// In which language it speaks.
+    /// The page's language.
     pub lang: Lang,
-    /// The realm's display name; empty: none is shown.
+    /// The realm's display name; if empty, none is shown.
     pub organisation: String,
-    /// Where the realm's logo is.
+    /// The URL of the realm's logo.
     pub logo: Option<String>,
-    /// Where the realm's people get help.
+    /// The URL at which the realm's users get help.
     pub help: Option<String>,
-    /// Where it says what happens with people's data.
+    /// The URL of the realm's privacy policy.
     pub privacy: Option<String>,
-    /// The languages to choose from; empty: the page can't be opened again in another one.
+    /// The language links; empty if the page cannot be reopened in another language.
     pub languages: Vec<LanguageLink>,
-    /// Whether it has more than one narrow form.
+    /// Whether the page needs more width than one narrow form.
     pub wide: bool,
-    /// Whether what was sent did not work: the title says so first, as it is what screen readers read first.
+    /// Whether the submitted form failed. The title then says so first, because screen readers read it first.
     pub failed: bool,
-    /// The navigation; `None`: nobody is signed in, or they decide on one thing and go on.
+    /// The navigation, or `None` if no user is signed in or the page is a single step of a flow.
     pub menu: Option<Menu>,
-    /// What became of the last step.
+    /// The result of the previous action.
     pub outcome: Option<Outcome>,
 }
 
 impl Shell {
-    /// A frame for errors, which may come before a realm is known.
+    /// Creates a layout for error pages, which may be needed before the realm is known.
     pub fn bare(lang: Lang, realm: Option<&Stored<Realms>>) -> Self {
         Self {
             lang,
@@ -53,16 +53,16 @@ impl Shell {
         }
     }
 
-    /// The frame of the page that answers this request.
+    /// Creates the layout of the page that responds to this request.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub fn of(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, Abort> {
         let logo = realm::logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
         Ok(Self { logo, languages: language::links(call, lang), ..Self::bare(lang, Some(&call.realm)) })
     }
 
-    /// With the name and logo of an organisation in place of the realm's.
+    /// Replaces the realm's name and logo with those of an organisation.
     #[must_use]
     pub fn of_organisation(self, own: Option<Stored<Organisations>>) -> Self {
         let Some(Stored { key, row, revision, .. }) = own else { return self };
@@ -70,14 +70,14 @@ impl Shell {
         Self { organisation: row.name, logo, ..self }
     }
 
-    /// Whether there is anything to show above the page.
+    /// Returns whether there is a name or logo to show above the page.
     #[must_use]
     pub const fn has_head(&self) -> bool {
         self.logo.is_some() || !self.organisation.is_empty()
     }
 }
 
-/// What a realm is called.
+/// Returns the realm's display name, or its ID if it has none.
 #[must_use]
 pub fn organisation(realm: &Stored<Realms>) -> String {
     let name = &realm.row.display_name;

@@ -1,4 +1,4 @@
-//! Words, in the languages of `messages/`: one Fluent file a page and language.
+//! Localised messages from `messages/`, which has one Fluent file per page and language.
 
 use std::sync::LazyLock;
 
@@ -6,10 +6,10 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use unic_langid::LanguageIdentifier;
 
-/// A language that every message exists in.
+/// A supported language. Every message exists in each of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lang {
-    /// English: what everybody gets who asks for none of the others.
+    /// English, the default when no other supported language is requested.
     En,
     /// German.
     De,
@@ -67,10 +67,10 @@ static DE: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::De));
 static FR: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::Fr));
 static IT: LazyLock<Bundle> = LazyLock::new(|| bundle(Lang::It));
 
-/// What is malformed is left out: a test sees to it that nothing is.
+/// Builds a language's bundle. Malformed messages are skipped; a test ensures that there are none.
 fn bundle(lang: Lang) -> Bundle {
     let mut bundle = Bundle::new_concurrent(vec![lang.identifier()]);
-    // Names are isolated in HTML instead, by `dir=auto`.
+    // Names are isolated in HTML instead, with `dir=auto`.
     bundle.set_use_isolating(false);
     for file in lang.files() {
         let resource = FluentResource::try_new((*file).to_owned()).unwrap_or_else(|(parsed, _)| parsed);
@@ -80,10 +80,10 @@ fn bundle(lang: Lang) -> Bundle {
 }
 
 impl Lang {
-    /// Every language, the default first.
+    /// All languages, the default first.
     pub const ALL: [Self; 4] = [Self::En, Self::De, Self::Fr, Self::It];
 
-    /// Its tag (BCP 47).
+    /// Returns the language tag (BCP 47).
     #[must_use]
     pub const fn tag(self) -> &'static str {
         match self {
@@ -94,7 +94,7 @@ impl Lang {
         }
     }
 
-    /// What it calls itself.
+    /// Returns the language's name in that language.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -105,7 +105,7 @@ impl Lang {
         }
     }
 
-    /// Its message files.
+    /// Returns the contents of the language's message files.
     #[must_use]
     pub const fn files(self) -> &'static [&'static str] {
         match self {
@@ -129,20 +129,21 @@ impl Lang {
         }
     }
 
-    /// A message without arguments, as plain text.
+    /// Formats a message without arguments as plain text.
     #[must_use]
     pub fn text(self, key: &str) -> String {
         self.format(key, &FluentArgs::new())
     }
 
-    /// A message with one argument, as plain text.
+    /// Formats a message with one argument as plain text.
     pub fn with<'a>(self, key: &str, name: &'static str, value: impl Into<FluentValue<'a>>) -> String {
         let mut args = FluentArgs::new();
         args.set(name, value);
         self.format(key, &args)
     }
 
-    /// A message about a number of things: `$count` chooses its form, and `$number` is the same as it is written.
+    /// Formats a message about a number of items. `$count` selects the plural form, and `$number` is the same number,
+    /// formatted.
     #[must_use]
     pub fn counted(self, key: &str, count: usize) -> String {
         let mut args = FluentArgs::new();
@@ -151,7 +152,7 @@ impl Lang {
         self.format(key, &args)
     }
 
-    /// A number as it is written: "2,140".
+    /// Formats a number with digit grouping: "2,140".
     #[must_use]
     pub fn number(self, number: usize) -> String {
         let digits = number.to_string();
@@ -166,7 +167,7 @@ impl Lang {
         out
     }
 
-    /// "name, e-mail address and groups".
+    /// Formats a list of items: "name, e-mail address and groups".
     #[must_use]
     pub fn list(self, items: &[String]) -> String {
         let [first @ .., last] = items else { return String::new() };
@@ -179,7 +180,7 @@ impl Lang {
         self.format("list", &args)
     }
 
-    /// A message with arguments, as plain text. A message that is not there reads as its key.
+    /// Formats a message with arguments as plain text. A missing message is shown as its key.
     #[must_use]
     pub fn format(self, key: &str, args: &FluentArgs<'_>) -> String {
         let pattern = self.bundle().get_message(key).and_then(|message| message.value());

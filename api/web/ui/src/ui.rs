@@ -1,4 +1,5 @@
-//! `GET /woad/…`: style, icon, and the realm's logo. Not below `/ui`: INDIGO's dashboard answers there, on the same host.
+//! `GET /woad/…`: the stylesheet, scripts, icon and the realm's logo. They are not under `/ui`, because INDIGO's
+//! dashboard is served there on the same host.
 
 use std::sync::LazyLock;
 
@@ -22,11 +23,11 @@ const SCRIPT: &str = include_str!("../assets/console.js");
 const PASSKEY_SCRIPT: &str = include_str!("../assets/passkey.js");
 const FORM_POST_SCRIPT: &str = include_str!("../assets/form_post.js");
 const ICON: &str = include_str!("../assets/icon.svg");
-/// Bytes of the digest in a tag: two files of one URL never meet by chance.
+/// Number of digest bytes in an `ETag`: enough that two versions of a file never collide by chance.
 const TAG_BYTES: usize = 12;
-/// What a URL with the content's own tag names never changes.
+/// For URLs that include the content's `ETag`, whose content therefore never changes.
 const IMMUTABLE: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
-/// Anything else is asked for anew: replicas of two versions may stand side by side.
+/// All other URLs must be revalidated, because replicas of two versions may run side by side.
 const REVALIDATE: HeaderValue = HeaderValue::from_static("public, no-cache");
 
 static STYLE_TAG: LazyLock<String> = LazyLock::new(|| tag(STYLE.as_bytes()));
@@ -43,13 +44,13 @@ fn tag(content: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, content).as_ref().get(..TAG_BYTES).unwrap_or_default())
 }
 
-/// Where the style is.
+/// Returns the URL of the stylesheet.
 #[must_use]
 pub fn style_href() -> &'static str {
     &STYLE_HREF
 }
 
-/// Where the console's script is.
+/// Returns the URL of the console's script.
 #[must_use]
 pub fn script_href() -> &'static str {
     &SCRIPT_HREF
@@ -61,7 +62,7 @@ pub async fn script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", SCRIPT.as_bytes(), &SCRIPT_TAG)
 }
 
-/// Where the script for passkeys is.
+/// Returns the URL of the passkey script.
 #[must_use]
 pub fn passkey_script_href() -> &'static str {
     &PASSKEY_HREF
@@ -73,7 +74,7 @@ pub async fn passkey_script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
 }
 
-/// Where the script is that posts an answer to an application.
+/// Returns the URL of the script that posts an authorization response to a client.
 #[must_use]
 pub fn form_post_script_href() -> &'static str {
     &FORM_POST_HREF
@@ -97,10 +98,10 @@ pub async fn icon(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "image/svg+xml", ICON.as_bytes(), &ICON_TAG)
 }
 
-/// From this replica's state: goes on without a quorum.
+/// Serves the logo of the realm or an organisation. Reads this replica's local state, so it works without a quorum.
 ///
 /// # Errors
-/// When the store gives no answer.
+/// When the store is unavailable.
 pub async fn logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);

@@ -1,4 +1,4 @@
-//! A request for a page, with the functions that every handler needs.
+//! A page request, with the helpers that every page handler needs.
 
 use http::HeaderValue;
 use raft_store_core::{Abort, Freshness, Read, StoreError, Tx, TxDecision, View};
@@ -13,55 +13,55 @@ use crate::shell::Shell;
 use crate::text::Lang;
 use crate::{language, locale};
 
-/// See the module's documentation.
+/// A browser's request for a page, with the shared services and the response language.
 pub struct Visit {
-    /// What handlers share.
+    /// The services shared by all handlers.
     pub services: Services,
-    /// What the browser sent.
+    /// The request that the browser sent.
     pub call: PageCall,
-    /// In which language it is answered.
+    /// The language of the response.
     pub lang: Lang,
 }
 
 /// Binds a form to this browser, so that no other site can post it (CSRF).
 pub struct Binding {
-    /// For the form's hidden field.
+    /// The value for the form's hidden CSRF field.
     pub proof: String,
-    /// The cookie to set with the page, where the browser has none yet.
+    /// The cookie to set with the page, if the browser has none yet.
     pub cookie: Option<HeaderValue>,
 }
 
 impl Visit {
-    /// A request, in the language that it asks for.
+    /// Wraps a request and selects the language that it asks for.
     pub fn new(services: Services, call: PageCall) -> Self {
         let lang = locale::choose(&call.parts.headers, call.query.get("ui_locales"));
         Self { services, call, lang }
     }
 
-    /// Switches to the language that an authorization request asks for, if it is one of ours.
+    /// Switches to the language that an authorization request asks for, if it is supported.
     pub fn speak(&mut self, ui_locales: Option<&str>) {
         if ui_locales.is_some() {
             self.lang = locale::choose(&self.call.parts.headers, ui_locales);
         }
     }
 
-    /// An error page.
+    /// Returns the error that shows an error page of this kind.
     pub fn fail(&self, fault: PageFault) -> PageError {
         self.error(fault).into()
     }
 
-    /// The same, to be completed.
+    /// Returns an error page of this kind, for the caller to complete.
     pub fn error(&self, fault: PageFault) -> ErrorPage {
         ErrorPage { address: Some(language::address(&self.call)), ..self.call.error(fault) }
     }
 
-    /// The error page when the store gave no answer.
+    /// Returns the error page for a store failure.
     pub fn store(&self, error: StoreError) -> PageError {
-        tracing::info!(%error, "page not answered");
+        tracing::info!(%error, "page request failed");
         self.error(PageFault::Unavailable).of_store(error).into()
     }
 
-    /// The error page when something else is not available now: randomness, or a place in the password pool.
+    /// Returns the error page for another temporarily unavailable resource: randomness, or a slot in the password pool.
     pub fn unavailable(&self, why: impl Into<Unavailable>) -> PageError {
         let page = self.error(PageFault::Unavailable);
         match why.into().retry_after() {
@@ -70,10 +70,10 @@ impl Visit {
         }
     }
 
-    /// Reads at a freshness.
+    /// Reads from a view of the given freshness.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn view<A: Send>(
         &self,
         fresh: Freshness,
@@ -86,7 +86,7 @@ impl Visit {
     /// Runs a transaction.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn transact<A: Send>(
         &self,
         f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<A>, Abort> + Send,
@@ -95,32 +95,33 @@ impl Visit {
         done.map(|done| done.answer).map_err(|error| self.store(error))
     }
 
-    /// `N` unpredictable bytes.
+    /// Returns `N` cryptographically random bytes.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the random source fails.
     pub fn random<const N: usize>(&self) -> Result<[u8; N], PageError> {
         self.services.random().map_err(|error| self.unavailable(error))
     }
 
-    /// The frame of this realm's pages.
+    /// Builds the layout shared by this realm's pages.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When storage fails.
     pub fn shell(&self, read: &impl Read) -> Result<Shell, Abort> {
         Shell::of(read, &self.call, self.lang)
     }
 
-    /// The session that the browser presents, if it is valid in this view.
+    /// Returns the session that the browser presents, if it is valid in this view.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When storage fails.
     pub fn session(&self, read: &impl Read) -> Result<Option<LiveSession>, Abort> {
         let Some(hash) = &self.call.session else { return Ok(None) };
         Ok(session::live(read, &self.call.realm.key, hash)?.ok())
     }
 
-    /// The session that a logout terminates. Users can sign out even while they are blocked, or their identity source is down.
+    /// Returns the session that a logout terminates. Users can sign out even while they are blocked, or their identity
+    /// source is down.
     ///
     /// # Errors
     /// When storage fails.
@@ -129,10 +130,10 @@ impl Visit {
         Ok(session::live_or_blocked(read, &self.call.realm.key, hash)?.ok())
     }
 
-    /// Binds a form to this browser: to its session, or before sign-in to a cookie of its own.
+    /// Binds a form to this browser: to its session or, before sign-in, to a dedicated cookie.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn bind(&self) -> Result<Binding, PageError> {
         let (browser, cookie) = if let Some(browser) = self.call.browser() {
             (browser, None)
@@ -146,7 +147,7 @@ impl Visit {
     /// Binds a form to a token that only this browser has.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn bind_to(&self, token: &TokenHash) -> Result<Binding, PageError> {
         let proof = self.view(Freshness::Local, |view| csrf::token(view, &self.call.realm.key, token)).await?;
         Ok(Binding { proof, cookie: None })

@@ -1,4 +1,4 @@
-//! Somebody who is signed in, at one of our pages.
+//! A page request from a signed-in user.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Freshness, Read, Tx, TxDecision, View};
@@ -17,24 +17,25 @@ use crate::text::Lang;
 use crate::visit::Visit;
 use crate::{address, come_back, kept, language, page};
 
-/// The parameter with an [`Outcome`].
+/// The query parameter that carries an [`Outcome`].
 const TOLD: &str = "told";
 
-/// See the module's documentation.
+/// A page request with the valid session of a signed-in user.
 pub struct Visitor {
-    /// The request.
+    /// The underlying page request.
     pub visit: Visit,
-    /// Their session.
+    /// The user's session.
     pub session: LiveSession,
-    /// Who acts, for the domain.
+    /// The caller to pass to domain operations.
     pub caller: Caller,
 }
 
 impl Visitor {
-    /// Whoever opens a page. Others sign in first, and come back to it. Counts as a use of the session.
+    /// Authenticates a request that opens a page. A user without a session is sent to sign in and then returns to the
+    /// page. Counts as session activity.
     ///
     /// # Errors
-    /// What answers instead of the page.
+    /// The response to send instead of the page.
     pub async fn opening(services: Services, call: PageCall) -> Result<Self, PageError> {
         if let Some(switched) = language::switched(&call) {
             return Err(PageError::instead(switched));
@@ -42,7 +43,7 @@ impl Visitor {
         let visit = Visit::new(services, call);
         if let Some(hash) = visit.call.session {
             let realm = &visit.call.realm;
-            // Whether the session is valid is seen below.
+            // The session's validity is checked below.
             let _ = visit.transact(|tx| session::touch(tx, realm, &hash)).await?;
         }
         match come_back::signed_in(&visit).await? {
@@ -51,11 +52,12 @@ impl Visitor {
         }
     }
 
-    /// Whoever sends a form that one of our pages showed them. If their session has ended since, nothing is done, and what they typed
-    /// stays until they have signed in again: see [`only_shows`](Self::only_shows).
+    /// Authenticates the submission of a form that one of our pages showed. If the session has expired since then,
+    /// nothing is changed, and the user's input is preserved until they have signed in again: see
+    /// [`only_shows`](Self::only_shows).
     ///
     /// # Errors
-    /// What answers instead.
+    /// The response to send instead.
     pub async fn sending(services: Services, call: PageCall) -> Result<Self, PageError> {
         let visit = Visit::new(services, call);
         let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
@@ -74,7 +76,7 @@ impl Visitor {
         Self { caller: visit.call.caller(Some(&session)), visit, session }
     }
 
-    /// Without what somebody else typed.
+    /// Discards preserved form input that a different user entered.
     fn without_others(mut self) -> Self {
         let form = &self.visit.call.form;
         if form.has(kept::KEPT) && form.get(kept::BY).is_some_and(|by| by != self.id().to_string()) {
@@ -83,57 +85,58 @@ impl Visitor {
         self
     }
 
-    /// Whether a form was sent only to be shown again as it was filled in: nothing is to be changed.
+    /// Returns whether the form was submitted only to be displayed again with its input. Nothing must be changed in
+    /// that case.
     #[must_use]
     pub fn only_shows(&self) -> bool {
         self.form().has(kept::KEPT)
     }
 
-    /// Their language.
+    /// Returns the user's language.
     #[must_use]
     pub const fn lang(&self) -> Lang {
         self.visit.lang
     }
 
-    /// Who they are.
+    /// Returns the user's ID.
     #[must_use]
     pub const fn id(&self) -> UserId {
         self.session.user().key.1
     }
 
-    /// Where they are.
+    /// Returns the realm's ID.
     #[must_use]
     pub const fn realm(&self) -> &RealmId {
         &self.visit.call.realm.key
     }
 
-    /// What they sent.
+    /// Returns the submitted form.
     #[must_use]
     pub const fn form(&self) -> &Form {
         &self.visit.call.form
     }
 
-    /// A parameter of the address, without blanks around it; empty: it has none.
+    /// Returns a query parameter with surrounding whitespace trimmed, or an empty string if it is absent.
     #[must_use]
     pub fn asked(&self, name: &str) -> &str {
         woad_identity::text::trimmed(self.visit.call.query.get(name).unwrap_or_default())
     }
 
-    /// A part of the path that the route leaves open.
+    /// Returns the path parameter at this index, or an empty string if there is none.
     #[must_use]
     pub fn path(&self, place: usize) -> &str {
         self.visit.call.path.get(place).map(String::as_str).unwrap_or_default()
     }
 
-    /// Reads what is true now.
+    /// Reads from a linearizable view.
     ///
     /// # Errors
-    /// The page that says that they may not, or that the store gives no answer.
+    /// The error page for a denied permission or an unavailable store.
     pub async fn read<A: Send>(&self, f: impl FnMut(&View<'_>) -> Result<A, Abort> + Send) -> Result<A, PageError> {
         self.visit.view(Freshness::Linearizable, f).await
     }
 
-    /// Reads with the lists of people and groups, if they have this right.
+    /// Reads with the in-memory user and group listings, if the user has this permission.
     ///
     /// # Errors
     /// As [`read`](Self::read).
@@ -149,8 +152,8 @@ impl Visitor {
         found.ok_or_else(|| self.visit.unavailable(Unavailable::STARTING))
     }
 
-    /// Runs a transaction. None runs for a form that is [only shown again](Self::only_shows): whatever page it was sent to, nothing
-    /// is changed.
+    /// Runs a transaction. It fails without running if the form is [only being displayed again](Self::only_shows), so
+    /// that nothing is changed whichever page received the form.
     ///
     /// # Errors
     /// As [`read`](Self::read).
@@ -164,15 +167,16 @@ impl Visitor {
         self.visit.transact(f).await
     }
 
-    /// What they may see by this right.
+    /// Checks that the user has this permission, and returns the read access that it grants.
     ///
     /// # Errors
-    /// When they may not, or storage fails.
+    /// When the permission is denied, or storage fails.
     pub fn see<'a, R: Read>(&'a self, read: &'a R, right: Right) -> Result<Seen<'a, R>, Abort> {
         access::see(read, self.realm(), &self.caller, right)
     }
 
-    /// Whether they have a right, so that a page offers only what they may do. It must not be one over a person.
+    /// Returns whether the user has a permission, so that a page offers only permitted actions. The permission must not
+    /// be one over a specific user.
     ///
     /// # Errors
     /// When storage fails.
@@ -180,10 +184,10 @@ impl Visitor {
         Ok(access::which(read, self.realm(), &self.caller, &[right])? == [true])
     }
 
-    /// The page's frame, with the navigation and what became of the last step.
+    /// Builds the page layout, with the navigation and the outcome of the previous action.
     ///
     /// # Errors
-    /// When the session counts no more, or storage fails.
+    /// When the session is no longer valid, or storage fails.
     pub fn shell(&self, read: &impl Read, here: Place) -> Result<Shell, Abort> {
         let menu = Menu::of(read, (self.realm(), self.lang()), (&self.session, &self.caller), Some(here))?;
         let outcome = match self.visit.call.query.get(TOLD) {
@@ -193,10 +197,10 @@ impl Visitor {
         Ok(Shell { menu: Some(menu), outcome, ..self.visit.shell(read)? })
     }
 
-    /// Sends them on to one of our pages, which tells them what became of their step.
+    /// Redirects to one of our pages, which then shows the outcome of the action.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store is unavailable.
     pub async fn tell(&self, path: &str, outcome: Outcome) -> Result<Response, PageError> {
         let write = |view: &View<'_>| outcome.write(view, self.realm(), self.id());
         let told = self.visit.view(Freshness::Local, write).await?;

@@ -1,23 +1,24 @@
-//! What somebody changed in a form that others may have changed meanwhile.
+//! Detects which fields of a form the user edited, and conflicts with concurrent edits.
 //!
-//! Beside each field the form carries the value that it began with, as `was-NAME`. So a form changes only what was changed in it.
+//! Next to each field, the form carries the field's original value as `was-NAME`. A submission therefore changes only
+//! the fields that were edited.
 
 use woad_http::Form;
 use woad_identity::text::trimmed;
 
-/// A field, compared with what is stored now.
+/// The result of comparing a submitted field with the stored value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Written {
-    /// As it was, or as it is by now.
+    /// The field was not edited, or already has the submitted value.
     Same,
-    /// To be stored.
+    /// The new value to store.
     New(String),
-    /// Somebody else has stored this meanwhile.
+    /// Another user has stored this value in the meantime.
     Clash(String),
 }
 
 impl Written {
-    /// What a form says of a field whose stored value is `now`.
+    /// Compares a field of the form with its stored value `now`.
     #[must_use]
     pub fn of(form: &Form, field: &str, now: &str) -> Self {
         let value = |name: &str| lines(form.get(name).unwrap_or_default());
@@ -31,7 +32,7 @@ impl Written {
         }
     }
 
-    /// The new value, if there is one.
+    /// Returns the new value, if there is one.
     #[must_use]
     pub fn new_value(self) -> Option<String> {
         match self {
@@ -41,7 +42,7 @@ impl Written {
     }
 }
 
-/// Browsers end lines in their own way.
+/// Trims the text and normalizes line endings, which browsers submit as CRLF.
 fn lines(text: &str) -> String {
     trimmed(text).replace("\r\n", "\n")
 }

@@ -1,4 +1,4 @@
-//! Audit events as a table.
+//! Renders audit events as a table.
 
 use serde_json::Value;
 
@@ -6,7 +6,7 @@ use crate::commands::Operator;
 use crate::commands::names::{Kind, Names};
 use crate::table::{cell, columns, list};
 
-/// The kind of an event's object, by the first part of the event's name.
+/// Returns the kind of an event's object, from the first part of the event name.
 fn kind_of(what: &str) -> Kind {
     match what.split('.').next() {
         Some("group") => Kind::Group,
@@ -15,23 +15,24 @@ fn kind_of(what: &str) -> Kind {
     }
 }
 
-/// A part of an event. Events of the cluster's own chain use other field names than those of a realm.
+/// Returns a field that has one of two names. Events of the cluster's own chain use different field names from those of
+/// a realm.
 fn either(event: &Value, one: &str, other: &str) -> String {
     if event.get(one).is_some() { cell(event, one) } else { cell(event, other) }
 }
 
-/// Who did it: kind and id.
+/// Returns the kind and ID of the event's actor.
 fn actor(event: &Value) -> (String, String) {
     let actor = event.get("actor").unwrap_or(&Value::Null);
     (cell(actor, "kind"), cell(actor, "id"))
 }
 
-/// The second person or group of an event, such as who joined a group.
+/// Returns the user that an event affects besides its object, such as the user who joined a group.
 fn other(event: &Value) -> Option<&str> {
     event.pointer("/changes/user")?.as_str()
 }
 
-/// The names of all whom a realm's events name by id. The cluster's own events name none.
+/// Resolves the IDs in a realm's events to names. The cluster's own events contain no such IDs.
 pub(super) async fn names(operator: &Operator, realm: Option<&str>, page: &Value) -> Names {
     let Some(realm) = realm.filter(|_| operator.output.is_table()) else { return Names::default() };
     let of = |record: &Value| {

@@ -1,4 +1,4 @@
-//! `woadctl audit …`
+//! `woadctl audit`: lists, exports, verifies and prunes audit chains.
 
 mod events;
 mod search;
@@ -25,27 +25,28 @@ use crate::private_file;
 use search::SearchArgs;
 use verify::{Pages, Part, VerifyArgs};
 
-/// Most events in one page; the node returns no more.
+/// The maximum number of events that the node returns in one page.
 const PAGE: u64 = 100;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Show the newest events, or the newest that fit a search. The oldest of them come first.
+    /// List the latest events, or the latest that match the filters, oldest first.
     List(Box<ListArgs>),
-    /// Write a chain as lines of JSON that `verify --file` can check later.
+    /// Export a chain as JSON lines, which `verify --file` can check later.
     Export(ExportArgs),
-    /// Compute a chain and its checkpoints again. Exit code 1, and the first broken record named, unless it holds.
+    /// Verify the hashes and checkpoints of a chain. If it is broken, reports the first invalid record and exits with
+    /// code 1.
     Verify(VerifyArgs),
-    /// Set for how long events are kept.
+    /// Set how long events are retained.
     Retain(RetainArgs),
-    /// Erase what an event says. That it was there, and when, stays, and the chain holds.
+    /// Erase the content of an event. Its number and time are kept, and the chain remains valid.
     Erase(EraseArgs),
 }
 
-/// Which chain.
+/// Selects an audit chain.
 #[derive(Args, Clone)]
 pub(crate) struct ChainArgs {
-    /// The realm's id. Without it, the cluster's own chain; `WOAD_REALM` doesn't count here.
+    /// Realm ID. Default: the cluster's own chain; `WOAD_REALM` is ignored here.
     #[arg(long, value_name = "REALM")]
     realm: Option<String>,
 }
@@ -56,10 +57,10 @@ pub(crate) struct ListArgs {
     chain: ChainArgs,
     #[command(flatten)]
     search: SearchArgs,
-    /// The number of the first to show. Default: the newest are shown.
+    /// Number of the first event to list. Default: list the latest events.
     #[arg(long, value_name = "NUMBER", conflicts_with = "search")]
     from: Option<u64>,
-    /// How many to show, 100 at most with --from. Its older name --count still works.
+    /// Maximum number of events; at most 100 with --from. The former name --count still works.
     #[arg(
         long,
         alias = "count",
@@ -74,7 +75,7 @@ pub(crate) struct ListArgs {
 pub(crate) struct ExportArgs {
     #[command(flatten)]
     chain: ChainArgs,
-    /// A new file, mode 0600; - for standard output.
+    /// File to create, with mode 0600; - for standard output.
     #[arg(long, alias = "file", value_name = "FILE")]
     out: PathBuf,
 }
@@ -84,17 +85,17 @@ pub(crate) struct ExportArgs {
 pub(crate) struct RetainArgs {
     #[command(flatten)]
     chain: ChainArgs,
-    /// Prune what is older, behind a signed checkpoint: 365d. A number alone is days.
+    /// Prune events older than this, such as 365d, leaving a signed checkpoint. A number without a unit means days.
     #[arg(long, alias = "days", value_name = "TIME", value_parser = whole_days)]
     keep_for: Option<u32>,
-    /// Keep everything, as is the default.
+    /// Keep all events. This is the default.
     #[arg(long)]
     forever: bool,
 }
 
 #[derive(Args)]
 pub(crate) struct EraseArgs {
-    /// The event's number in its chain.
+    /// Number of the event in its chain.
     number: u64,
     #[command(flatten)]
     chain: ChainArgs,
@@ -102,7 +103,7 @@ pub(crate) struct EraseArgs {
     confirmation: Confirmation,
 }
 
-/// Reads a time of whole days.
+/// Parses a duration that must be a whole number of days.
 fn whole_days(text: &str) -> Result<u32, String> {
     const DAY: u64 = 24 * 3600;
     if let Ok(days) = text.trim().parse() {
@@ -110,11 +111,12 @@ fn whole_days(text: &str) -> Result<u32, String> {
     }
     let seconds = span(text)?.as_secs();
     let days = u32::try_from(seconds / DAY).ok().filter(|_| seconds.is_multiple_of(DAY));
-    days.ok_or_else(|| "whole days are needed, such as 365d".to_owned())
+    days.ok_or_else(|| "expected whole days, such as 365d".to_owned())
 }
 
 impl ChainArgs {
-    /// A request about the chain: the first endpoint is for the cluster's, the second for a realm's.
+    /// Builds a request for the selected chain, with the first endpoint for the cluster's chain and the second for a
+    /// realm's.
     fn ask<B>(&self, cluster: &Endpoint<B>, realm: &Endpoint<B>, rest: &[&str]) -> Call {
         match &self.realm {
             Some(id) => Call::ask(realm, &[&[id.as_str()], rest].concat()),
@@ -144,7 +146,7 @@ async fn show(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
             return search::run(operator, &args.chain, &args.search, args.limit).await;
         }
         Some(_) if args.limit > PAGE => {
-            return Err(Failure::Usage(format!("--from shows {PAGE} events at most: write a smaller --limit")));
+            return Err(Failure::Usage(format!("--from lists at most {PAGE} events; use a smaller --limit")));
         }
         Some(from) => from,
         None => {
@@ -192,14 +194,14 @@ async fn retain(operator: &Operator, args: RetainArgs) -> Result<(), Failure> {
     operator
         .tell(call, |answer| match answer.get("keep_days").and_then(Value::as_u64) {
             Some(days) => format!("events are kept for {days} days\n"),
-            None => "events are kept for ever\n".to_owned(),
+            None => "events are kept forever\n".to_owned(),
         })
         .await
 }
 
 async fn erase(operator: &Operator, args: EraseArgs) -> Result<(), Failure> {
     let number = args.number;
-    let question = format!("Erase what event {number} says? It can't be restored.");
+    let question = format!("Erase the content of event {number}? It cannot be restored.");
     let one = args.chain.ask(&EVENTS, &REALM_EVENTS, &[]).with("from", &number.to_string()).with("count", "1");
     let is_it = |event: &Value| event.get("number").and_then(Value::as_u64) == Some(number);
     let what = (&*format!("event {number} in this chain"), "audit list");

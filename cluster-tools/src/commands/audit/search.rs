@@ -1,4 +1,4 @@
-//! `woadctl audit list` with words that say which events.
+//! `woadctl audit list` with filters.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -9,35 +9,35 @@ use crate::failure::Failure;
 use crate::moment::{Moment, since, until};
 use crate::output::note;
 
-/// Which events. Each option leaves out those that it does not fit.
+/// Event filters. An event must match all of them.
 #[derive(Args)]
 #[group(id = "search", multiple = true)]
 pub(super) struct SearchArgs {
-    /// Only what happened to this person, or was done by them: a user name, or the id, also of somebody deleted.
+    /// Only events that concern or were caused by this user, by user name or ID. The ID of a deleted user also works.
     #[arg(long, alias = "person", value_name = "USER", requires = "realm")]
     user: Option<String>,
-    /// Only what this one did: a user name, a client's id, an operator as the list names them, or `system`.
+    /// Only events caused by this actor: a user name, a client ID, an operator as shown in the list, or `system`.
     #[arg(long, value_name = "WHO")]
     actor: Option<String>,
-    /// Only events of this name, as `user.suspend`, or all whose names begin so, as `user.`
+    /// Only events with this name, such as `user.suspend`, or with this prefix, such as `user.`
     #[arg(long, value_name = "EVENT")]
     event: Option<String>,
-    /// Only from then on: "2027-01-31 12:00", a day, or how long ago, as 2h.
+    /// Only events from this time on: "2027-01-31 12:00", a date, or a duration ago, such as 2h.
     #[arg(long, value_name = "TIME", value_parser = since)]
     since: Option<Moment>,
-    /// Only until then. A day is meant with all of it.
+    /// Only events up to this time. A date includes that whole day.
     #[arg(long, value_name = "TIME", value_parser = until)]
     until: Option<Moment>,
-    /// Only what was asked for from this address, or from a network such as 10.0.0.0/8.
+    /// Only events requested from this IP address, or from a network such as 10.0.0.0/8.
     #[arg(long, value_name = "ADDRESS")]
     address: Option<String>,
-    /// Only events with lower numbers, for the next page: what the page before told.
+    /// Only events with a lower number. To get the next page, pass the number that the previous page printed.
     #[arg(long, value_name = "NUMBER")]
     before: Option<u64>,
 }
 
 impl SearchArgs {
-    /// The query's parameters, without the place where it goes on.
+    /// Returns the query parameters, without the cursor.
     fn parameters(&self) -> impl Iterator<Item = (&'static str, String)> {
         let moment = |moment: Option<Moment>| moment.map(|moment| moment.0.to_string());
         let parameters = [
@@ -51,16 +51,16 @@ impl SearchArgs {
         parameters.into_iter().filter_map(|(name, value)| Some((name, value?)))
     }
 
-    /// Whether all events are meant.
+    /// Returns whether no filter is set.
     pub(super) fn is_empty(&self) -> bool {
         self.before.is_none() && self.parameters().next().is_none()
     }
 }
 
-/// Shows the newest events that fit, the oldest of them first as in every list of events.
+/// Prints the latest matching events, oldest first like every list of events.
 pub(crate) async fn run(operator: &Operator, chain: &ChainArgs, args: &SearchArgs, limit: u64) -> Result<(), Failure> {
     let (mut found, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
-    // A node looks at some thousand events for an answer: that it found none does not mean that there is none.
+    // A node scans only a few thousand events per request, so an empty page does not mean that there are no matches.
     loop {
         let call = chain.ask(&SEARCH_EVENTS, &SEARCH_REALM_EVENTS, &[]);
         let call = args.parameters().fold(call, |call, (name, value)| call.with(name, &value));
@@ -79,7 +79,7 @@ pub(crate) async fn run(operator: &Operator, chain: &ChainArgs, args: &SearchArg
     let names = events::names(operator, chain.realm.as_deref(), &page).await;
     operator.output.show(&page, |page| events::table(page, &names, operator.output.is_wide()))?;
     if let Some(before) = before {
-        note(&format!("there may be older ones: add --before {before}"));
+        note(&format!("there may be older events; add --before {before}"));
     }
     Ok(())
 }

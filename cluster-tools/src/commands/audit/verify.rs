@@ -1,4 +1,4 @@
-//! `woadctl audit verify`
+//! `woadctl audit verify`: verifies an audit chain, read from a node or from an export.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ use crate::input;
 pub(crate) struct VerifyArgs {
     #[command(flatten)]
     chain: ChainArgs,
-    /// Verify an export instead of what a node has now.
+    /// Verify an exported file instead of the node's current chain.
     #[arg(long, value_name = "FILE", conflicts_with = "realm")]
     file: Option<PathBuf>,
 }
@@ -30,7 +30,7 @@ pub(super) enum Part {
     End(End),
 }
 
-/// A chain as a node gives it, page by page.
+/// Reads a chain from a node, page by page.
 pub(super) struct Pages<'a> {
     operator: &'a Operator,
     chain: &'a ChainArgs,
@@ -43,7 +43,8 @@ impl<'a> Pages<'a> {
         Self { operator, chain, next: Some(1), begun: false }
     }
 
-    /// The next parts; `None` after the end. If the chain grows meanwhile, it ends at the count in the last page.
+    /// Returns the next lines, or `None` after the end. If the chain grows meanwhile, it ends at the count in the last
+    /// page.
     pub(super) async fn next(&mut self) -> Result<Option<Vec<Part>>, Failure> {
         let Some(from) = self.next else { return Ok(None) };
         let page = self.chain.page(self.operator, from, PAGE).await?;
@@ -65,7 +66,7 @@ impl<'a> Pages<'a> {
     }
 }
 
-/// A chain being verified.
+/// A verification in progress. The verifier is created when the anchors are read.
 #[derive(Default)]
 struct Verifying(Option<Verifier>);
 
@@ -76,7 +77,7 @@ impl Verifying {
             (Part::Anchors(anchors), slot @ None) => *slot = Some(Verifier::begin(&anchors).map_err(broken)?),
             (Part::Record(record), Some(verifier)) => verifier.take(&record).map_err(broken)?,
             (Part::End(end), Some(verifier)) => verifier.end(&end).map_err(broken)?,
-            _ => return Err(Failure::Usage("the lines are not those of an exported chain".to_owned())),
+            _ => return Err(Failure::Usage("the lines are not in the order of an exported chain".to_owned())),
         }
         Ok(())
     }
@@ -91,11 +92,11 @@ fn of_file(path: &Path, verifying: &mut Verifying) -> Result<(), Failure> {
             continue;
         }
         let part: Part = serde_json::from_str(&line)
-            .map_err(|_| Failure::Usage("a line is none of an exported chain".to_owned()))?;
+            .map_err(|_| Failure::Usage("a line is not in the format of an exported chain".to_owned()))?;
         ended = matches!(part, Part::End(_));
         verifying.take(part)?;
     }
-    if ended { Ok(()) } else { Err(Failure::Disagreement("the chain is broken: the file has no end".to_owned())) }
+    if ended { Ok(()) } else { Err(Failure::Disagreement("the chain is broken: the file is truncated".to_owned())) }
 }
 
 pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
@@ -117,7 +118,7 @@ pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Fai
     });
     operator.output.show(&shown, |_| {
         format!(
-            "the chain holds: {} records computed again, {} of them erased; signed through record {} of {}\n",
+            "the chain is valid: {} records verified, {} of them erased; signed through record {} of {}\n",
             verifier.records,
             verifier.erased,
             verifier.vouched,

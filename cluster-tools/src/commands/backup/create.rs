@@ -1,4 +1,4 @@
-//! `woadctl backup create`
+//! `woadctl backup create`: streams a backup from a node to a backup target.
 
 use std::fs::{self, DirBuilder};
 use std::io;
@@ -24,27 +24,28 @@ use crate::units;
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// Where it goes: a folder on this machine, or `s3://BUCKET/PREFIX`. Default: where the cluster's schedule puts backups.
+    /// Backup target: a directory on this machine, or `s3://BUCKET/PREFIX`. Default: the target of the cluster's backup
+    /// schedule.
     #[arg(long, value_name = "PLACE", value_parser = address)]
     to: Option<Address>,
-    /// Make the folder. Without it a missing folder is taken for a disk that is not mounted.
+    /// Create the directory. Without this, a missing directory is treated as an unmounted disk.
     #[arg(long, requires = "to")]
     new: bool,
     #[command(flatten)]
     store: StoreArgs,
-    /// Somebody else who can open it: a public key of the program age (age1...). May be given several times.
+    /// Additional age public key (age1...) that can decrypt the backup; can be repeated.
     #[arg(long = "recipient", value_name = "KEY")]
     recipients: Vec<String>,
 }
 
-/// A backup that was made, and what it took.
+/// A new backup, with its record count and the time that it took.
 pub(crate) struct Made {
     pub(crate) backup: Backup,
     pub(crate) records: u64,
     pub(crate) took: Duration,
 }
 
-/// Lets a node make a backup, and writes it to a place.
+/// Requests a backup from a node and writes it to a target.
 pub(crate) async fn make(
     admin: &Admin,
     target: &Target,
@@ -60,7 +61,7 @@ pub(crate) async fn make(
         match frame {
             Frame::Begin(records) => progress.begin_estimated("records", records),
             Frame::Object(object, read) => {
-                // The manifest comes last, and makes it a backup.
+                // The manifest comes last, and completes the backup.
                 if let Some(part) = manifest.replace(object) {
                     upload.put(part).await.map_err(failed)?;
                 }
@@ -86,7 +87,7 @@ pub(crate) async fn run(operator: &Operator, args: CreateArgs) -> Result<(), Fai
     operator.output.show(&answer, |_| said(&backup, &place.address, took))
 }
 
-/// Makes a folder. When root does, it belongs to the node's user, who writes there by the schedule.
+/// Creates a directory. When run as root, gives it to the node's user, who writes the scheduled backups there.
 fn make_folder(path: &Path, admin: &Admin) -> io::Result<()> {
     // The last ancestor of a relative path is empty.
     let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
@@ -106,10 +107,8 @@ fn said(backup: &Backup, place: &Address, took: f64) -> String {
     let at = units::moment(about.time_ms).unwrap_or_default();
     let (size, state) = (units::bytes(backup.sealed_bytes), units::bytes(backup.manifest.plain_bytes));
     format!(
-        "backup {} is in {place}\n\
-        state   as of {at}, log index {}\n\
-        size    {size} (state: {state}), {took:.1} s\n\
-        opens   with the recovery bundle, which must not lie beside it\n",
+        "backup {} is in {place}\nstate   as of {at}, log index {}\nsize    {size} (state: {state}), {took:.1} \
+         s\nopens   with the recovery bundle, which must be stored separately\n",
         backup.manifest.name, about.index
     )
 }

@@ -1,4 +1,4 @@
-//! `woadctl backup extract --bundle FILE --group NAME --out FILE`
+//! `woadctl backup extract`: extracts a group or a user from a backup, for import.
 
 use std::collections::BTreeSet;
 use std::io::{self, BufWriter, Write};
@@ -21,11 +21,11 @@ use crate::private_file;
 use crate::table::{cell, list};
 use crate::units;
 
-/// The variable that names the realm of commands that don't.
+/// The environment variable that holds the default realm.
 const REALM_VARIABLE: &str = "WOAD_REALM";
-/// Events of a page.
+/// The number of audit events per page.
 const PAGE: u64 = 100;
-/// Events that are searched for a deletion, the newest first.
+/// The number of audit events to search for a deletion, newest first.
 const SEARCHED: u64 = 20_000;
 
 #[derive(Args)]
@@ -33,23 +33,23 @@ const SEARCHED: u64 = 20_000;
 pub(crate) struct ExtractArgs {
     #[command(flatten)]
     source: SourceArgs,
-    /// A group by its full name, with all groups below it and everybody in them.
+    /// Group to extract, by full name, with its subgroups and all their members.
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
-    /// A person by their user name, with their memberships.
+    /// User to extract, by user name, with their memberships.
     #[arg(long, alias = "person", value_name = "NAME")]
     user: Option<String>,
-    /// The realm's id. Default: that of the variable `WOAD_REALM`, or the only one there is.
+    /// Realm ID. Default: the variable `WOAD_REALM`, or the only realm.
     #[arg(long, value_name = "REALM")]
     realm: Option<String>,
-    /// Write members of the group as well who were deleted since. They come back suspended.
+    /// Include members of the group who were deleted after the restore point. They are imported as suspended.
     #[arg(long, requires = "group")]
     deleted_people: bool,
-    /// Do not repeat this author's later revocations, such as removing the members of a group that has a role. Users whom
-    /// the author deleted return active. May be given several times.
+    /// Do not reapply this author's later revocations, such as removing the members of a group that has a role. Users
+    /// whom the author deleted are restored as active. Can be repeated.
     #[arg(long, value_name = "AUTHOR")]
     leave_out: Vec<String>,
-    /// A new file, mode 0600, for it holds personal data; - for standard output.
+    /// File to create, with mode 0600 because it contains personal data; - for standard output.
     #[arg(long, alias = "to", value_name = "FILE")]
     out: PathBuf,
 }
@@ -69,7 +69,7 @@ pub(crate) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         Broken::Writing(source) => Failure::File { path: args.out.clone(), source },
     };
     let is_stdout = args.out == Path::new("-");
-    // Made first: a restore may take long, and would be for nothing.
+    // Create the file first: a restore can take a long time, and would be wasted if this failed afterwards.
     let file =
         if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| broken(error.into()))?) };
     let how = How { leave_out: &args.leave_out, ..How::default() };
@@ -98,13 +98,13 @@ pub(crate) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
     let (ExtractSummary { exported, left_out, .. }, warnings, at, was_deleted) = extracted.inspect_err(|_| {
         if !is_stdout {
-            // We created it, and what is in it is not whole.
+            // The file was created above, and its content is incomplete.
             let _ = std::fs::remove_file(&args.out);
         }
     })?;
     flushed.map_err(|error| broken(error.into()))?;
     note(&format!(
-        "{} groups, {} people, {} memberships and {} managers written as of {}; passwords never are",
+        "{} groups, {} users, {} memberships and {} managers written as of {}; passwords are never included",
         exported.groups,
         exported.users,
         exported.memberships,
@@ -116,20 +116,20 @@ pub(crate) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     }
     if !left_out.is_empty() {
         note(&format!(
-            "{} members were deleted since and are left out; with --deleted-people they come back, suspended",
+            "{} members were deleted later and are omitted; --deleted-people includes them as suspended",
             left_out.len()
         ));
     }
     if was_deleted {
-        note("they come back suspended: after the import, woadctl user resume lets them sign in again");
+        note("the user will be imported as suspended; afterwards, woadctl user resume lets them sign in again");
     }
     if !is_stdout {
-        note(&format!("to bring it back: woadctl import --file {}", args.out.display()));
+        note(&format!("to import it: woadctl import --file {}", args.out.display()));
     }
     Ok(())
 }
 
-/// Whether the person that is wanted was deleted since.
+/// Returns whether the selected user was deleted after the restore point.
 async fn is_deleted(operator: &Operator, realm: &str, args: &ExtractArgs, deleted: &BTreeSet<String>) -> bool {
     let Wanted::Person(name) = args.wanted() else { return false };
     let call = Call::ask(&woad_admin_api::user::SHOW, &[realm, &crate::admin::reference(name)]);
@@ -146,26 +146,27 @@ async fn realm(operator: &Operator, named: Option<&str>) -> Result<String, Failu
     match realms.as_slice() {
         [only] => Ok(only.clone()),
         [] => Err(Failure::Backup("the backup has no realm".to_owned())),
-        several => Err(Failure::Usage(format!("name the realm: --realm {}", several.join(" or --realm ")))),
+        several => Err(Failure::Usage(format!("specify the realm: --realm {}", several.join(" or --realm ")))),
     }
 }
 
-/// Says that something is not there at that moment, and when it was deleted if that is known.
+/// Returns the message for an object that does not exist at the restore point, with its deletion time if known.
 async fn missing(operator: &Operator, realm: &str, wanted: Wanted<'_>, at: u64) -> String {
     let at = units::moment(at).unwrap_or_default();
     let (what, name) = match wanted {
         Wanted::Group(name) => ("group", name),
         Wanted::Person(name) => ("person", name),
     };
-    let told = format!("there is no {what} {name} as of {at}; name a moment before it was deleted: --until");
+    let told = format!("there is no {what} {name} as of {at}; choose a time before the deletion: --until");
     let Wanted::Group(name) = wanted else {
-        return format!("{told} TIME. Somebody who was erased comes back from no backup");
+        return format!("{told} TIME. An erased user cannot be recovered from any backup");
     };
     match deletion(operator, realm, name).await {
         Ok(Some((index, when))) => {
             let when = units::moment(when).unwrap_or_default();
             format!(
-                "{told} {} is just before the deletion at {when}. Its members and what lay below it may have gone before that: then name an earlier one",
+                "{told} {} is just before the deletion at {when}. If its members and subgroups were removed \
+                 before that, choose an earlier point",
                 index.saturating_sub(1)
             )
         }
@@ -173,7 +174,7 @@ async fn missing(operator: &Operator, realm: &str, wanted: Wanted<'_>, at: u64) 
     }
 }
 
-/// Log entry and time of the last deletion of a group with this name.
+/// Returns the log index and time of the latest deletion of a group with this name.
 async fn deletion(operator: &Operator, realm: &str, name: &str) -> Result<Option<(u64, u64)>, Failure> {
     let leaf = name.trim_matches('/').rsplit('/').next().unwrap_or_default().to_lowercase();
     let page = |from: u64| {

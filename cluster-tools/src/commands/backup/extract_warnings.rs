@@ -9,13 +9,13 @@ use crate::export::extract::{ExtractSummary, Wanted};
 use crate::failure::Failure;
 use crate::table::{cell, list};
 
-/// The most users that one line names, so that an emptied group does not bury the other warnings.
+/// The maximum number of users listed on one line, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;
 const REPEATED: &str = "these later revocations are applied to the file, unless --leave-out names their author";
 const NOT_REPEATED: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
     and managers that are missing, and does not change existing ones";
 
-/// The warnings about a file, from the restored copy and the report of its restore.
+/// Collects the warnings about an extracted file, from the restored copy and its restore report.
 pub(super) async fn warnings(
     copy: &Admin,
     report: &Value,
@@ -64,7 +64,8 @@ fn is_repeated(entry: &Value) -> bool {
     entry.get("repeated") == Some(&Value::Bool(true))
 }
 
-/// Whether a restriction is about a record that is in the file, or would be there if the restriction were not repeated.
+/// Returns whether a restriction concerns a record that is in the file, or would be if the restriction were not
+/// reapplied.
 fn affects(entry: &Value, wanted: Wanted<'_>, file: &ExtractSummary) -> bool {
     let user = cell(entry, "user");
     let is_written = file.user_names.contains_key(&user);
@@ -74,7 +75,8 @@ fn affects(entry: &Value, wanted: Wanted<'_>, file: &ExtractSummary) -> bool {
     }
 }
 
-/// The name to list, marked if the user is not in the file. `None` for a user who was erased, or created after the restore point.
+/// Returns the name to list, marked if the user is not in the file. `None` for a user who was erased, or created after
+/// the restore point.
 async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, Failure> {
     if let Some(name) = file.user_names.get(id) {
         return Ok(Some(name.clone()));

@@ -1,4 +1,4 @@
-//! `woadctl backup key --bundle FILE`
+//! `woadctl backup key`: prints the private keys that decrypt backups.
 
 use serde_json::json;
 
@@ -11,7 +11,7 @@ pub(crate) async fn run(operator: &Operator, args: KeyArgs) -> Result<(), Failur
     let keys: Vec<_> = std::iter::once(keys.sealing).chain(keys.earlier).collect();
     let shown = keys.iter().map(|key| json!({ "id": key.id(), "identity": *key.identity_text() }));
     operator.output.show(&json!({ "keys": shown.collect::<Vec<_>>() }), |_| {
-        // As in age's own files of identities.
+        // The format of age identity files.
         let lines = keys.iter().map(|key| format!("# {}\n{}\n", key.id(), *key.identity_text()));
         lines.collect::<Vec<_>>().concat()
     })

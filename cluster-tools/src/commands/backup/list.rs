@@ -1,4 +1,4 @@
-//! `woadctl backup list`
+//! `woadctl backup list`: lists the backups at a target.
 
 use std::fmt::Write as _;
 
@@ -36,22 +36,22 @@ fn table(life: &Life, is_wide: bool) -> String {
     if earlier > 0 {
         let _ = writeln!(
             out,
-            "\n{earlier} with another key than the newest: recovery bundles from before the cluster key was rotated open them, \
-             too. If one of those is in wrong hands, remove these backups: woadctl backup prune --keep {}",
+            "\n{earlier} with an older key: recovery bundles from before the cluster key was rotated also open \
+             them. If such a bundle is compromised, remove these backups: woadctl backup prune --keep {}",
             life.backups.len() - earlier
         );
     }
     for broken in &life.damaged {
-        let _ = writeln!(out, "\n{} can't be used: {}", broken.name, broken.why);
+        let _ = writeln!(out, "\n{} is unusable: {}", broken.name, broken.why);
     }
     for rest in &life.incomplete {
-        let _ = writeln!(out, "\n{} was not finished, or is being written ({})", rest.name, units::bytes(rest.bytes));
+        let _ = writeln!(out, "\n{} is incomplete, or still being written ({})", rest.name, units::bytes(rest.bytes));
     }
     if let Some(until) = life.restorable_until() {
         let chain = life.backups.last().map(|newest| life.chain(newest.manifest.about.index));
         let segments = chain.map_or(0, |chain| chain.segments.len());
         let log =
-            if segments == 0 { "no log was shipped since".to_owned() } else { format!("{segments} pieces of log") };
+            if segments == 0 { "no log shipped since the last backup".to_owned() } else { format!("{segments} log segments") };
         let _ = writeln!(out, "\ncan be restored up to {} ({log})", moment(until));
     }
     out

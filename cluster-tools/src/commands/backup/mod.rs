@@ -1,4 +1,4 @@
-//! `woadctl backup …`: the node seals a backup, this program writes it and looks after it.
+//! `woadctl backup`: the node seals a backup, and this program stores and manages it.
 
 mod create;
 mod extract;
@@ -19,22 +19,22 @@ pub(crate) use create::{Made, make};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a backup of the whole cluster, as it is now. Any node makes it while the cluster goes on; it is sealed, and
-    /// the recovery bundle opens it.
+    /// Create a backup of the whole cluster. Any node can do this while the cluster is running. The backup is
+    /// encrypted, and the recovery bundle opens it.
     Create(create::CreateArgs),
-    /// Show the backups of a place, and up to which second the cluster can be restored from it.
+    /// List the backups at a target, and the latest point in time that can be restored from it.
     List(target::FromArgs),
-    /// Read a backup completely and compare it with the digest of the state. Exit code 1 unless it is whole.
+    /// Read a whole backup and check it against the digest of the state. Exits with code 1 unless it is intact.
     Verify(verify::VerifyArgs),
-    /// Write a deleted group or person from a backup to a file that `woadctl import` takes. Restores a copy for it on this
-    /// machine, which is removed again.
+    /// Extract a deleted group or user from a backup into a file for `woadctl import`. Restores a temporary copy on
+    /// this machine to do so.
     Extract(extract::ExtractArgs),
-    /// Restore the newest backup into a scratch folder, start a node with it, and check that everything is there and works.
-    /// Exit code 1 unless it is. The copy is reached on loopback only, writes to no backup, and is removed again.
+    /// Restore the newest backup into a scratch directory, start a node on it, and check that it is complete and works.
+    /// Exits with code 1 if not. The copy listens only on loopback, writes no backups, and is removed afterwards.
     Drill(DrillArgs),
-    /// Remove backups that are old enough, and the log that only they need.
+    /// Remove old backups, and the log segments that only they need.
     Prune(prune::PruneArgs),
-    /// Print the private keys with which the program `age` opens the parts of a backup.
+    /// Print the private keys with which the `age` program can decrypt the parts of a backup.
     Key(target::KeyArgs),
 }
 

@@ -1,4 +1,4 @@
-//! `woadctl backup prune --keep 7`
+//! `woadctl backup prune`: removes old backups.
 
 use std::time::Duration;
 
@@ -18,10 +18,11 @@ pub(crate) struct PruneArgs {
     from: FromArgs,
     #[command(flatten)]
     keys: KeyArgs,
-    /// Keep so many of the newest.
+    /// Number of most recent backups to keep.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..), required_unless_present = "keep_for")]
     keep: Option<u32>,
-    /// Keep what is not older than this, counted from the newest backup: 30d, 12h. What either rule keeps stays.
+    /// Keep backups up to this age, counted from the newest backup, such as 30d or 12h. A backup is kept if either rule
+    /// keeps it.
     #[arg(long, value_name = "TIME", value_parser = woad_admin_api::span::span)]
     keep_for: Option<Duration>,
     #[command(flatten)]
@@ -31,7 +32,7 @@ pub(crate) struct PruneArgs {
 pub(crate) async fn run(operator: &Operator, args: PruneArgs) -> Result<(), Failure> {
     let (target, life) = args.from.open(operator).await?;
     let keys = args.keys.keys(operator).await?;
-    args.confirmation.ask("Remove the older backups? They can't be brought back.")?;
+    args.confirmation.ask("Remove the older backups? They cannot be recovered.")?;
     let keep_for_ms = args.keep_for.map(|time| u64::try_from(time.as_millis()).unwrap_or(u64::MAX));
     let policy = Policy { keep: args.keep, keep_for_ms };
     let pruned = woad_backup::prune(&target, &life.cluster, policy, &keys, None).await.map_err(failed)?;
@@ -43,9 +44,9 @@ fn table(pruned: &Pruned) -> String {
     let row = |done: &str, entry: &Entry| vec![entry.name.clone(), done.to_owned(), entry.why.clone()];
     let removed = pruned.removed.iter().map(|entry| row("removed", entry));
     let spared = pruned.spared.iter().map(|entry| row("kept", entry));
-    let refused = pruned.refused.iter().map(|entry| row("can't be removed", entry));
+    let refused = pruned.refused.iter().map(|entry| row("cannot be removed", entry));
     let rows: Vec<_> = removed.chain(refused).chain(spared).collect();
     let rows = columns(&["BACKUP", "NOW", "BECAUSE"], &rows);
     let (log, bytes) = (pruned.removed_segments, units::bytes(pruned.removed_bytes));
-    format!("{rows}\n{bytes} freed, {log} pieces of log among it\n")
+    format!("{rows}\n{bytes} freed, including {log} log segments\n")
 }

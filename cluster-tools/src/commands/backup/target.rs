@@ -1,4 +1,4 @@
-//! Where backups lie, and what opens them.
+//! Backup targets, and the keys that decrypt backups.
 
 use std::fs;
 use std::io;
@@ -18,27 +18,27 @@ use crate::admin::Call;
 use crate::failure::Failure;
 use crate::table::{cell, list};
 
-/// Bytes of a recovery bundle at most.
+/// The maximum size of a recovery bundle.
 const MAX_BUNDLE: u64 = 64 * 1024;
 
-/// Keys of the object store.
+/// Credentials for the object store.
 #[derive(Args)]
 pub(crate) struct StoreArgs {
-    /// File with the keys of the object store: lines such as `access_key_id = …`; also endpoint, region, `path_style` and
-    /// `ca_file`. Default: the variables `AWS_ACCESS_KEY_ID` and so on.
+    /// File with the object store's credentials, in lines such as `access_key_id = …`. It can also set endpoint,
+    /// region, `path_style` and `ca_file`. Default: `AWS_ACCESS_KEY_ID` and the related variables.
     #[arg(long, value_name = "FILE")]
     pub(crate) credentials: Option<PathBuf>,
 }
 
-/// An existing place.
+/// An existing backup target.
 #[derive(Args)]
 pub(crate) struct FromArgs {
-    /// Where the backups lie: a folder, or `s3://BUCKET/PREFIX`. Default: where the cluster's schedule puts them.
+    /// Backup target: a directory, or `s3://BUCKET/PREFIX`. Default: the target of the cluster's backup schedule.
     #[arg(long, alias = "to", value_name = "PLACE", value_parser = address)]
     from: Option<Address>,
     #[command(flatten)]
     store: StoreArgs,
-    /// The cluster whose backups are meant, by its id. Default: the only one there, or this node's.
+    /// ID of the cluster whose backups to use. Default: the only cluster at the target, or this node's cluster.
     #[arg(long, value_name = "CLUSTER-ID")]
     cluster: Option<String>,
 }
@@ -47,19 +47,19 @@ pub(crate) fn address(text: &str) -> Result<Address, String> {
     text.parse().map_err(|error: woad_backup::AddressError| error.to_string())
 }
 
-/// A failure at the target, in its own words.
+/// Wraps an error of the backup target, keeping its message.
 pub(crate) fn failed(error: impl std::fmt::Display) -> Failure {
     Failure::Backup(error.to_string())
 }
 
-/// A place, with the keys of its object store.
+/// The address of a backup target, with the credentials of its object store.
 pub(crate) struct Place {
     pub(crate) address: Address,
     pub(crate) credentials: Option<PathBuf>,
 }
 
 impl Place {
-    /// The place that the command line names by this option, or else that of the cluster's schedule.
+    /// Returns the target given with `option` on the command line, or else the target of the cluster's backup schedule.
     pub(crate) async fn find(
         operator: &Operator,
         option: &str,
@@ -75,7 +75,7 @@ impl Place {
     async fn scheduled(operator: &Operator, option: &str, store: &StoreArgs) -> Result<Self, Failure> {
         let settings = operator.call(Call::ask(&SHOW, &[])).await.map_err(|failure| match failure {
             Failure::Unreachable { place, why } => {
-                Failure::Unreachable { place, why: format!("{why}. Without a node say {option} PLACE") }
+                Failure::Unreachable { place, why: format!("{why}. Without a node, pass {option} PLACE") }
             }
             other => other,
         })?;
@@ -83,13 +83,15 @@ impl Place {
         let text = |name: &str| schedule.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
         let Some(to) = text("to") else {
             return Err(Failure::Usage(format!(
-                "no schedule says where backups lie: say {option} PLACE, or make one by woadctl settings set backup.to=PLACE"
+                "no backups are scheduled, so there is no default target: pass {option} PLACE, or create a \
+                 schedule with woadctl settings set backup.to=PLACE"
             )));
         };
         let address = address(to).map_err(|_| Failure::Answer)?;
         if matches!(address, Address::Folder(_)) && !operator.admin.is_local() {
             return Err(Failure::Usage(format!(
-                "the schedule puts backups into {to} on the nodes' hosts: if this machine has that folder, say {option} {to}"
+                "scheduled backups go to {to} on the nodes' hosts; if this machine has that directory, pass \
+                 {option} {to}"
             )));
         }
         let credentials = text("credentials_file").map(PathBuf::from).filter(|path| path.is_file());
@@ -103,7 +105,7 @@ impl Place {
 }
 
 impl FromArgs {
-    /// The place with what one cluster has written there.
+    /// Opens the target and returns it with the selected cluster's backups.
     pub(super) async fn open(&self, operator: &Operator) -> Result<(Target, Life), Failure> {
         let place = Place::find(operator, "--from", self.from.as_ref(), &self.store).await?;
         let target = place.open()?;
@@ -117,7 +119,7 @@ impl FromArgs {
         let wanted = match &self.cluster {
             Some(id) => id.trim().to_ascii_lowercase(),
             None if lives.len() > 1 => {
-                // Without a node its id is not known, and the operator has to name one.
+                // If no node is reachable, the cluster ID is unknown and the operator has to specify it.
                 let status = operator.call(Call::ask(&STATUS, &[])).await.unwrap_or_default();
                 cell(&status, "cluster_id")
             }
@@ -131,14 +133,14 @@ impl FromArgs {
             return Err(failed(format!("{place}: there are no backups here")));
         }
         let choice = known.join(" or --cluster ");
-        Err(Failure::Usage(format!("{place}: say whose backups are meant: --cluster {choice}")))
+        Err(Failure::Usage(format!("{place}: specify the cluster whose backups to use: --cluster {choice}")))
     }
 }
 
-/// What opens backups.
+/// The source of the keys that decrypt backups.
 #[derive(Args)]
 pub(crate) struct KeyArgs {
-    /// Recovery bundle that opens the backups. Default: the node is asked for the keys.
+    /// Recovery bundle that opens the backups. Default: request the keys from the node.
     #[arg(long, value_name = "FILE")]
     bundle: Option<PathBuf>,
 }
@@ -148,7 +150,7 @@ impl KeyArgs {
         let Some(path) = &self.bundle else { return of_node(operator).await };
         let file = |source: io::Error| Failure::File { path: path.clone(), source };
         let bytes = fs::File::open(path).and_then(|bundle| woad_text_file::read(bundle, MAX_BUNDLE)).map_err(file)?;
-        let text = std::str::from_utf8(&bytes).map_err(|_| file(io::Error::other("is no recovery bundle")))?;
+        let text = std::str::from_utf8(&bytes).map_err(|_| file(io::Error::other("is not a recovery bundle")))?;
         KeyRing::from_bundle(text).map_err(|error| file(io::Error::other(error.to_string())))
     }
 }
@@ -156,7 +158,7 @@ impl KeyArgs {
 async fn of_node(operator: &Operator) -> Result<KeyRing, Failure> {
     let answer = operator.call(Call::ask(&KEYS, &[])).await.map_err(|failure| match failure {
         Failure::Unreachable { place, why } => {
-            Failure::Unreachable { place, why: format!("{why}. Without a node the keys come from --bundle FILE") }
+            Failure::Unreachable { place, why: format!("{why}. Without a node, pass --bundle FILE for the keys") }
         }
         other => other,
     })?;

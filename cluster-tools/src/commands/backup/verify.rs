@@ -1,4 +1,4 @@
-//! `woadctl backup verify`
+//! `woadctl backup verify`: checks the integrity of a backup and its log segments.
 
 use clap::Args;
 use serde_json::json;
@@ -13,7 +13,7 @@ use crate::units;
 
 #[derive(Args)]
 pub(crate) struct VerifyArgs {
-    /// The backup, by its name or the beginning of it. Default: the newest.
+    /// Name of the backup, or a prefix of it. Default: the newest backup.
     name: Option<String>,
     #[command(flatten)]
     from: FromArgs,
@@ -30,7 +30,7 @@ fn choose<'a>(backups: &'a [Backup], name: Option<&str>) -> Result<&'a Backup, F
         [backup] => Ok(backup),
         [] => Err(failed(format!("there is no complete backup {name:?} here; woadctl backup list shows them"))),
         several => {
-            Err(Failure::Usage(format!("{} backups begin with {name:?}; write more of the name", several.len())))
+            Err(Failure::Usage(format!("{} backups start with {name:?}; give more of the name", several.len())))
         }
     }
 }
@@ -53,7 +53,7 @@ pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Fai
 
     let chain = life.chain(verified.about.index);
     if !chain.segments.is_empty() {
-        progress.begin("pieces of log", Some(chain.segments.len() as u64));
+        progress.begin("log segments", Some(chain.segments.len() as u64));
     }
     for segment in &chain.segments {
         let bytes = target.segment(segment).await.map_err(failed)?;
@@ -73,7 +73,7 @@ pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Fai
     });
     operator.output.show(&answer, |_| {
         format!(
-            "backup {} is whole: {} read, the state has the digest {}\nwith {} pieces of log it leads up to {}\n",
+            "backup {} is intact: {} read, state digest {}\nwith {} log segments it can be restored up to {}\n",
             verified.name,
             units::bytes(backup.sealed_bytes),
             verified.sha256,

@@ -1,4 +1,4 @@
-//! The fields of a client, as options.
+//! The command-line options for the fields of a client.
 
 use std::path::{Path, PathBuf};
 
@@ -14,80 +14,83 @@ use crate::failure::Failure;
 use crate::input::{self, repeated};
 use crate::table::cell;
 
-/// What may be said of a client, by INDIGO's names. An empty text unsets, as the only one of a list too; a list is replaced
+/// Client fields, named as in INDIGO IAM. An empty value unsets a field or clears a list. Lists are replaced as a
 /// whole.
 #[derive(Args, Serialize)]
 pub(super) struct FieldArgs {
-    /// JSON file with any fields of INDIGO's client object; - for standard input. Options override it.
+    /// JSON file with any fields of INDIGO IAM's client object; - for standard input. Options override the file.
     #[arg(long, alias = "from", value_name = "FILE")]
     #[serde(skip)]
     file: Option<PathBuf>,
-    /// Its name for people.
+    /// Display name of the client.
     #[arg(long = "name", value_name = "TEXT")]
     client_name: Option<String>,
-    /// All its scopes, separated by spaces.
+    /// All scopes of the client, separated by spaces.
     #[arg(long, value_name = "SCOPES", value_parser = scopes)]
     scope: Option<String>,
-    /// A grant type, such as `authorization_code` or `device_code`; may repeat.
+    /// Grant type, such as `authorization_code` or `device_code`; can be repeated.
     #[arg(long = "grant-type", value_name = "TYPE", value_parser = grant_type)]
     #[serde(serialize_with = "repeated")]
     grant_types: Vec<String>,
-    /// How it authenticates: `client_secret_basic`, `client_secret_post`, `client_secret_jwt`, `private_key_jwt`,
-    /// `tls_client_auth`, `self_signed_tls_client_auth` or none.
+    /// Client authentication method: `client_secret_basic`, `client_secret_post`, `client_secret_jwt`,
+    /// `private_key_jwt`, `tls_client_auth`, `self_signed_tls_client_auth` or none.
     #[arg(long = "auth-method", value_name = "METHOD")]
     token_endpoint_auth_method: Option<String>,
-    /// File with its public keys: PEM, as `openssl pkey -pubout` writes it, or a JSON Web Key Set; - for standard input. A new
-    /// client then authenticates by `private_key_jwt` unless told otherwise.
+    /// File with the client's public keys, as PEM (from `openssl pkey -pubout`) or as a JSON Web Key Set; - for
+    /// standard input. A new client then defaults to `private_key_jwt`.
     #[arg(long, value_name = "FILE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
     #[serde(skip)]
     jwks: Option<PathBuf>,
-    /// File with its SAML metadata; - for standard input. It then speaks SAML and nothing else, and has the addresses of that file.
+    /// File with the client's SAML metadata; - for standard input. The client then uses only SAML, with the endpoints
+    /// from that file.
     #[arg(long, value_name = "FILE")]
     #[serde(skip)]
     saml_metadata: Option<PathBuf>,
-    /// By what it knows people: persistent, transient, email or username; an empty text: by what it asks for.
+    /// SAML name ID format: persistent, transient, email or username. An empty value uses the format that the client
+    /// requests.
     #[arg(long, value_name = "KIND")]
     saml_name_id: Option<String>,
-    /// An attribute that it gets instead of the usual ones, such as `memberOf=groups`; may repeat.
+    /// SAML attribute to send instead of the default ones, such as `memberOf=groups`; can be repeated.
     #[arg(long = "saml-attribute", value_name = "ATTRIBUTE=CLAIM")]
     #[serde(serialize_with = "repeated")]
     saml_attributes: Vec<String>,
-    /// Whether its assertions are encrypted.
+    /// Whether to encrypt the SAML assertions for this client.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     saml_encrypt: Option<bool>,
-    /// Where it publishes its keys instead.
+    /// URL at which the client publishes its keys, instead of --jwks.
     #[arg(long, value_name = "URL", conflicts_with = "jwks")]
     jwks_uri: Option<String>,
-    /// The only algorithm by which it signs assertions, such as ES256.
+    /// The only algorithm accepted for the client's assertions, such as ES256.
     #[arg(long = "assertion-alg", value_name = "ALG")]
     token_endpoint_auth_signing_alg: Option<String>,
-    /// The subject of its certificate. A new client then authenticates by `tls_client_auth` unless told otherwise.
+    /// Subject DN of the client certificate. A new client then defaults to `tls_client_auth`.
     #[arg(long = "tls-subject", value_name = "DN")]
     tls_client_auth_subject_dn: Option<String>,
-    /// A host name in its certificate, instead of the subject.
+    /// DNS name in the client certificate, instead of the subject.
     #[arg(long = "tls-dns", value_name = "HOST")]
     tls_client_auth_san_dns: Option<String>,
-    /// A URI in its certificate, instead.
+    /// URI in the client certificate, instead of the subject.
     #[arg(long = "tls-uri", value_name = "URI")]
     tls_client_auth_san_uri: Option<String>,
-    /// An address in its certificate, instead.
+    /// IP address in the client certificate, instead of the subject.
     #[arg(long = "tls-ip", value_name = "ADDRESS")]
     tls_client_auth_san_ip: Option<String>,
-    /// A mail address in its certificate, instead.
+    /// Email address in the client certificate, instead of the subject.
     #[arg(long = "tls-email", value_name = "MAIL")]
     tls_client_auth_san_email: Option<String>,
-    /// Mail address of someone responsible; may repeat.
+    /// Email address of a contact for the client; can be repeated.
     #[arg(long = "contact", value_name = "MAIL")]
     #[serde(serialize_with = "repeated")]
     contacts: Vec<String>,
-    /// S256: it has to use PKCE, as a client without a secret always has.
+    /// Set to S256 to require PKCE. Public clients must always use it.
     #[arg(long = "pkce", value_name = "METHOD")]
     code_challenge_method: Option<String>,
-    /// What signs its ID tokens: RS256, which every program expects that asked for nothing else, or ES256, PS256, HS256 (by its
-    /// secret), the longer ones of these, or EdDSA.
+    /// Signing algorithm for ID tokens: RS256 (which applications expect by default), ES256, PS256, HS256 (with the
+    /// client secret), their longer variants, or EdDSA.
     #[arg(long = "id-token-alg", value_name = "ALG")]
     id_token_signed_response_alg: Option<String>,
-    /// What signs the answers of userinfo to it, as for ID tokens; without it they are plain JSON.
+    /// Signing algorithm for userinfo responses, with the same choices as for ID tokens. Without it, they are plain
+    /// JSON.
     #[arg(long = "userinfo-alg", value_name = "ALG")]
     userinfo_signed_response_alg: Option<String>,
     #[command(flatten)]
@@ -108,7 +111,7 @@ impl FieldArgs {
         Ok(fields)
     }
 
-    /// How a new client authenticates for which only keys or a certificate were named.
+    /// Returns the authentication method that the key or certificate options imply for a new client.
     pub(super) fn method(&self) -> Option<&'static str> {
         let certificate = [
             &self.tls_client_auth_subject_dn,
@@ -125,22 +128,23 @@ impl FieldArgs {
 }
 
 impl FieldArgs {
-    /// What to know after a change that may not do what these options suggest.
+    /// Returns a hint if an update may not have the effect that these options suggest.
     pub(super) fn hint(&self, client: &Value) -> Option<String> {
         let method = cell(client, "token_endpoint_auth_method");
         match (self.token_endpoint_auth_method.as_deref(), self.method()) {
             (Some("client_secret_jwt"), _) => {
-                Some("to sign with its secret it needs a new one: woadctl client rotate-secret".to_owned())
+                Some("to sign with its secret, the client needs a new one: woadctl client rotate-secret".to_owned())
             }
             (None, Some(other)) if method == "none" || method.starts_with("client_secret") => {
-                Some(format!("it goes on authenticating by {method}; --auth-method {other} changes that"))
+                Some(format!("the client still authenticates with {method}; pass --auth-method {other} to change that"))
             }
             _ => None,
         }
     }
 }
 
-/// What a file of public keys holds; nothing for an empty name, which unsets. A private key never leaves this machine.
+/// Reads a file of public keys. An empty path gives an empty string, which unsets the keys. A private key is rejected,
+/// so that it never leaves this machine.
 fn public_keys(path: &Path) -> Result<String, Failure> {
     if path.as_os_str().is_empty() {
         return Ok(String::new());
@@ -148,7 +152,7 @@ fn public_keys(path: &Path) -> Result<String, Failure> {
     let text = input::text(path)?;
     if text.contains("PRIVATE KEY-----") {
         let shown = path.display();
-        let why = format!("{shown} holds a private key; `openssl pkey -in {shown} -pubout` writes the public one");
+        let why = format!("{shown} contains a private key; `openssl pkey -in {shown} -pubout` prints the public key");
         return Err(Failure::Usage(why));
     }
     Ok(text.to_string())

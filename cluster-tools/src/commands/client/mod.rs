@@ -1,4 +1,4 @@
-//! `woadctl client …`
+//! `woadctl client`: manages OAuth and SAML clients.
 
 mod fields;
 mod named;
@@ -26,36 +26,37 @@ pub(super) use named::find_client;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a client; its secret is shown once.
+    /// Create a client. Its secret is shown only once.
     Create(CreateArgs),
     /// List the clients of a realm.
     List(ListArgs),
-    /// Show a client. Never its secret.
+    /// Show a client, without its secret.
     Show(ClientArgs),
-    /// Change the fields that are named.
+    /// Update the given fields of a client.
     Update(UpdateArgs),
-    /// Keep a client from acting; its access tokens are dead at every node, its refresh tokens wait.
+    /// Suspend a client. Its access tokens become invalid on every node; its refresh tokens are kept until it is
+    /// resumed.
     #[command(alias = "disable")]
     Suspend(ClientArgs),
-    /// Let a suspended client act again.
+    /// Resume a suspended client.
     #[command(aliases = ["enable", "restore"])]
     Resume(ClientArgs),
-    /// Delete a client; its tokens are dead at every node.
+    /// Delete a client. Its tokens become invalid on every node.
     Delete(DeleteArgs),
-    /// Give a client a new secret, shown once; the old one ceases to work.
+    /// Generate a new client secret, shown only once. The old secret stops working.
     RotateSecret(RotateSecretArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ClientArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The client's id, or a name that no other client has.
+    /// Client ID, or a unique client name.
     client: String,
 }
 
 impl ClientArgs {
-    /// Sends a request about the client. If no client has this id, it is sent again about the one that has this name.
+    /// Sends a request for the client. If no client has this ID, sends it again for the client with this name.
     async fn call(&self, operator: &Operator, about: impl Fn(&[&str]) -> Call) -> Result<Value, Failure> {
         match operator.call(about(&[&self.realm, &self.client])).await {
             Err(failure) if failure.is_kind("no-such-client") => {
@@ -66,12 +67,12 @@ impl ClientArgs {
         }
     }
 
-    /// The same, and shows the answer.
+    /// Sends a request for the client and prints the response.
     async fn tell(&self, operator: &Operator, about: impl Fn(&[&str]) -> Call) -> Result<(), Failure> {
         operator.output.show(&self.call(operator, about).await?, table)
     }
 
-    /// Looks whether there is such a client, then asks the operator. `question` gets what the client is called.
+    /// Checks that the client exists, then asks for confirmation. `question` receives the client's ID and name.
     async fn confirm(
         &self,
         operator: &Operator,
@@ -89,12 +90,12 @@ impl ClientArgs {
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The client's id. Default: a UUID.
+    /// Client ID. Default: a generated UUID.
     #[arg(long, value_name = "ID")]
     id: Option<String>,
-    /// The kind of application, which chooses defaults; options override them.
+    /// Application type, which sets defaults that other options override.
     #[arg(long, value_enum, value_name = "KIND")]
     template: Option<Template>,
     #[command(flatten)]
@@ -123,14 +124,14 @@ pub(crate) struct DeleteArgs {
 pub(crate) struct RotateSecretArgs {
     #[command(flatten)]
     client: ClientArgs,
-    /// End the tokens issued so far as well: when the secret has leaked.
+    /// Also revoke the tokens issued so far. Use this if the secret has leaked.
     #[arg(long)]
     end_tokens: bool,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-/// What is shown before the fields that `woad_settings` declares.
+/// The fields shown before those that `woad_settings` declares.
 const FIRST: [(&str, &str); 18] = [
     ("id", "client_id"),
     ("name", "client_name"),
@@ -138,30 +139,30 @@ const FIRST: [(&str, &str); 18] = [
     ("grant types", "grant_types"),
     ("authentication", "token_endpoint_auth_method"),
     ("keys", "jwk"),
-    ("keys at", "jwks_uri"),
-    ("assertions signed by", "token_endpoint_auth_signing_alg"),
-    ("certificate's subject", "tls_client_auth_subject_dn"),
-    ("certificate's host", "tls_client_auth_san_dns"),
-    ("certificate's URI", "tls_client_auth_san_uri"),
-    ("certificate's address", "tls_client_auth_san_ip"),
-    ("certificate's mail address", "tls_client_auth_san_email"),
+    ("JWKS URI", "jwks_uri"),
+    ("assertion algorithm", "token_endpoint_auth_signing_alg"),
+    ("certificate subject", "tls_client_auth_subject_dn"),
+    ("certificate host", "tls_client_auth_san_dns"),
+    ("certificate URI", "tls_client_auth_san_uri"),
+    ("certificate IP address", "tls_client_auth_san_ip"),
+    ("certificate email", "tls_client_auth_san_email"),
     ("scope", "scope"),
     ("PKCE", "code_challenge_method"),
     ("ID token algorithm", "id_token_signed_response_alg"),
     ("userinfo algorithm", "userinfo_signed_response_alg"),
     ("contacts", "contacts"),
 ];
-/// What is shown after them.
+/// The fields shown after those that `woad_settings` declares.
 const LAST: [(&str, &str); 16] = [
-    ("SAML entity id", "saml_entity_id"),
-    ("SAML name id", "saml_name_id"),
+    ("SAML entity ID", "saml_entity_id"),
+    ("SAML name ID", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
     ("SAML encrypted", "saml_encrypt"),
-    ("SAML logout at", "saml_logout_uri"),
+    ("SAML logout URI", "saml_logout_uri"),
     ("SAML certificates", "saml_certificates"),
     ("trust anchor", "trust_anchor"),
-    ("trust chain ends", "trust_chain_ends_ms"),
-    ("registered itself", "dynamically_registered"),
+    ("trust chain expires", "trust_chain_ends_ms"),
+    ("dynamically registered", "dynamically_registered"),
     ("registered by", "registered_by"),
     ("owners", "owners"),
     ("blocked owners", "blocked_owners"),
@@ -176,7 +177,7 @@ fn table(client: &Value) -> String {
     table::fields(client, &all)
 }
 
-/// A new client, its secret below.
+/// Renders a new client, followed by its secret.
 fn created(answer: &Value) -> String {
     let mut out = table(answer.get("client").unwrap_or(&Value::Null));
     for (label, name) in [("secret", "client_secret"), ("note", "note")] {
@@ -189,7 +190,7 @@ fn created(answer: &Value) -> String {
 }
 
 fn warn_of_secret() {
-    note("the secret is shown this once; the cluster keeps only what verifies it");
+    note("the secret is shown only once; the cluster stores only what is needed to verify it");
 }
 
 pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
@@ -223,7 +224,7 @@ async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
     }
     if !fields.contains_key("client_name") {
         return Err(Failure::Usage(
-            "a client needs a name: --name TEXT, or client_name in the file of --file".to_owned(),
+            "a client needs a name: pass --name TEXT, or set client_name in the --file".to_owned(),
         ));
     }
     if args.template.is_none() {
@@ -258,14 +259,14 @@ async fn list(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
 
 async fn delete(operator: &Operator, args: &DeleteArgs) -> Result<(), Failure> {
     let client = &args.client;
-    let question = |name: &str| format!("Delete client {name} of realm {}, and with it all its tokens?", client.realm);
+    let question = |name: &str| format!("Delete client {name} of realm {} and all its tokens?", client.realm);
     client.confirm(operator, &args.confirmation, question).await?;
     client.call(operator, |parts| Call::ask(&DELETE, parts)).await?;
     operator.deleted("client", client.client.as_str())
 }
 
 async fn rotate_secret(operator: &Operator, args: &RotateSecretArgs) -> Result<(), Failure> {
-    let question = |name: &str| format!("Replace the secret of client {name}? The old one ceases to work.");
+    let question = |name: &str| format!("Replace the secret of client {name}? The old secret will stop working.");
     args.client.confirm(operator, &args.confirmation, question).await?;
     let body = RotateSecret { end_tokens: Some(args.end_tokens) };
     let answer = args.client.call(operator, |parts| Call::send(&ROTATE_SECRET, parts, &body)).await?;

@@ -1,4 +1,4 @@
-//! Clients by their names, which several may share.
+//! Looks up clients by name. Names need not be unique.
 
 use serde_json::Value;
 use woad_admin_api::client::{LIST, SHOW};
@@ -8,9 +8,11 @@ use crate::commands::Operator;
 use crate::failure::Failure;
 use crate::table::{cell, is};
 
-/// The id of the one client that has this name. `failure` says that none has it as its id.
+/// Returns the ID of the only client with this name. `failure` is the error of the lookup by ID, and is returned if no
+/// client has the name either.
 ///
-/// A client that registered itself chose its name, which may be that of another one. So it is found by its id alone.
+/// A dynamically registered client chose its own name, which may be that of another client. It can therefore be found
+/// only by ID.
 pub(super) async fn by_name(operator: &Operator, realm: &str, name: &str, failure: Failure) -> Result<String, Failure> {
     let all = Pages::new(&operator.admin, "clients", || Call::ask(&LIST, &[realm])).all().await?;
     only(&all, name, failure)
@@ -26,16 +28,16 @@ fn only(clients: &[Value], name: &str, failure: Failure) -> Result<String, Failu
         ([one], _) => Ok(cell(one, "client_id")),
         ([], []) => Err(failure),
         ([], strange) => Err(Failure::Usage(format!(
-            "{name} is the name of a client that registered itself, and may have chosen any: say its id: {}",
+            "{name} is the name of a dynamically registered client, which can choose any name; specify its ID: {}",
             ids(strange)
         ))),
         (several, _) => {
-            Err(Failure::Usage(format!("{} clients are called {name}: say the id: {}", several.len(), ids(several))))
+            Err(Failure::Usage(format!("{} clients are named {name}; specify the ID: {}", several.len(), ids(several))))
         }
     }
 }
 
-/// The id of a client that is given by its id or its name, for requests that name it beside other things.
+/// Resolves a client ID or name to the ID, for requests that refer to the client among other things.
 pub(in crate::commands) async fn find_client(operator: &Operator, realm: &str, text: &str) -> Result<String, Failure> {
     match operator.call(Call::ask(&SHOW, &[realm, text])).await {
         Err(failure) if failure.is_kind("no-such-client") => by_name(operator, realm, text, failure).await,

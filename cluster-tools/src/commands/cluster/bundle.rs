@@ -1,4 +1,4 @@
-//! Recovery bundles: shown once, so kept with care.
+//! Saves recovery bundles. The node returns a bundle only once, so it must not be lost.
 
 use std::fs;
 use std::io::Write as _;
@@ -13,23 +13,23 @@ use crate::failure::Failure;
 use crate::output::{note, write};
 use crate::private_file;
 
-const CUSTODY: &str = "the recovery bundle holds the cluster key and the authority's key. It is shown this once and opens \
-    every copy of the data: put it away from the nodes, encrypted, in two places";
+const CUSTODY: &str = "the recovery bundle contains the cluster key and the CA key. It is shown only once and opens \
+    every copy of the data: store it encrypted, away from the nodes, in two places";
 
 #[derive(Args)]
 pub(crate) struct BundleArgs {
-    /// Write the recovery bundle to this new file, mode 0600. Default: to standard output.
+    /// Write the recovery bundle to this new file, with mode 0600. Default: standard output.
     #[arg(long, value_name = "FILE")]
     bundle: Option<PathBuf>,
 }
 
-/// Where a bundle went.
+/// The destination that a recovery bundle was written to.
 pub(super) enum Kept {
-    /// To standard output.
+    /// Standard output.
     Shown,
-    /// Into this file. The bundle is here too, because the output names its cluster id.
+    /// A file. The bundle is included because the command's output shows its cluster ID.
     File(PathBuf, Value),
-    /// Nowhere: the answer had no bundle.
+    /// The response contained no bundle.
     None,
 }
 
@@ -38,7 +38,8 @@ impl BundleArgs {
         Self { bundle: Some(file) }
     }
 
-    /// Sends a request whose answer may hold a recovery bundle, and writes that to the file or to standard output.
+    /// Sends a request whose response may contain a recovery bundle, and writes the bundle to the file or to standard
+    /// output.
     pub(super) async fn keep(self, operator: &Operator, call: Call) -> Result<Kept, Failure> {
         let Some(path) = self.bundle else {
             let Some(bundle) = bundle_of(operator.call(call).await?) else { return Ok(Kept::None) };
@@ -46,8 +47,8 @@ impl BundleArgs {
             note(CUSTODY);
             return Ok(Kept::Shown);
         };
-        // Create the file before the request: the node shows a bundle only once, so it must not be lost to a file that
-        // can't be created.
+        // Create the file before the request: the node returns a bundle only once, so it must not be lost because the
+        // file cannot be created.
         let failed = |source| Failure::File { path: path.clone(), source };
         let mut file = private_file::create(&path).map_err(failed)?;
         let answer = operator.call(call).await;

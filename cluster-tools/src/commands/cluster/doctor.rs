@@ -1,4 +1,4 @@
-//! `woadctl cluster doctor`: what an operator should see to. Exit code 1 when there is something.
+//! `woadctl cluster doctor`: reports problems that need an operator, and exits with code 1 if there are any.
 
 use std::time::SystemTime;
 
@@ -11,54 +11,54 @@ use crate::admin::Call;
 use crate::failure::Failure;
 use crate::table::{cell, list};
 
-/// A member that is more entries than this behind the leader's log is reported.
+/// A member that lags the leader's log by more entries than this is reported.
 const BEHIND: u64 = 10_000;
 
-/// If cluster time and this machine's clock differ by more seconds than this, it is reported: a node whose clock is
-/// further from the voters' median is unready.
+/// A larger difference between cluster time and this machine's clock is reported, because a node whose clock is further
+/// from the voters' median becomes unready.
 const CLOCK_OFF: u64 = 5;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// A peer certificate with fewer days left than this should have been renewed. This is a third of its life.
+/// A peer certificate with fewer days left than this should have been renewed. This is a third of its lifetime.
 const RENEWED_BY: u64 = 30;
 
-/// A finding if the node's peer certificate was not renewed in time.
+/// Returns a finding if the node's peer certificate was not renewed in time.
 fn certificate(status: &Value) -> Option<String> {
     let number = |key: &str| status.get(key).and_then(Value::as_u64).filter(|ms| *ms > 0);
     let (expires, now) = (number("peer_certificate_expires_ms")?, number("clock_ms")?);
     let left = expires.saturating_sub(now);
     if left == 0 {
-        return Some("this node's peer certificate has expired: no other node can be reached; see its log".to_owned());
+        return Some("this node's peer certificate has expired, so it cannot reach any other node; see its log".to_owned());
     }
     let days = left / DAY_MS;
     (days < RENEWED_BY)
-        .then(|| format!("this node's peer certificate ends in {days} days and was not renewed; see its log"))
+        .then(|| format!("this node's peer certificate expires in {days} days and was not renewed; see its log"))
 }
 
-/// A finding if cluster time differs from this machine's clock, which reads `wall_ms`.
+/// Returns a finding if cluster time differs from this machine's clock, which reads `wall_ms`.
 fn clock(status: &Value, wall_ms: u64) -> Option<String> {
     let cluster = status.get("clock_ms").and_then(Value::as_u64).filter(|ms| *ms > 0)?;
     let seconds = cluster.abs_diff(wall_ms) / 1000;
     (seconds > CLOCK_OFF).then(|| {
         if cluster > wall_ms {
             format!(
-                "cluster time is {seconds} s ahead of this machine's clock: if most voters' clocks are behind, it stands \
-                 still until they have caught up; see to NTP on all nodes"
+                "cluster time is {seconds} s ahead of this machine's clock: if most voters' clocks are behind, \
+                 it stands still until they catch up; check NTP on all nodes"
             )
         } else {
-            format!("cluster time is {seconds} s behind this machine's clock; see to NTP on all nodes")
+            format!("cluster time is {seconds} s behind this machine's clock; check NTP on all nodes")
         }
     })
 }
 
-/// Everything that is not as it should be, in words.
+/// Returns a message for each problem in the cluster status.
 pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String> {
     let told = status.get("health").map(|health| list(health, "findings")).unwrap_or_default();
     let told = told.iter().map(|finding| format!("{}: {}", cell(finding, "what"), cell(finding, "remedy")));
     let mut out: Vec<String> = told.chain(clock(status, wall_ms)).collect();
     if status.get("custody_confirmed") != Some(&Value::Bool(true)) {
         out.push(
-            "nobody has confirmed that the recovery bundle is in safe custody: keep it off these machines, then \
+            "safe custody of the recovery bundle is not confirmed: store it off these machines, then run \
              `woadctl cluster confirm-custody`"
                 .to_owned(),
         );
@@ -66,19 +66,20 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
     out.extend(certificate(status));
     for rotation in list(status, "rotations") {
         let waiting: Vec<String> = list(rotation, "waiting_for").iter().map(ToString::to_string).collect();
-        out.push(format!("the {} is being rotated; it waits for node {}", cell(rotation, "what"), waiting.join(", ")));
+        out.push(format!("the {} is being rotated; waiting for node {}", cell(rotation, "what"), waiting.join(", ")));
     }
     out.extend(held_end_dates(status));
     out.extend(reverted_restrictions(status));
     out.extend(list(status, "without_certificates").iter().map(|one| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| cell(one, name));
-        format!("nobody can sign in to realm {realm} by certificate, as it does not answer at port {port}: `{remedy}`")
+        format!("users cannot sign in to realm {realm} with a certificate, because it is not served on port {port}: \
+            `{remedy}`")
     }));
-    // A node of an earlier version knows nothing of schedules.
+    // Nodes of earlier versions do not report a backup schedule.
     if status.get("backups") == Some(&Value::Null) {
         out.push(
-            "no backups are scheduled: `woadctl settings set backup.to=PLACE` has one made every day, and the log saved \
-             every minute"
+            "no backups are scheduled: `woadctl settings set backup.to=PLACE` creates one every day and saves \
+             the log every minute"
                 .to_owned(),
         );
     }
@@ -99,7 +100,8 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
         }
         if is("behind") {
             out.push(format!(
-                "node {id} has lost what it had acknowledged: `woadctl cluster rejoin {id}` here, then `woad rejoin` there"
+                "node {id} has lost data that it had acknowledged: run `woadctl cluster rejoin {id}` here, \
+                 then `woad rejoin` on that node"
             ));
         }
         if number(member, "matched").is_some_and(|matched| matched + BEHIND < last) {
@@ -109,33 +111,33 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
     out
 }
 
-/// A count in the status, in words; `None` if it is zero.
+/// Formats a count from the status; `None` if it is zero.
 fn counted(status: &Value, name: &str) -> Option<String> {
-    /// The node counts no further.
+    /// The node stops counting here.
     const MOST: u64 = 1000;
     let count = status.get(name).and_then(Value::as_u64).filter(|count| *count > 0)?;
     Some(format!("{count}{}", if count >= MOST { " or more" } else { "" }))
 }
 
-/// A finding if a restore has given access back, and no operator has acknowledged that.
+/// Returns a finding if a restore has reverted access restrictions that no operator has acknowledged.
 fn reverted_restrictions(status: &Value) -> Option<String> {
     let count = counted(status, "reverted_restrictions")?;
     Some(format!(
-        "{count} changes that may have narrowed access were reverted by a restore: list them with `woadctl cluster \
-         reverted`, make again those that should stay, then clear the list with --acknowledge"
+        "{count} changes that may have narrowed access were reverted by a restore: list them with `woadctl \
+         cluster reverted`, reapply those that should stay, then clear the list with --acknowledge"
     ))
 }
 
-/// A finding if end dates wait for an operator since a restore.
+/// Returns a finding if end dates have been on hold since a restore.
 fn held_end_dates(status: &Value) -> Option<String> {
     let held = counted(status, "held_end_dates")?;
     Some(format!(
-        "{held} end dates of accounts, memberships and roles don't count since the cluster was restored: look at them \
-         with `woadctl user held-end-dates`, then put them back with --apply or drop them with --drop"
+        "{held} end dates of accounts, memberships and roles are on hold since the cluster was restored: list \
+         them with `woadctl user held-end-dates`, then restore them with --apply or discard them with --drop"
     ))
 }
 
-/// A finding if the replicas differ.
+/// Returns a finding if the replicas differ.
 fn disagreement(status: &Value) -> Option<String> {
     let agreement = status.get("agreement")?;
     let round = agreement.get("round").filter(|round| round.is_object());
@@ -155,7 +157,7 @@ pub(crate) async fn run(operator: &Operator) -> Result<(), Failure> {
     let shown = json!({ "condition": health("condition"), "summary": health("summary"), "findings": found });
     operator.output.show(&shown, |shown| {
         let findings: String = found.iter().map(|finding| ["- ", finding.as_str(), "\n"].concat()).collect();
-        let none = if found.is_empty() { "nothing to see to\n" } else { "" };
+        let none = if found.is_empty() { "no problems found\n" } else { "" };
         format!("{}\n{findings}{none}", cell(shown, "summary"))
     })?;
     if found.is_empty() { Ok(()) } else { Err(Failure::Findings(found.len())) }

@@ -1,4 +1,4 @@
-//! `woadctl cluster …`
+//! `woadctl cluster`: manages the cluster, its members and its keys.
 
 mod bundle;
 pub(super) mod doctor;
@@ -33,56 +33,60 @@ use bundle::{BundleArgs, Kept};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a cluster of one node that belongs to none, and hand out its recovery bundle.
+    /// Create a single-node cluster on a node that is not yet a member of one, and output its recovery bundle.
     Init(BundleArgs),
-    /// Let this machine's node, which belongs to no cluster, join one.
+    /// Join this machine's node, which is not yet a member of a cluster, to an existing one.
     Join(JoinArgs),
-    /// Show the cluster as one node sees it.
+    /// Show the cluster status, as seen by one node.
     #[command(aliases = ["list", "ls", "show", "get"])]
     Status,
-    /// Name what an operator should see to. Exit code 1 when there is something.
+    /// Check the cluster for problems that need an operator. Exits with code 1 if there are any.
     Doctor,
-    /// Say that the recovery bundle is in safe custody; `doctor` asks for it until then.
+    /// Confirm that the recovery bundle is stored safely. `doctor` reports a finding until you do.
     ConfirmCustody,
-    /// List the changes that narrowed access and that a restore has reverted; `doctor` reports them until they are acknowledged.
+    /// List the access restrictions that a restore has reverted. `doctor` reports them until they are acknowledged.
     Reverted(reverted::RevertedArgs),
-    /// Remove a member. A removed node can't talk to the others any more, and unless it was destroyed, what it knows of
-    /// keys is made worthless.
+    /// Remove a member. It can no longer connect to the other nodes, and the keys that it knows are rotated unless it
+    /// was destroyed.
     Remove(RemoveArgs),
-    /// Put a new node in a member's place: make its join token, wait until it has taken over, remove the old one.
-    /// Interrupted, it goes on where it was when it is run again.
+    /// Replace a member: create a join token, wait for the new node to take over, and remove the old one. Run it again
+    /// to resume after an interruption.
     Replace(replace::ReplaceArgs),
-    /// Let a read replica vote.
+    /// Promote a read replica to a voter.
     Promote(roles::PromoteArgs),
-    /// Make a voter a read replica: it keeps all data and answers every request, and votes no more.
+    /// Demote a voter to a read replica, which keeps all data and serves every request but does not vote.
     Demote(roles::DemoteArgs),
-    /// Remove a damaged member and make the token by which it joins again as a new one (`woad rejoin` there).
+    /// Remove a damaged member, and create the token with which it joins again as a new member (run `woad rejoin` on
+    /// it).
     Rejoin(RejoinArgs),
-    /// Give the cluster another cluster key. The old one counts until every member has the new one.
+    /// Rotate the cluster key. The old key stays valid until every member has the new one.
     RotateKey(BundleArgs),
-    /// Give the cluster another certificate authority. Both are trusted until every member has a certificate of the new one.
+    /// Rotate the cluster's certificate authority (CA). Both are trusted until every member has a certificate from the
+    /// new one.
     RotateCa(BundleArgs),
-    /// Let rotations wait no longer for nodes that don't answer. Those can't come back as they are.
+    /// Finish pending rotations without the nodes that do not respond. Those nodes must then be removed before they can
+    /// join again.
     FinishRotation(Confirmation),
-    /// Make a new cluster of this machine's stopped node, when a quorum is lost for ever. Says first what is lost by it.
+    /// Create a new cluster from this machine's stopped node after the quorum is permanently lost. Shows what will be
+    /// lost first.
     Recover(recover::RecoverArgs),
-    /// Hand leadership on.
+    /// Transfer leadership to another node.
     Transfer(TransferArgs),
-    /// Compare the replicas, all of their state. Exit code 1 unless all are equal.
+    /// Compare the entire state of all replicas. Exits with code 1 unless they are all equal.
     Verify(verify::VerifyArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct JoinArgs {
-    /// File with a token that `woadctl token create join` made at a member; - for standard input. Without it, the token is
-    /// asked for, unseen.
+    /// File with a token from `woadctl token create join` on a member; - for standard input. Default: prompt for the
+    /// token without echo.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
 }
 
 #[derive(Args)]
 pub(crate) struct RemoveArgs {
-    /// The member's id.
+    /// Node ID of the member.
     node: u64,
     #[command(flatten)]
     keys: KeysArgs,
@@ -90,11 +94,11 @@ pub(crate) struct RemoveArgs {
     confirmation: Confirmation,
 }
 
-/// What becomes of the keys that a removed member knows.
+/// Controls the rotation of the keys that a removed member knows.
 #[derive(Args)]
 pub(crate) struct KeysArgs {
-    /// The member's data and keys are known to be destroyed. Without this, cluster key and authority are rotated, and a new
-    /// recovery bundle is shown.
+    /// The member's data and keys are known to be destroyed. Without this, the cluster key and the CA are rotated, and
+    /// a new recovery bundle is issued.
     #[arg(long, conflicts_with = "bundle")]
     destroyed: bool,
     #[command(flatten)]
@@ -103,9 +107,9 @@ pub(crate) struct KeysArgs {
 
 #[derive(Args)]
 pub(crate) struct RejoinArgs {
-    /// The damaged member's id. It comes back under another one.
+    /// Node ID of the damaged member. It joins again with a new ID.
     node: u64,
-    /// How long the token is good for: 30m, 2h; at most 7d.
+    /// Lifetime of the join token, such as 30m or 2h; at most 7d.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = whole_seconds)]
     ttl: Duration,
     #[command(flatten)]
@@ -114,7 +118,7 @@ pub(crate) struct RejoinArgs {
 
 #[derive(Args)]
 pub(crate) struct TransferArgs {
-    /// Who shall lead. Default: the voter that is most caught up.
+    /// Node ID of the new leader. Default: the most up-to-date voter.
     #[arg(long, value_name = "NODE")]
     to: Option<u64>,
 }
@@ -153,16 +157,17 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
-/// Joins, and shows the node that this one has become.
+/// Joins a cluster and prints the new node's ID.
 pub(super) async fn join(operator: &Operator, token: Zeroizing<String>) -> Result<(), Failure> {
     let answer = operator.call(Call::send(&JOIN, &[], &JoinCluster { token: Secret(token) })).await?;
     operator.output.show(&answer, |answer| {
         let (node, cluster) = (cell(answer, "node"), cell(answer, "cluster_id"));
-        format!("this is node {node} of cluster {cluster} now; once it has copied the data, it takes part\n")
+        format!("this is now node {node} of cluster {cluster}; it takes part once it has copied the data\n")
     })
 }
 
-/// Sends a request whose answer may hold a recovery bundle, writes that to a new file, and returns the file's path.
+/// Sends a request whose response may contain a recovery bundle, writes the bundle to a new file, and returns the
+/// file's path.
 pub(super) async fn keep_bundle(operator: &Operator, file: PathBuf, call: Call) -> Result<Option<PathBuf>, Failure> {
     match BundleArgs::to(file).keep(operator, call).await? {
         Kept::File(path, _) => Ok(Some(path)),
@@ -178,7 +183,7 @@ async fn init(operator: &Operator, args: BundleArgs) -> Result<(), Failure> {
             let file = path.display().to_string();
             let shown = json!({ "cluster_id": bundle.get("cluster_id"), "recovery_bundle_file": file });
             operator.output.show(&shown, |shown| {
-                format!("cluster {} is made; recovery bundle in {file}\n", cell(shown, "cluster_id"))
+                format!("cluster {} created; recovery bundle in {file}\n", cell(shown, "cluster_id"))
             })
         }
     }
@@ -186,12 +191,12 @@ async fn init(operator: &Operator, args: BundleArgs) -> Result<(), Failure> {
 
 async fn remove(operator: &Operator, args: RemoveArgs) -> Result<(), Failure> {
     let RemoveArgs { node, keys, confirmation } = args;
-    confirm_member(operator, &confirmation, node, &format!("Remove node {node}? It can't come back with its data."))
+    confirm_member(operator, &confirmation, node, &format!("Remove node {node}? It cannot rejoin with its data."))
         .await?;
     take_out(operator, node, keys).await
 }
 
-/// Asks the operator about a member, once the cluster has shown that there is one.
+/// Checks that a member exists, then asks for confirmation.
 async fn confirm_member(
     operator: &Operator,
     confirmation: &Confirmation,
@@ -203,7 +208,7 @@ async fn confirm_member(
     operator.confirm_listed(confirmation, (Call::ask(&STATUS, &[]), "members"), is_it, what, question).await
 }
 
-/// Removes a member that the operator has agreed to lose, and keeps the new recovery bundle, if there is one.
+/// Removes a member after the operator has confirmed, and saves the new recovery bundle if there is one.
 async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), Failure> {
     let KeysArgs { destroyed, bundle } = keys;
     let call = Call::ask(&REMOVE, &[&node.to_string()]);
@@ -211,8 +216,8 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
     let kept = bundle.keep(operator, call).await;
     if !destroyed && matches!(kept, Err(Failure::Unknown(_))) && operator.output.is_table() {
         note(
-            "if the removal takes effect, the keys rotate and their recovery bundle is lost: then run `woadctl cluster \
-            rotate-key --bundle FILE` before you rely on a backup",
+            "if the removal takes effect, the keys are rotated and their recovery bundle is lost; in that case \
+             run `woadctl cluster rotate-key --bundle FILE` before you rely on a backup",
         );
     }
     let (file, rotates) = match kept? {
@@ -233,15 +238,15 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
     }
     if rotates {
         note(
-            "cluster key and authority rotate by themselves; `woadctl cluster status` tells for whom they wait. Until \
-            then a copy of its data and keys still opens the cluster",
+            "the cluster key and the CA rotate automatically; `woadctl cluster status` shows which nodes are \
+             pending. Until then, a copy of the removed node's data and keys still gives access to the cluster",
         );
     }
     if let Ok(status) = operator.call(Call::ask(&STATUS, &[])).await {
         if list(&status, "members").iter().any(|member| member.get("id").and_then(Value::as_u64) == Some(node)) {
             note(
-                "the removal is recorded, and takes effect once the remaining voters have committed it: check `woadctl \
-                cluster status` at one of them",
+                "the removal is recorded, and takes effect once the remaining voters have committed it; check \
+                 `woadctl cluster status` on one of them",
             );
         } else {
             warn_of_even(&status);
@@ -252,17 +257,17 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
 
 async fn rejoin(operator: &Operator, args: RejoinArgs) -> Result<(), Failure> {
     let node = args.node;
-    let question = format!("Remove node {node} and let it join again as a new one? Its data are given up.");
+    let question = format!("Remove node {node} and let it join again as a new member? Its data will be discarded.");
     confirm_member(operator, &args.confirmation, node, &question).await?;
     let status = operator.call(Call::ask(&STATUS, &[])).await?;
     let old = list(&status, "members").iter().find(|member| member.get("id").and_then(Value::as_u64) == Some(node));
-    // A node of an earlier version doesn't know the field.
+    // Nodes of earlier versions do not report this field.
     let reader = old.and_then(|old| old.get("reader")?.as_bool()).filter(|reader| *reader);
-    // The node stays on the operator's machine, so its keys are not lost to strangers and need no rotation.
+    // The node stays on the operator's machine, so its keys are not exposed and need no rotation.
     match operator.call(Call::ask(&REMOVE, &[&node.to_string()]).with("destroyed", "true")).await {
         Ok(_) => note(&format!("node {node} is removed")),
-        // An earlier run removed it, and its token was lost or has expired.
-        Err(failure) if failure.is_kind("no-such-member") => note(&format!("node {node} is no member any more")),
+        // An earlier run removed the node, and its token was lost or has expired.
+        Err(failure) if failure.is_kind("no-such-member") => note(&format!("node {node} is no longer a member")),
         Err(failure) => return Err(failure),
     }
     let call = Call::send(
@@ -289,29 +294,29 @@ async fn rotate(operator: &Operator, args: BundleArgs, endpoint: &Endpoint, what
                 .show(&shown, |_| format!("the {what} is being rotated; new recovery bundle in {file}\n"))?;
         }
     }
-    note(&format!("the {what} rotates by itself; `woadctl cluster status` tells for whom it waits"));
+    note(&format!("the {what} rotates automatically; `woadctl cluster status` shows which nodes are pending"));
     Ok(())
 }
 
 async fn finish_rotation(operator: &Operator, confirmation: &Confirmation) -> Result<(), Failure> {
-    confirmation.ask("Wait no longer for nodes that don't answer? They can't come back as they are.")?;
+    confirmation.ask("Stop waiting for the nodes that do not respond? They must then be removed before they can join again.")?;
     let left = |answer: &Value| -> String {
         let nodes: Vec<String> = list(answer, "left_behind").iter().map(ToString::to_string).collect();
-        format!("left behind: node {}; remove them, then they may join again\n", nodes.join(", "))
+        format!("left behind: node {}; remove them, then they can join again\n", nodes.join(", "))
     };
     operator.tell(Call::ask(&FINISH_ROTATION, &[]), left).await
 }
 
-/// The number of members that vote.
+/// Returns the number of voting members.
 pub(super) fn voters(status: &Value) -> usize {
     list(status, "members").iter().filter(|member| is(member, "voter")).count()
 }
 
-/// Warns of an even number of voters: it tolerates no more failures than one voter less.
+/// Warns if the number of voters is even, which tolerates no more failures than one voter fewer.
 fn warn_of_even(status: &Value) {
     let voters = voters(status);
     if voters > 0 && voters.is_multiple_of(2) {
         let (tolerated, fewer) = (voters / 2 - 1, voters - 1);
-        note(&format!("{voters} voters tolerate {tolerated} failures, as many as {fewer}: add one, or remove one"));
+        note(&format!("{voters} voters tolerate {tolerated} failures, no more than {fewer} voters do: add one, or remove one"));
     }
 }

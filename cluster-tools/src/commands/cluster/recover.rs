@@ -14,25 +14,25 @@ use crate::failure::Failure;
 
 #[derive(Args)]
 pub(crate) struct RecoverArgs {
-    /// The node's configuration file. Default: the node's own.
+    /// Configuration file of the node. Default: the one that the node uses by default.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Go on: the id of the cluster whose quorum is lost. Without it, the survivor is only shown, and on a terminal the
-    /// id is asked for.
+    /// Confirm the recovery with the ID of the cluster that lost its quorum. Without it, the surviving node is only
+    /// described, and a terminal prompts for the ID.
     #[arg(long, value_name = "CLUSTER-ID")]
     yes: Option<OsString>,
-    /// Leave tokens, sessions and refresh tokens as they are.
+    /// Keep existing tokens, sessions and refresh tokens valid.
     #[arg(long)]
     keep_tokens: bool,
-    /// Write the new recovery bundle to this new file, mode 0600. Default: to standard output.
+    /// Write the new recovery bundle to this new file, with mode 0600. Default: standard output.
     #[arg(long, value_name = "FILE")]
     bundle: Option<PathBuf>,
-    /// The program `woad`. Default: beside this one, or on the search path.
+    /// Path of the `woad` binary. Default: next to this program, or on the search path.
     #[arg(long, alias = "woad", value_name = "PATH")]
     node_binary: Option<PathBuf>,
 }
 
-/// The program `woad`: beside this one, or on the search path.
+/// Returns the path of the `woad` binary: the given one, the one next to this program, or the one on the search path.
 pub(in crate::commands) fn program(named: Option<PathBuf>) -> PathBuf {
     let beside = || std::env::current_exe().ok().map(|own| own.with_file_name("woad")).filter(|path| path.is_file());
     named.or_else(beside).unwrap_or_else(|| PathBuf::from("woad"))
@@ -40,7 +40,7 @@ pub(in crate::commands) fn program(named: Option<PathBuf>) -> PathBuf {
 
 pub(crate) async fn run(operator: &Operator, args: RecoverArgs) -> Result<(), Failure> {
     if operator.call(Call::ask(&STATUS, &[])).await.is_ok() {
-        let why = "the node runs: stop it first, and only if its quorum is lost for ever (woadctl cluster status)";
+        let why = "the node is running: stop it first, but only if its quorum is permanently lost (woadctl cluster status)";
         return Err(Failure::Usage(why.to_owned()));
     }
     let woad = program(args.node_binary);

@@ -1,4 +1,4 @@
-//! `woadctl cluster replace`: a new node takes the place of a member. The cluster records whose place a node has taken, so
+//! `woadctl cluster replace`: replaces a member with a new node. The cluster records which member a node replaces, so
 //! the command can be interrupted and run again.
 
 use std::path::{Path, PathBuf};
@@ -18,23 +18,22 @@ use crate::output::note;
 use crate::private_file;
 use crate::table::{cell, is, list};
 
-/// Time between two looks at the cluster.
+/// The interval between status requests.
 const LOOK: Duration = Duration::from_millis(500);
-/// For how long the node that is asked may be gone: it may be restarted meanwhile.
+/// The time for which the queried node may be unreachable, since it may be restarted meanwhile.
 const GONE: Duration = Duration::from_secs(60);
-/// A reader this many log entries behind has all that it needs to take over.
+/// A read replica within this many log entries of the leader is ready to take over.
 const NEARLY: u64 = 1_000;
-/// The beginning of every join token.
 const TOKEN: &str = "woad1.";
 
 #[derive(Args)]
 pub(crate) struct ReplaceArgs {
-    /// The id of the member to be replaced. It may be lost already.
+    /// Node ID of the member to replace. The node may already be lost.
     node: u64,
-    /// Write the new node's join token to this file, mode 0600. Default: to standard output.
+    /// Write the new node's join token to this file, with mode 0600. Default: standard output.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
-    /// How long the token is good for: 30m, 2h; at most 7d.
+    /// Lifetime of the join token, such as 30m or 2h; at most 7d.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = up_to_a_week)]
     ttl: Duration,
     #[command(flatten)]
@@ -47,7 +46,7 @@ fn number(of: &Value, name: &str) -> Option<u64> {
     of.get(name).and_then(Value::as_u64)
 }
 
-/// The node that has taken the place of `old`, the one that votes first.
+/// Returns the member that replaces `old`, preferring a voter if there are several.
 fn newcomer(status: &Value, old: u64) -> Option<&Value> {
     let mut all: Vec<&Value> =
         list(status, "members").iter().filter(|member| number(member, "replaces") == Some(old)).collect();
@@ -55,23 +54,24 @@ fn newcomer(status: &Value, old: u64) -> Option<&Value> {
     all.first().copied()
 }
 
-/// Whether the cluster can do without the old member: the new one answers, and votes or, as a reader, has the data.
+/// Returns whether the old member is no longer needed: the new one responds, and either votes or is a read replica that
+/// has the data.
 fn has_taken_over(status: &Value, new: &Value) -> bool {
     let answers = new.get("disk").is_some_and(|disk| !disk.is_null());
     let last = number(status, "last_log").unwrap_or_default();
-    // Only the leader knows how far the others are.
+    // Only the leader knows the replication progress of the other nodes.
     let has_data = number(new, "matched").is_none_or(|matched| matched > 0 && matched + NEARLY >= last);
     answers && (is(new, "voter") || is(new, "reader") && has_data)
 }
 
-/// Looks at the cluster until `done` says that this is enough.
+/// Polls the cluster status and reports progress.
 struct Watch<'a> {
     operator: &'a Operator,
     said: String,
 }
 
 impl Watch<'_> {
-    /// Tells the operator how it goes, each thing once.
+    /// Prints a progress message, unless it repeats the previous one.
     fn say(&mut self, text: String) {
         if self.said != text {
             note(&text);
@@ -93,7 +93,7 @@ impl Watch<'_> {
         }
     }
 
-    /// Waits until no keys are being rotated: neither a join token nor a removal is possible before.
+    /// Waits until no key rotation is in progress, since a rotation blocks both join tokens and removals.
     async fn keys_at_rest(&mut self) -> Result<(), Failure> {
         loop {
             let status = self.look().await?;
@@ -105,7 +105,7 @@ impl Watch<'_> {
         }
     }
 
-    /// Waits until the new node can do what the old one did, and says which it is.
+    /// Waits until the new node has taken over from the old one, and returns its ID.
     async fn taken_over(&mut self, old: u64, ttl: Duration) -> Result<u64, Failure> {
         let since = Instant::now();
         loop {
@@ -114,14 +114,15 @@ impl Watch<'_> {
                 Some(new) if has_taken_over(&status, new) => return Ok(number(new, "id").unwrap_or_default()),
                 Some(new) => {
                     let id = cell(new, "id");
-                    self.say(format!("node {id} has joined and copies the data; nothing has to be done"));
+                    self.say(format!("node {id} has joined and is copying the data; no action is needed"));
                 }
                 None if since.elapsed() > ttl => {
-                    let why = "no node has joined while the token was good; run this again for another token";
+                    let why = "no node joined before the token expired; run this command again for a new token";
                     return Err(Failure::Unavailable(why.to_owned()));
                 }
                 None => self.say(
-                    "waiting for the new node: start it with the token. This can be interrupted; run again, it goes on"
+                    "waiting for the new node: start it with the token. You can interrupt this command and run \
+                     it again to resume"
                         .to_owned(),
                 ),
             }
@@ -130,7 +131,7 @@ impl Watch<'_> {
     }
 }
 
-/// Writes the token to a new file, or over a token that an earlier run has left there.
+/// Writes the token to a new file, or overwrites a token that an earlier run left there.
 fn keep(path: &Path, token: &str) -> Result<(), Failure> {
     let text = format!("{token}\n");
     let written = match private_file::write(path, &text) {
@@ -153,16 +154,16 @@ pub(crate) async fn run(operator: &Operator, args: ReplaceArgs) -> Result<(), Fa
         };
         let new = cell(new, "id");
         note(&format!(
-            "node {new} has taken the place of node {node}. If the new recovery bundle was not kept, make another: \
+            "node {new} has replaced node {node}. If the new recovery bundle was not saved, create another: \
              `woadctl cluster rotate-key --bundle FILE`"
         ));
         return operator.output.show(&json!({ "replaced": node, "by": new }), |_| String::new());
     };
     if status.pointer("/health/condition").and_then(Value::as_str) == Some("no quorum") {
-        note("a new node can only join where most voters agree: see \"A lost quorum\" in docs/runbook.md");
+        note("a new node can only join a cluster that has a quorum: see \"A lost quorum\" in docs/runbook.md");
         return Err(Failure::NoQuorum);
     }
-    confirmation.ask(&format!("Replace node {node} by a new node? It is removed once the new one has taken over."))?;
+    confirmation.ask(&format!("Replace node {node} with a new node? It will be removed once the new one has taken over."))?;
     if newcomer(&status, node).is_none() {
         watch.keys_at_rest().await?;
         let wanted = JoinToken {

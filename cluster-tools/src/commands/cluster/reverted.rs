@@ -1,4 +1,4 @@
-//! `woadctl cluster reverted`
+//! `woadctl cluster reverted`: lists and acknowledges the access restrictions that a restore has reverted.
 
 use clap::Args;
 use serde_json::{Value, json};
@@ -12,7 +12,7 @@ use crate::table::{columns, rows};
 
 #[derive(Args)]
 pub(crate) struct RevertedArgs {
-    /// Clear the list, after you have made again the changes that should stay. Changes no access.
+    /// Clear the list, after you have reapplied the changes that should stay. This does not change any access.
     #[arg(long)]
     acknowledge: bool,
     #[command(flatten)]
@@ -31,7 +31,7 @@ pub(crate) async fn run(operator: &Operator, args: &RevertedArgs) -> Result<(), 
 }
 
 async fn acknowledge(operator: &Operator, confirmation: &Confirmation) -> Result<(), Failure> {
-    let question = "Clear the list of reverted restrictions? The access that the restore gave back stays.";
+    let question = "Clear the list of reverted restrictions? The access that the restore reinstated will remain.";
     operator.confirm(confirmation, Call::ask(&REVERTED, &[]), question).await?;
     let mut total = 0;
     loop {

@@ -1,4 +1,4 @@
-//! `woadctl cluster promote` and `demote`: which members vote.
+//! `woadctl cluster promote` and `demote`: change which members vote.
 
 use clap::Args;
 use serde_json::Value;
@@ -11,13 +11,13 @@ use crate::failure::Failure;
 
 #[derive(Args)]
 pub(crate) struct PromoteArgs {
-    /// The reader's id.
+    /// Node ID of the read replica.
     node: u64,
 }
 
 #[derive(Args)]
 pub(crate) struct DemoteArgs {
-    /// The voter's id.
+    /// Node ID of the voter.
     node: u64,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -26,8 +26,8 @@ pub(crate) struct DemoteArgs {
 pub(super) async fn promote(operator: &Operator, args: &PromoteArgs) -> Result<(), Failure> {
     let node = args.node;
     let said = |answer: &Value| match answer.get("voter") {
-        Some(Value::Bool(true)) => format!("node {node} votes\n"),
-        _ => format!("node {node} votes as soon as it has caught up; `woadctl cluster status` tells\n"),
+        Some(Value::Bool(true)) => format!("node {node} is now a voter\n"),
+        _ => format!("node {node} becomes a voter as soon as it has caught up; see `woadctl cluster status`\n"),
     };
     operator.tell(Call::ask(&PROMOTE, &[&node.to_string()]), said).await?;
     advise(operator).await;
@@ -39,12 +39,12 @@ pub(super) async fn demote(operator: &Operator, args: &DemoteArgs) -> Result<(),
     let call = || Call::ask(&DEMOTE, &[&node.to_string()]);
     let answer = match operator.call(call()).await {
         Err(failure) if failure.is_kind("tolerates-less") => {
-            args.confirmation.ask(&format!("{}. Demote node {node} all the same?", failure.reason()))?;
+            args.confirmation.ask(&format!("{}. Demote node {node} anyway?", failure.reason()))?;
             operator.call(call().with("anyway", "true")).await?
         }
         answer => answer?,
     };
-    operator.output.show(&answer, |_| format!("node {node} reads and votes no more\n"))?;
+    operator.output.show(&answer, |_| format!("node {node} is now a read replica\n"))?;
     advise(operator).await;
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! `woadctl cluster status`
+//! `woadctl cluster status`: shows the cluster's health, members, backups and key rotations.
 
 use serde_json::Value;
 use woad_admin_api::backup::BackupStatus;
@@ -10,13 +10,13 @@ use crate::failure::Failure;
 use crate::table::{cell, columns, fields, list};
 use crate::units;
 
-/// What the node says of itself; the rest of it with `-o wide`.
+/// The fields about the responding node. `-o wide` shows more.
 const FIELDS: [(&str, &str); 5] = [
     ("cluster", "cluster_id"),
-    ("told by node", "node"),
-    ("its state", "state"),
-    ("its free disk", "disk_free"),
-    ("its fault", "fault"),
+    ("reported by node", "node"),
+    ("node state", "state"),
+    ("free disk", "disk_free"),
+    ("node error", "fault"),
 ];
 const MORE_FIELDS: [(&str, &str); 12] = [
     ("leader", "leader"),
@@ -34,7 +34,7 @@ const MORE_FIELDS: [(&str, &str); 12] = [
 ];
 const MEMBERS: [&str; 3] = ["peer_address", "voter", "version"];
 
-/// The verdict with its reasons, the members, then what this node says of itself.
+/// Renders the cluster's health with its findings, then the members, then the state of the responding node.
 fn table(status: &Value, is_wide: bool) -> String {
     let members = list(status, "members").iter().map(|member| {
         let cells = MEMBERS.iter().map(|name| cell(member, name));
@@ -49,7 +49,7 @@ fn table(status: &Value, is_wide: bool) -> String {
         &["NODE", "STATE", "PEER ADDRESS", "VOTES", "VERSION", "LOG COPIED", "DISK"],
         &members.collect::<Vec<Vec<String>>>(),
     );
-    // Before the first comparison of the replicas its fields are 0.
+    // These fields are 0 until the replicas have been compared once.
     let compared = status.get("agreement").and_then(Value::as_object).into_iter().flatten();
     let compared = compared.filter(|(_, value)| !value.is_null() && value.as_u64() != Some(0));
     let own = status.as_object().into_iter().flatten().chain(compared);
@@ -59,7 +59,7 @@ fn table(status: &Value, is_wide: bool) -> String {
     format!("{}\n{members}{}\n{shown}{}{}", verdict(status), replaced(status), backups(status), rotations(status))
 }
 
-/// How much of the log a member has; only the leader knows it of the others.
+/// Formats how much of the log a member has. Only the leader knows this for the other members.
 fn copied(status: &Value, member: &Value) -> String {
     let number = |of: &Value, name: &str| of.get(name).and_then(Value::as_u64);
     let Some((last, matched)) = number(status, "last_log").zip(number(member, "matched")) else {
@@ -71,17 +71,17 @@ fn copied(status: &Value, member: &Value) -> String {
     }
 }
 
-/// The verdict on the whole cluster, and below it each finding with what to do about it.
+/// Renders the health summary of the cluster, followed by each finding and its remedy.
 pub(super) fn verdict(status: &Value) -> String {
     let Some(health) = status.get("health") else {
-        return "this node is of a version that gives no verdict: ask one that is upgraded\n".to_owned();
+        return "this node's version does not report cluster health; query an upgraded node\n".to_owned();
     };
     let findings = list(health, "findings").iter();
     let findings = findings.map(|finding| format!("- {}\n    {}\n", cell(finding, "what"), cell(finding, "remedy")));
     format!("{}\n{}", cell(health, "summary"), findings.collect::<String>())
 }
 
-/// A member's state in a word or two.
+/// Returns a short label for a member's state.
 pub(in crate::commands) fn state(status: &Value, member: &Value) -> String {
     let findings = status.get("health").map(|health| list(health, "findings")).unwrap_or_default();
     let of_member = |finding: &&Value| finding.get("node") == member.get("id");
@@ -89,9 +89,9 @@ pub(in crate::commands) fn state(status: &Value, member: &Value) -> String {
         "silent" => {
             finding.get("seconds")?.as_u64().map(|seconds| format!("silent {seconds} s")).or(Some("silent".into()))
         }
-        "unanswered" => Some("does not answer all".into()),
+        "unanswered" => Some("misses requests".into()),
         "cut-off" => Some("cut off".into()),
-        "fault" => Some("does not serve".into()),
+        "fault" => Some("not serving".into()),
         _ => None,
     });
     let yes = |name: &str| member.get(name) == Some(&Value::Bool(true));
@@ -101,18 +101,18 @@ pub(in crate::commands) fn state(status: &Value, member: &Value) -> String {
             (_, true, _) => "leads",
             (_, _, true) => "up",
             _ if yes("reader") => "reads",
-            _ => "catches up",
+            _ => "catching up",
         };
         state.to_owned()
     })
 }
 
-/// Nodes whose program was replaced on their hosts, and what to do about it; nothing if there is none.
+/// Renders the nodes whose installed binary is not the running one, with the remedy. Empty if there are none.
 fn replaced(status: &Value) -> String {
     let is_replaced = |member: &&Value| member.pointer("/program/replaced") == Some(&Value::Bool(true));
     let node = |member: &Value| {
         let installed = member.pointer("/program/installed").and_then(Value::as_str);
-        format!("  node {}: {}\n", cell(member, "id"), installed.unwrap_or("a program that can't be started"))
+        format!("  node {}: {}\n", cell(member, "id"), installed.unwrap_or("a binary that cannot be started"))
     };
     let nodes: String = list(status, "members").iter().filter(is_replaced).map(node).collect();
     if nodes.is_empty() {
@@ -121,7 +121,7 @@ fn replaced(status: &Value) -> String {
     format!("\nINSTALLED, BUT NOT RUNNING YET (woadctl upgrade run)\n{nodes}")
 }
 
-/// Adds to each member which program is installed on its host, as far as that is known.
+/// Adds to each member the binary that is installed on its host, where known.
 fn add_programs(status: &mut Value, programs: &Value) {
     let Some(members) = status.get_mut("members").and_then(Value::as_array_mut) else { return };
     for member in members {
@@ -132,7 +132,7 @@ fn add_programs(status: &mut Value, programs: &Value) {
     }
 }
 
-/// The schedule of backups; nothing if there is none.
+/// Renders the status of the backup schedule. Empty if there is no schedule.
 fn backups(status: &Value) -> String {
     let told = status.get("backups").cloned().and_then(|told| serde_json::from_value::<BackupStatus>(told).ok());
     let Some(told) = told else { return String::new() };
@@ -149,7 +149,7 @@ fn backups(status: &Value) -> String {
     )
 }
 
-/// Rotations under way, and the nodes that they wait for.
+/// Renders the rotations in progress, and the nodes that they wait for.
 fn rotations(status: &Value) -> String {
     let row = |rotation: &Value| {
         let waiting: Vec<String> = list(rotation, "waiting_for").iter().map(ToString::to_string).collect();
@@ -161,7 +161,7 @@ fn rotations(status: &Value) -> String {
 
 pub(crate) async fn run(operator: &Operator) -> Result<(), Failure> {
     let mut status = operator.call(Call::ask(&STATUS, &[])).await?;
-    // Nodes of the first release have no such request.
+    // Nodes of the first release do not have this endpoint.
     if let Ok(programs) = operator.call(Call::ask(&PROGRAMS, &[])).await {
         add_programs(&mut status, &programs);
     }

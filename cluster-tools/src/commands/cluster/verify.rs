@@ -1,4 +1,5 @@
-//! `woadctl cluster verify`: compares the replicas, all of their state. Exit code 1 unless all are equal.
+//! `woadctl cluster verify`: compares the entire state of all replicas, and exits with code 1 unless they are all
+//! equal.
 
 use std::time::{Duration, Instant};
 
@@ -12,12 +13,12 @@ use crate::admin::Call;
 use crate::failure::Failure;
 use crate::table::{columns, fields, list, rows};
 
-/// How often the node is asked for the result.
+/// The interval at which the node is polled for the result.
 const LOOK: Duration = Duration::from_millis(250);
 
 #[derive(Args)]
 pub(crate) struct VerifyArgs {
-    /// How long to wait for the replicas' answers. A large state takes minutes to read.
+    /// Time to wait for the replicas' results. A large state takes minutes to read.
     #[arg(long, value_name = "TIME", default_value = "5m", value_parser = span)]
     within: Duration,
 }
@@ -25,7 +26,7 @@ pub(crate) struct VerifyArgs {
 const FIELDS: [(&str, &str); 3] = [("index", "index"), ("verdict", "agreement"), ("reason", "reason")];
 const NODES: [&str; 6] = ["node", "voter", "standing", "milliseconds", "digest", "error"];
 
-/// One comparison of the replicas (a round) as a table.
+/// Renders one comparison of the replicas (a round) as a table.
 pub(super) fn table(round: &Value) -> String {
     let nodes =
         columns(&["NODE", "VOTES", "STANDING", "MILLISECONDS", "DIGEST", "ERROR"], &rows(round, "nodes", &NODES));
@@ -36,7 +37,7 @@ fn text<'a>(of: &'a Value, name: &str) -> &'a str {
     of.get(name).and_then(Value::as_str).unwrap_or_default()
 }
 
-/// Why the replicas are not known to be equal; `None` if they are equal.
+/// Describes why the replicas are not known to be equal; `None` if they are equal.
 pub(super) fn complaint(round: &Value) -> Option<String> {
     let of = |standing: &str| {
         let nodes = list(round, "nodes").iter().filter(|node| text(node, "standing") == standing);
@@ -49,14 +50,15 @@ pub(super) fn complaint(round: &Value) -> Option<String> {
             let wrong = wrong.iter().filter(|(_, nodes)| !nodes.is_empty());
             let wrong: Vec<String> = wrong.map(|(what, nodes)| format!("node {nodes} {what}")).collect();
             Some(format!(
-                "{}: it leaves service; take it out with `woadctl cluster remove`, empty its data folder and join it anew",
+                "{}: it leaves service; remove it with `woadctl cluster remove`, empty its data directory and \
+                 join it again",
                 wrong.join("; ")
             ))
         }
         "no majority" => {
-            Some("the replicas differ and no value has a majority: nobody knows which is right".to_owned())
+            Some("the replicas differ and no digest has a majority, so it is not known which is correct".to_owned())
         }
-        _ => Some(format!("node {} has not answered", of("silent"))),
+        _ => Some(format!("node {} has not responded", of("silent"))),
     }
 }
 
@@ -68,7 +70,7 @@ pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Fai
         let seen = operator.call(Call::ask(&AGREEMENT, &[])).await?;
         let round = seen.get("round").cloned().unwrap_or_default();
         let at = round.get("index").and_then(Value::as_u64).unwrap_or_default();
-        // Wait for all answers even if a difference is known already, because the table shows every node. If a newer
+        // Wait for all results even if a difference is already known, because the table shows every node. If a newer
         // round has replaced ours, its result is as good.
         let silent = list(&round, "nodes").iter().any(|node| text(node, "standing") == "silent");
         if at >= index && !silent || Instant::now() >= until {

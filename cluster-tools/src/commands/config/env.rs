@@ -1,18 +1,19 @@
-//! Files of variables, as systemd, Docker and shells read them.
+//! Parses environment files in the syntax of systemd, Docker and shells.
 
 use super::reference::literal;
 
-/// A variable with its value, which may be secret.
+/// A variable and its value, which may be secret.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Variable {
-    /// Where it stands, from 1.
+    /// The line number, starting at 1.
     pub(super) line: usize,
     pub(super) name: String,
-    /// Its references are as they were written. None: it is only named, and its value comes from elsewhere.
+    /// The value, with its references unexpanded. `None` if the variable is only named, and its value comes from
+    /// elsewhere.
     pub(super) value: Option<String>,
 }
 
-/// A line that is no variable. Never quotes it: it may hold a secret.
+/// A line that cannot be parsed. The message never quotes the line, which may contain a secret.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line} {why}")]
 pub(super) struct Fault {
@@ -26,28 +27,28 @@ fn is_name(text: &str) -> bool {
         && letters.all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.' | b'-'))
 }
 
-/// The name that a line gives a value; none: it is no such line.
+/// Returns the name that a line assigns a value to, or `None` if the line is not an assignment.
 fn assigned(line: &str) -> Option<&str> {
     let line = line.trim_start();
     let line = line.strip_prefix("export ").unwrap_or(line).trim_start();
     line.split_once('=').map(|(name, _)| name.trim_end()).filter(|name| is_name(name))
 }
 
-/// Whether a text looks like such a file, by its first line that says something.
+/// Returns whether a text looks like an environment file, judging by its first line that is not blank or a comment.
 pub(super) fn is_environment(text: &str) -> bool {
     let says = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with(['#', ';']);
     text.lines().find(says).is_none_or(|line| assigned(line).is_some() || is_shell(line))
 }
 
-/// What a file has that shells read, too.
+/// Returns whether a line is a shell directive, as found in files that shells read too.
 fn is_shell(line: &str) -> bool {
     ["#!", "set -a", "set +a", "set -o allexport", "set +o allexport"].iter().any(|start| line.starts_with(start))
 }
 
-/// All variables, in their order.
+/// Parses all variables, in order.
 ///
 /// # Errors
-/// See [`Fault`].
+/// When a line cannot be parsed: see [`Fault`].
 pub(super) fn read(text: &str) -> Result<Vec<Variable>, Fault> {
     let text = text.replace("\r\n", "\n");
     let (mut rest, mut line, mut all) = (text.as_str(), 1, Vec::new());
@@ -72,7 +73,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Variable>, Fault> {
     Ok(all)
 }
 
-/// The value at the beginning of a text, and what follows its line.
+/// Parses the value at the start of a text, and returns it with the text after its line.
 fn value(from: &str) -> Result<(String, &str), &'static str> {
     let mut letters = from.trim_start_matches([' ', '\t']).chars();
     match letters.next() {
@@ -80,16 +81,16 @@ fn value(from: &str) -> Result<(String, &str), &'static str> {
             let value = quoted(&mut letters, quote).ok_or("begins with a quotation mark that is never closed")?;
             let (behind, after) = letters.as_str().split_once('\n').unwrap_or((letters.as_str(), ""));
             if !(behind.trim().is_empty() || behind.trim_start().starts_with('#')) {
-                return Err("has more behind the closing quotation mark");
+                return Err("has text after the closing quotation mark");
             }
             Ok((if quote == '\'' { literal(&value) } else { value }, after))
         }
-        // With the blanks: a comment begins behind one.
+        // Keep the leading blanks, because a comment starts after one.
         _ => Ok(unquoted(from)),
     }
 }
 
-/// Up to the closing mark; none: there is none.
+/// Parses up to the closing quotation mark. Returns `None` if there is none.
 fn quoted(letters: &mut std::str::Chars<'_>, quote: char) -> Option<String> {
     let mut value = String::new();
     loop {
@@ -97,7 +98,7 @@ fn quoted(letters: &mut std::str::Chars<'_>, quote: char) -> Option<String> {
             letter if letter == quote => return Some(value),
             '\\' if quote == '"' => match letters.next()? {
                 '\n' => {}
-                // A `$` that means itself.
+                // A literal `$`.
                 '$' => value.push_str("$$"),
                 letter @ ('"' | '\\' | '`') => value.push(letter),
                 letter => value.extend(['\\', letter]),
@@ -107,8 +108,8 @@ fn quoted(letters: &mut std::str::Chars<'_>, quote: char) -> Option<String> {
     }
 }
 
-/// To the end of the line, or of those that follow a backslash. People leave one at the end of a line whose next one is
-/// a variable of its own.
+/// Parses to the end of the line, including lines continued with a backslash. A stray backslash before a line that is
+/// an assignment of its own does not continue the value.
 fn unquoted(from: &str) -> (String, &str) {
     let (mut value, mut rest) = (String::new(), from);
     loop {

@@ -1,4 +1,4 @@
-//! What the operator's files say, whatever their form.
+//! INDIGO IAM's configuration, merged from the operator's files in any supported format.
 
 use std::path::Path;
 
@@ -11,41 +11,41 @@ use super::yaml::{self, Said};
 use crate::failure::Failure;
 use crate::input;
 
-/// Files within files, within files: more is no configuration.
+/// The maximum depth of files embedded in other files. Deeper ones are ignored.
 const DEPTH: usize = 3;
-/// References that are followed for one value: more lead in a circle.
+/// The maximum number of references to follow for one value. More are treated as a cycle.
 const REFERENCES: usize = 32;
-/// How Java is told which profiles of Spring are active.
+/// The Java option that selects the active Spring profiles.
 const PROFILES: &str = "-Dspring.profiles.active=";
 
-/// One thing that a file says.
+/// One variable or property from an input file.
 pub(super) struct Given {
-    /// As it is written there.
+    /// The name as written in the file.
     pub(super) name: String,
-    /// The setting that it is; none: none that is known.
+    /// The INDIGO IAM setting with this name, or `None` if it is unknown.
     pub(super) setting: Option<&'static Setting>,
-    /// With references to others. It may be secret.
+    /// The value, with its references unexpanded. It may be secret.
     value: Zeroizing<String>,
-    /// File and line.
+    /// The file and line of the entry.
     pub(super) place: String,
 }
 
-/// Everything; of two values the later one counts, as where the files come from.
+/// The entries of all input files. Later values override earlier ones, as in the systems that the files come from.
 #[derive(Default)]
 pub(super) struct AllGiven {
     all: Vec<Given>,
-    /// Files that hold more, each behind the one that names it.
+    /// Further files that the input refers to, as pairs of the referring file and the name.
     pub(super) named: Vec<(String, String)>,
 }
 
-/// The name of something to which a value refers, and that no file says.
+/// The name of a referenced variable that no file defines.
 struct Unresolved(String);
 
 impl AllGiven {
     /// Reads all files.
     ///
     /// # Errors
-    /// When one can't be read, or is no configuration.
+    /// When a file cannot be read, or is not a configuration file.
     pub(super) fn read(files: &[impl AsRef<Path>]) -> Result<Self, Failure> {
         let mut all = Self::default();
         for path in files.iter().map(AsRef::as_ref) {
@@ -82,7 +82,7 @@ impl AllGiven {
         self.all.push(Given { name, setting, value: value.into(), place });
     }
 
-    /// Makes each profile of Spring a setting of its own.
+    /// Adds each active Spring profile as an entry of its own.
     fn add_profiles(&mut self) {
         let options = self.get("IAM_JAVA_OPTS").into_iter().flat_map(|(given, value)| {
             let named =
@@ -98,12 +98,12 @@ impl AllGiven {
         }
     }
 
-    /// All of them, in their order.
+    /// Returns all entries, in order.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Given> {
         self.all.iter()
     }
 
-    /// What is said of a setting, without references; none: nothing, or nothing but an empty text.
+    /// Returns the entry of a setting with its resolved value, or `None` if it is unset, empty or cannot be resolved.
     pub(super) fn get(&self, name: &str) -> Option<(&Given, String)> {
         let given = self.last(name)?;
         let value = self.resolved(&given.value).ok()?;
@@ -111,13 +111,13 @@ impl AllGiven {
     }
 
     fn last(&self, name: &str) -> Option<&Given> {
-        debug_assert!(setting::named(name).is_some(), "{name} is in no line of settings.txt");
+        debug_assert!(setting::named(name).is_some(), "{name} is not listed in settings.txt");
         let exactly =
             |given: &&Given| given.name == name || setting::at(&given.name).is_some_and(|(_, exactly)| exactly);
         self.all.iter().rev().filter(|given| given.setting.is_some_and(|setting| setting.name == name)).find(exactly)
     }
 
-    /// What is said of the settings below a name of YAML files: the rest of each name, in small letters and without hyphens, and its
+    /// Returns the entries under a YAML property: the rest of each name, in lower case and without hyphens, and its
     /// value.
     pub(super) fn below<'a>(&'a self, name: &'a str) -> impl Iterator<Item = (String, String)> + 'a {
         let rest =
@@ -127,29 +127,30 @@ impl AllGiven {
             .filter_map(move |given| Some((rest(given)?, self.resolved(&given.value).ok()?.trim().to_owned())))
     }
 
-    /// Settings that count here, and refer to something that no file says; with its name.
+    /// Returns the entries that are needed for the translation but refer to an undefined variable, each with that
+    /// variable's name.
     pub(super) fn unresolved(&self) -> impl Iterator<Item = (&Given, String)> {
         let counts = |setting: &Setting| matches!(setting.outcome, Outcome::Option { .. } | Outcome::Used(_));
         let used = self.all.iter().filter(move |given| given.setting.is_some_and(counts));
         used.filter_map(|given| Some((given, self.resolved(&given.value).err()?.0)))
     }
 
-    /// Whether others refer to this name.
+    /// Returns whether any value refers to this name.
     pub(super) fn is_referred_to(&self, name: &str) -> bool {
         self.all.iter().any(|given| refers(&given.value, name))
     }
 
-    /// Whether a value is one of these, in any letter case.
+    /// Returns whether an entry has one of these values, ignoring letter case.
     pub(super) fn is_one_of(given: &Given, values: &[&str]) -> bool {
         values.iter().any(|value| given.value.trim().eq_ignore_ascii_case(value))
     }
 
-    /// A value with what its references stand for.
+    /// Expands the references in a value.
     fn resolved(&self, value: &str) -> Result<String, Unresolved> {
         self.followed(value, &mut { REFERENCES })
     }
 
-    /// The same. `left`: how many references may still be followed.
+    /// Expands the references in a value. `left` is the number of references that may still be followed.
     fn followed(&self, value: &str, left: &mut usize) -> Result<String, Unresolved> {
         let mut out = String::new();
         for part in parts(value) {
@@ -171,12 +172,13 @@ impl AllGiven {
         Ok(out)
     }
 
-    /// What a name means in a reference.
+    /// Returns the value that a name in a reference stands for.
     fn meant(&self, name: &str) -> Option<&str> {
         let known = |given: &&Given| {
             let same = |setting: &Setting| Some(setting.name) == setting::at(name).map(|(known, _)| known.name);
             let is_meant = given.name == name || (name.contains('.') && given.setting.is_some_and(same));
-            // Docker Compose hands variables on: `IAM_HOST: ${IAM_HOST}`, with the value in a file read before.
+            // Docker Compose passes variables through, as in `IAM_HOST: ${IAM_HOST}`, with the value in an earlier
+            // file.
             is_meant && !refers(&given.value, name)
         };
         self.all.iter().rev().find(known).map(|given| given.value.as_str())

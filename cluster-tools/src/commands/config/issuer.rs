@@ -1,4 +1,4 @@
-//! The address by which people and services know INDIGO IAM.
+//! Determines the public URL of the INDIGO IAM instance.
 
 use http::Uri;
 
@@ -6,18 +6,18 @@ use super::given::AllGiven;
 use super::notes::Notes;
 use crate::failure::Failure;
 
-/// The issuer and the host names that follow from its addresses, whose paths are left out.
+/// The issuer, and the host names derived from the configured URLs.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Issuer {
-    /// As INDIGO IAM publishes it: with a slash at its end, whatever its configuration says.
+    /// The issuer as INDIGO IAM publishes it: always with a trailing slash, whatever its configuration says.
     pub(super) published: String,
-    /// Its host, with its port if it has one.
+    /// The issuer's host, including its port if it has one.
     pub(super) host: String,
-    /// The host of the base address, if it is another one.
+    /// The host of the base URL, if it differs from the issuer's.
     pub(super) other_host: Option<String>,
 }
 
-/// An address of a host.
+/// The scheme and host of a URL.
 struct Address {
     scheme: &'static str,
     host: String,
@@ -28,23 +28,23 @@ fn is_loopback(host: &str) -> bool {
     name == "localhost" || name.starts_with("127.")
 }
 
-/// Reads an address; `what` names it. Its text is not repeated, as it may hold a password.
+/// Parses a URL. Errors identify it by `what` and never quote it, because it may contain a password.
 fn address(text: &str, what: &str, notes: &mut Notes) -> Result<Address, Failure> {
     let wrong = |why: &str| Failure::Usage(format!("{what} {why}"));
-    let uri: Uri = text.parse().map_err(|_| wrong("is not the address of a host, as https://iam.example.org"))?;
-    let authority = uri.authority().ok_or_else(|| wrong("names no host, as https://iam.example.org does"))?;
+    let uri: Uri = text.parse().map_err(|_| wrong("is not a URL such as https://iam.example.org"))?;
+    let authority = uri.authority().ok_or_else(|| wrong("has no host; expected a URL such as https://iam.example.org"))?;
     if authority.as_str().contains('@') {
-        return Err(wrong("must hold no name or password"));
+        return Err(wrong("must not contain a user name or password"));
     }
     if !matches!(uri.path(), "" | "/") || uri.query().is_some() {
-        return Err(wrong("has a path, and issuers with a path come later"));
+        return Err(wrong("has a path, and this conversion does not support issuers with a path"));
     }
     let host = authority.as_str().to_owned();
     let is_plain = uri.scheme_str() == Some("http");
     if is_plain && !is_loopback(&host) {
         notes.see_to(format!(
-            "{what} is http, which Woad does not serve: it became https, and services that have the old issuer in their \
-             configuration need the new one"
+            "{what} uses http, which Woad does not serve: it was changed to https, so services that have the \
+             old issuer in their configuration need the new one"
         ));
     }
     Ok(Address { scheme: if is_plain && is_loopback(&host) { "http" } else { "https" }, host })
@@ -52,7 +52,7 @@ fn address(text: &str, what: &str, notes: &mut Notes) -> Result<Address, Failure
 
 impl Issuer {
     /// # Errors
-    /// When no file names it, or it can't be one here.
+    /// When no file defines the issuer, or Woad cannot use its value.
     pub(super) fn of(given: &AllGiven, notes: &mut Notes) -> Result<Self, Failure> {
         let mut read = |name: &str| {
             given
@@ -71,10 +71,10 @@ impl Issuer {
         };
         let none = || {
             Failure::Usage(given.unresolved().next().map_or_else(
-                || "these files name none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST: add the file that does".to_owned(),
+                || "these files define none of IAM_ISSUER, IAM_BASE_URL and IAM_HOST: add the file that does".to_owned(),
                 |(at, name)| {
                     format!(
-                        "{} ({}) refers to {name}, which no file here has: add the one that does",
+                        "{} ({}) refers to {name}, which none of these files defines: add the file that does",
                         at.name, at.place
                     )
                 },
@@ -84,17 +84,17 @@ impl Issuer {
         Ok(Self { published: format!("{}://{}/", issuer.scheme, issuer.host), host: issuer.host, other_host })
     }
 
-    /// Whether it is for this machine alone, without TLS.
+    /// Returns whether the issuer is a loopback URL without TLS.
     pub(super) fn is_plain(&self) -> bool {
         self.published.starts_with("http://")
     }
 
-    /// Its host without a port.
+    /// Returns the host without the port.
     pub(super) fn name(&self) -> &str {
         self.host.rsplit_once(':').map_or(&self.host, |(name, _)| name)
     }
 
-    /// The port at which people reach it.
+    /// Returns the public port.
     pub(super) fn port(&self) -> &str {
         self.host.rsplit_once(':').map_or("443", |(_, port)| port)
     }

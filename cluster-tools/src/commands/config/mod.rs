@@ -1,4 +1,4 @@
-//! `woadctl config …`: a realm's configuration as files, and configuration that was made for another server.
+//! `woadctl config`: manages a realm's configuration as code, and converts the configuration of another server.
 
 pub(crate) mod as_code;
 mod env;
@@ -28,7 +28,7 @@ use notes::Notes;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Translate INDIGO IAM's configuration into that of a node, and into commands that make the realm.
+    /// Convert INDIGO IAM's configuration into a node configuration, and into commands that create the realm.
     #[command(after_help = FORMS)]
     FromIndigo(FromIndigoArgs),
     #[command(flatten)]
@@ -37,13 +37,13 @@ pub(crate) enum Command {
 
 #[derive(Args)]
 pub(crate) struct FromIndigoArgs {
-    /// Files of variables, and YAML files; - is standard input. Of two values the later one counts.
+    /// Environment files and YAML files; - for standard input. Later values override earlier ones.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Write the node's configuration to this new file. Without it, all goes to standard output, as one woad.toml.
+    /// Write the node's configuration to this new file. Default: print everything to standard output, as one woad.toml.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The id that the realm gets. Default: of the organisation's name.
+    /// ID of the new realm. Default: derived from the organisation's name.
     #[arg(long, value_name = "ID", value_parser = realm::id_of)]
     realm_id: Option<String>,
 }
@@ -54,7 +54,7 @@ Files:
     Compose; ConfigMaps, Secrets and containers of Kubernetes
 Secrets in them are not shown. With --out, what is printed is a shell script that makes the realm.";
 
-/// A part of the shell script that makes the realm.
+/// A line of the shell script that creates the realm.
 enum Step {
     Comment(String),
     Command(String),
@@ -70,13 +70,13 @@ fn script(steps: &[Step], is_comment: bool) -> String {
     steps.iter().map(line).collect()
 }
 
-/// Writes a new file that others may read: the node runs as another user, and no secret is in it.
+/// Writes a new file that others can read, because the node runs as another user. It contains no secrets.
 fn write_new(path: &Path, text: &str) -> Result<(), Failure> {
     let written = File::create_new(path).and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|source| Failure::File { path: path.to_owned(), source })
 }
 
-/// The configuration of a node, and what makes the realm, with all that is to be said of it.
+/// Returns the node's configuration and the script that creates the realm, including the notes for the operator.
 fn translated(files: &[PathBuf], realm_id: Option<String>) -> Result<(String, Vec<Step>), Failure> {
     let given = AllGiven::read(files)?;
     let mut notes = Notes::default();
@@ -91,7 +91,7 @@ pub(crate) fn from_indigo(args: FromIndigoArgs) -> Result<(), Failure> {
     let (node, steps) = translated(&args.files, args.realm_id)?;
     let Some(path) = args.out else { return write(&format!("{node}\n{}", script(&steps, true))) };
     write_new(&path, &node)?;
-    note(&format!("{} is the configuration of a node; woad check-config {0} looks at it", path.display()));
+    note(&format!("wrote the node configuration to {}; validate it with woad check-config {0}", path.display()));
     write(&script(&steps, false))
 }
 

@@ -1,4 +1,4 @@
-//! The configuration of a node: what differs from machine to machine.
+//! Generates a node's configuration file, which holds the settings that differ between machines.
 
 use toml::Value;
 
@@ -6,10 +6,10 @@ use super::given::AllGiven;
 use super::issuer::Issuer;
 use super::realm::voms_files;
 
-/// Where the node looks for authorities unless it is told otherwise.
+/// The directory in which the node looks for CA certificates by default.
 const AUTHORITIES: &str = "/etc/grid-security/certificates";
 
-/// Where mail servers speak TLS from the start.
+/// The SMTP port with implicit TLS.
 const TLS_PORT: u16 = 465;
 
 const CERTIFICATE: &str = "\
@@ -18,12 +18,12 @@ certificate = \"/etc/woad/tls/server.pem\"
 key = \"/etc/woad/tls/server.key\"
 ";
 
-/// A text as TOML has it.
+/// Quotes a text as a TOML string.
 fn quoted(text: &str) -> String {
     Value::String(text.to_owned()).to_string()
 }
 
-/// The mail server. INDIGO IAM spoke to it without TLS if it had to; here that has to be chosen.
+/// Renders the `[mail]` section. INDIGO IAM fell back to SMTP without TLS; in Woad that must be chosen explicitly.
 fn mail(given: &AllGiven, issuer: &Issuer) -> String {
     let value = |name: &str| given.get(name).map(|(_, value)| value);
     let Some(host) = value("IAM_MAIL_HOST") else { return String::new() };
@@ -31,7 +31,7 @@ fn mail(given: &AllGiven, issuer: &Issuer) -> String {
     let mut text = format!("\n[mail]\nhost = {}\nfrom = {}\n", quoted(&host), quoted(&from));
     let port = value("IAM_MAIL_PORT").and_then(|port| port.parse::<u16>().ok()).unwrap_or(25);
     if port != TLS_PORT {
-        let none = "# For a server on this machine that knows no TLS: \"none\".\nsecurity = \"starttls\"\n";
+        let none = "# For a server on this machine that does not support TLS, use \"none\".\nsecurity = \"starttls\"\n";
         text.extend(["port = ", &port.to_string(), "\n", none]);
     }
     if let Some(user) = value("IAM_MAIL_USERNAME") {
@@ -41,17 +41,15 @@ fn mail(given: &AllGiven, issuer: &Issuer) -> String {
     text
 }
 
-/// `woad.toml`.
+/// Renders `woad.toml`.
 pub(super) fn configuration(given: &AllGiven, issuer: &Issuer) -> String {
     let value = |name: &str| given.get(name).map(|(_, value)| value);
     let advertise = quoted(&format!("{}:7443", issuer.name()));
     let (address, served) = if issuer.is_plain() { ("127.0.0.1", "plain = true\n") } else { ("0.0.0.0", CERTIFICATE) };
     let mut text = format!(
-        "# A node of Woad in place of INDIGO IAM. All keys: `woad config-reference`.\n\n\
-         [https]\nlisten = [\"{address}:{}\"]\n{served}\n\
-         [peer]\nlisten = \"0.0.0.0:7443\"\n\
-         # This machine's own name, as the other nodes reach it: the only line that differs from node to node.\n\
-         advertise = {advertise}\n",
+        "# A Woad node that replaces INDIGO IAM. All keys: `woad config-reference`.\n\n[https]\nlisten = \
+         [\"{address}:{}\"]\n{served}\n[peer]\nlisten = \"0.0.0.0:7443\"\n# This machine's own name, as the \
+         other nodes reach it: the only line that differs from node to node.\nadvertise = {advertise}\n",
         issuer.port()
     );
     let authorities = value("IAM_X509_TRUST_ANCHORS_DIR").or_else(|| value("VOMS_AA_TLS_TRUST_ANCHORS_DIR"));

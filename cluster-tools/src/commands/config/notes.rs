@@ -1,25 +1,25 @@
-//! Notes for the operator: what became of each setting, and what is left to do.
+//! Notes for the operator: how each setting was translated, and which manual steps remain.
 
 use super::Step;
 use super::given::AllGiven;
 use super::setting::{self, Outcome};
 
-/// Parts of the names of settings that hold secrets.
+/// Substrings that mark a setting's name as that of a secret.
 const SECRETS: [&str; 2] = ["PASSWORD", "SECRET"];
-/// Secrets that stand in INDIGO IAM's documentation, or are its defaults.
+/// Secrets that appear in INDIGO IAM's documentation, or are its defaults.
 const EXAMPLES: [&str; 7] = ["define_me_please", "pwd", "password", "secret", "actuator-password", "iam", "changeme"];
-/// How names begin that only INDIGO IAM has.
+/// The prefixes of names that only INDIGO IAM uses.
 const OWN: [&str; 3] = ["IAM_", "VOMS_AA_", "profile="];
 
-/// Things that are left to the operator.
+/// The manual steps that remain for the operator.
 #[derive(Default)]
 pub(super) struct Notes {
     see_to: Vec<String>,
-    /// Settings with values that can't be taken over.
+    /// The settings whose values cannot be translated.
     left_out: Vec<&'static str>,
 }
 
-/// Names by what becomes of them, in the order in which they first appear.
+/// Setting names grouped by outcome, in the order in which they first appear.
 #[derive(Default)]
 struct Groups(Vec<(String, Vec<String>)>);
 
@@ -49,34 +49,35 @@ impl Notes {
         }
     }
 
-    /// The same for the value of a setting, which is not taken over.
+    /// Marks a setting as not translated, and adds an action that gives the reason.
     pub(super) fn leave_out(&mut self, setting: &'static str, why: String) {
         self.left_out.push(setting);
         self.see_to(why);
     }
 
-    /// Secrets that everybody knows.
+    /// Adds an action for each secret that has a publicly known value.
     fn see_to_examples(&mut self, given: &AllGiven) {
         for one in given.iter().filter(|one| AllGiven::is_one_of(one, &EXAMPLES)) {
             let name = one.setting.map_or(one.name.as_str(), |setting| setting.name).to_ascii_uppercase();
             if SECRETS.iter().any(|part| name.contains(part)) {
                 self.see_to(format!(
-                    "{} ({}) is an example that everybody knows: change it for as long as INDIGO IAM runs",
+                    "{} ({}) is a publicly known example value: change it, since it is a risk for as long as \
+                     INDIGO IAM runs",
                     one.name, one.place
                 ));
             }
         }
     }
 
-    /// All that is to be said beside the commands.
+    /// Returns all notes as comment lines, to follow the commands.
     pub(super) fn told(mut self, given: &AllGiven) -> Vec<Step> {
         self.see_to_examples(given);
         for (file, name) in &given.named {
-            self.see_to(format!("{file} names the file {name}, which holds more: name it here, too, if it was not"));
+            self.see_to(format!("{file} refers to the file {name}, which has more settings: pass that file too, if you have not"));
         }
         for (at, name) in given.unresolved() {
             self.see_to(format!(
-                "{} ({}) refers to {name}, which no file here has, and was not read",
+                "{} ({}) refers to {name}, which none of these files defines, and was not read",
                 at.name, at.place
             ));
         }
@@ -84,13 +85,13 @@ impl Notes {
         for one in given.iter() {
             let Some(setting) = one.setting else {
                 if given.is_referred_to(&one.name) {
-                    used.add("where other settings name it", &one.name);
+                    used.add("referenced by other settings", &one.name);
                 } else if let Some(meant) = setting::like(&one.name) {
-                    self.see_to(format!("{} ({}) is no setting of INDIGO IAM; is {meant} meant?", one.name, one.place));
+                    self.see_to(format!("{} ({}) is not an INDIGO IAM setting; did you mean {meant}?", one.name, one.place));
                 } else if OWN.iter().any(|start| one.name.starts_with(start)) || one.name.contains('.') {
-                    self.see_to(format!("{} ({}) is no setting that is known, and was not read", one.name, one.place));
+                    self.see_to(format!("{} ({}) is not a known setting, and was not read", one.name, one.place));
                 } else {
-                    foreign.add("not of INDIGO IAM", &one.name);
+                    foreign.add("not an INDIGO IAM setting", &one.name);
                 }
                 continue;
             };
@@ -106,14 +107,14 @@ impl Notes {
         let mut see_to = Vec::new();
         if !self.see_to.is_empty() {
             let lines = self.see_to.into_iter().map(|line| format!("- {line}"));
-            see_to = [String::new(), "SEE TO THIS".to_owned()].into_iter().chain(lines).map(Step::Comment).collect();
+            see_to = [String::new(), "ACTION REQUIRED".to_owned()].into_iter().chain(lines).map(Step::Comment).collect();
         }
         [
             see_to,
             used.told("TRANSLATED above"),
-            elsewhere.told("HAS ANOTHER PLACE here"),
-            later.told("COMES LATER"),
-            nothing.told("HAS NO MEANING here"),
+            elsewhere.told("CONFIGURED ELSEWHERE in Woad"),
+            later.told("NOT SUPPORTED YET"),
+            nothing.told("NOT APPLICABLE in Woad"),
             foreign.told("NOT READ"),
         ]
         .into_iter()

@@ -1,4 +1,4 @@
-//! Sign-in at other OpenID providers: each becomes an identity manager that answers at INDIGO IAM's address.
+//! Translates upstream OpenID providers. Each becomes an identity source that keeps INDIGO IAM's redirect URI.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use super::given::AllGiven;
 use super::notes::Notes;
 use super::realm::{command, id, is_yes, words};
 
-/// Characters of an identity manager's id.
+/// The maximum length of an identity source's ID.
 const MAX_ID: usize = 32;
 
-/// The settings of each provider, by their names below `oidc.providers[N]`.
+/// Returns the settings of each provider, by their names under `oidc.providers[N]`.
 fn providers(given: &AllGiven) -> Vec<BTreeMap<String, String>> {
     let mut all: BTreeMap<String, BTreeMap<String, String>> = BTreeMap::new();
     for (name, value) in given.below("oidc") {
@@ -18,7 +18,7 @@ fn providers(given: &AllGiven) -> Vec<BTreeMap<String, String>> {
             all.entry(place.to_owned()).or_default().insert(rest.to_owned(), value);
         }
     }
-    // INDIGO IAM's own list, which a site's replaces, has Google alone.
+    // INDIGO IAM's built-in list contains only Google, and a site's own list replaces it.
     let google = given.get("IAM_GOOGLE_CLIENT_ID").filter(|_| all.is_empty()).map(|(_, id)| {
         let settings = [
             ("name", "google"),
@@ -31,7 +31,7 @@ fn providers(given: &AllGiven) -> Vec<BTreeMap<String, String>> {
     all.into_values().chain(google).collect()
 }
 
-/// Commands that make them.
+/// Returns the commands that create the identity sources.
 pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
     let value = |name| given.get(name).map(|(_, value)| value).unwrap_or_default();
     let (all, mut steps) = (providers(given), Vec::new());
@@ -40,7 +40,7 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
         let own: String = id(of("name")).chars().take(MAX_ID).collect();
         if [own.as_str(), of("issuer"), of("client.clientid")].contains(&"") {
             notes.see_to(format!(
-                "provider {} of oidc.providers lacks its name, issuer or client id, and is left out",
+                "provider {} of oidc.providers has no name, issuer or client ID, and is skipped",
                 place + 1
             ));
             continue;
@@ -49,7 +49,7 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
         let is_trusted =
             ["", "all"].contains(&trusted.as_str()) || trusted.split(',').any(|one| one.trim() == of("issuer"));
         let creates = is_yes(&value("IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED")) && is_trusted;
-        // One alone may answer there without saying who it is.
+        // Only one provider may use that redirect URI without sending `iss`.
         let callback = if steps.is_empty() { "indigo-without-iss" } else { "indigo" };
         let (file, scopes) = (format!("{own}.secret"), of("client.scope").replace(',', " "));
         let mut line =
@@ -63,7 +63,7 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
             ("--newcomers", if creates { "create" } else { "" }),
             ("--button", if of("loginbutton.visible") == "false" { "false" } else { "" }),
             ("--introspection", if is_yes(of("allowproxiedintrospection")) { "true" } else { "" }),
-            // INDIGO IAM never asks a provider again.
+            // INDIGO IAM never checks a user with the provider again.
             ("--vouches-for", "0"),
         ];
         line.extend(
@@ -73,16 +73,16 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
                 .flat_map(|(option, value)| words(&[option, value])),
         );
         steps
-            .extend([Step::Comment(format!("Write this provider's client secret into {file} first:")), command(&line)]);
+            .extend([Step::Comment(format!("First write this provider's client secret to {file}:")), command(&line)]);
     }
     if all.len() > 1 {
         notes.see_to(
-            "providers after the first have to send `iss` with their answer; give one that does not --callback own"
+            "providers after the first must send `iss` in their response; use --callback own for those that do not"
                 .to_owned(),
         );
     }
     if given.iter().any(|one| one.name.to_lowercase().contains("validator")) {
-        notes.see_to("validators are not translated: say by woadctl idm update … --require who may come in".to_owned());
+        notes.see_to("validators are not translated: restrict who may sign in with woadctl idm update … --require".to_owned());
     }
     steps
 }

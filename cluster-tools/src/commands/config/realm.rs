@@ -1,4 +1,4 @@
-//! Commands that make the realm: what all nodes share.
+//! Generates the commands that create the realm, which holds the settings that all nodes share.
 
 use super::given::AllGiven;
 use super::issuer::Issuer;
@@ -6,22 +6,22 @@ use super::notes::Notes;
 use super::setting::{self, Outcome};
 use super::{Step, registration};
 
-/// Most characters of a realm's id.
+/// The maximum length of a realm ID.
 const MAX_ID: usize = 63;
-/// What INDIGO IAM signs with unless it is told otherwise.
+/// INDIGO IAM's default signing algorithm.
 const ALGORITHM: &str = "RS256";
 const KEY_ID: &str = "rsa1";
-/// The port of a VO that a proxy hides, and the one that VOs have by custom.
+/// The internal port of a VOMS server behind a proxy, and the conventional VOMS port.
 const HIDDEN_PORT: &str = "8080";
 const VOMS_PORT: &str = "15000";
-/// Most days that the realm's settings take.
+/// The largest numbers of days that the realm settings accept.
 const MAX_GRACE_DAYS: u32 = 366;
 const MAX_REMOVAL_DAYS: u32 = 36_525;
 
-/// A command line as it is typed.
+/// Returns a `woadctl` command line, quoted for the shell.
 pub(super) fn command(words: &[String]) -> Step {
     let words = ["woadctl"].into_iter().chain(words.iter().map(String::as_str));
-    // Control characters are left out before: nothing else can't be written.
+    // Quoting cannot fail, because control characters have already been removed.
     Step::Command(shlex::try_join(words).unwrap_or_default())
 }
 
@@ -30,7 +30,7 @@ pub(super) fn words(line: &[&str]) -> Vec<String> {
     line.iter().map(plain).collect()
 }
 
-/// An id that a name gives: `PanDA DOMA` is `panda-doma`.
+/// Derives an ID from a name: `PanDA DOMA` becomes `panda-doma`.
 pub(super) fn id(name: &str) -> String {
     let lower = name.to_ascii_lowercase();
     let parts = lower.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|part| !part.is_empty());
@@ -38,12 +38,12 @@ pub(super) fn id(name: &str) -> String {
     id.trim_end_matches('-').to_owned()
 }
 
-/// A realm's id, as the command line has it.
+/// Parses a realm ID from the command line.
 ///
 /// # Errors
-/// What would be one.
+/// When it is not a valid ID. The message states the rule.
 pub(super) fn id_of(text: &str) -> Result<String, String> {
-    let must = || "lower-case letters, digits and inner hyphens make a realm's id".to_owned();
+    let must = || "a realm ID may contain only lower-case letters, digits and inner hyphens".to_owned();
     Some(text.to_owned()).filter(|text| !text.is_empty() && id(text) == *text).ok_or_else(must)
 }
 
@@ -51,10 +51,10 @@ pub(super) fn is_yes(value: &str) -> bool {
     ["true", "yes", "on", "1"].iter().any(|yes| value.eq_ignore_ascii_case(yes))
 }
 
-/// The words that give an option this value.
+/// Translates a setting's value into the arguments of an option.
 ///
 /// # Errors
-/// What would be a value.
+/// When the value is not allowed. The message states the allowed values.
 pub(super) fn option(name: &str, reading: &str, value: &str) -> Result<Vec<String>, String> {
     let option = format!("--{name}");
     let mut rules = reading.split(' ');
@@ -64,13 +64,13 @@ pub(super) fn option(name: &str, reading: &str, value: &str) -> Result<Vec<Strin
             let choices: Vec<(&str, &str)> = rules.filter_map(|choice| choice.split_once('=')).collect();
             let chosen = choices.iter().find(|(written, _)| written.eq_ignore_ascii_case(value));
             let all = || choices.iter().map(|(written, _)| *written).collect::<Vec<_>>().join(", ");
-            chosen.map(|(_, meant)| vec![option, (*meant).to_owned()]).ok_or_else(|| format!("can be {} here", all()))
+            chosen.map(|(_, meant)| vec![option, (*meant).to_owned()]).ok_or_else(|| format!("must be one of {} in Woad", all()))
         }
         "number" => {
             let mut number = || rules.next().and_then(|rule| rule.parse::<u64>().ok()).unwrap_or_default();
             let (least, most) = (number(), number());
             let value = value.parse().ok().filter(|value| (least..=most).contains(value));
-            let value = value.ok_or_else(|| format!("can be a number from {least} to {most} here"))?;
+            let value = value.ok_or_else(|| format!("must be a number from {least} to {most} in Woad"))?;
             let mut words = vec![option, value.to_string()];
             if let (Some(other), Some(limit)) = (rules.next(), rules.next().and_then(|rule| rule.parse().ok()))
                 && value > limit
@@ -83,12 +83,12 @@ pub(super) fn option(name: &str, reading: &str, value: &str) -> Result<Vec<Strin
     }
 }
 
-/// What becomes of accounts after their end date, with INDIGO IAM's defaults.
+/// Returns the options for accounts that are past their end time, with INDIGO IAM's defaults.
 fn ends(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     let task = given.get("IAM_LIFECYCLE_EXPIRED_ACCOUNT_TASK_ENABLED").filter(|(_, value)| !is_yes(value));
     if let Some((at, _)) = task {
         notes.see_to(format!(
-            "{} ({}) is off, so that accounts went on after their end date; here an end date acts by itself",
+            "{} ({}) is off, so accounts stayed active after their end time; Woad always enforces the end time",
             at.name, at.place
         ));
         return Vec::new();
@@ -97,13 +97,13 @@ fn ends(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
         let Some((at, value)) = given.get(name) else { return usual };
         value.parse().ok().filter(|days| *days <= most).unwrap_or_else(|| {
             let wrong =
-                format!("{} ({}) can be a number up to {most} here; {usual} is in its place", at.name, at.place);
+                format!("{} ({}) must be a number up to {most} in Woad; {usual} is used instead", at.name, at.place);
             notes.leave_out(name, wrong);
             usual
         })
     };
     let grace = days("IAM_LIFECYCLE_ACCOUNT_SUSPENSION_GRACE_PERIOD_DAYS", 7, MAX_GRACE_DAYS);
-    // There it counts from the end date.
+    // INDIGO IAM counts this period from the end time.
     let removal = days("IAM_LIFECYCLE_ACCOUNT_REMOVAL_GRACE_PERIOD_DAYS", 30, MAX_REMOVAL_DAYS);
     let removes = given.get("IAM_LIFECYCLE_REMOVE_EXPIRED_ACCOUNTS").is_none_or(|(_, value)| is_yes(&value));
     let removal = if removes { removal.saturating_sub(grace).max(1) } else { 0 };
@@ -111,12 +111,12 @@ fn ends(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     chosen.flat_map(|(option, days)| [option.to_owned(), days.to_string()]).collect()
 }
 
-/// Who signs in with a password, and who needs a second factor.
+/// Returns the options that control who may sign in with a password, and who needs MFA.
 fn sign_in(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     let value = |name| given.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
     let who = value("IAM_LOCAL_AUTHN_ENABLED_FOR");
     if who == "none" {
-        notes.see_to("nobody signs in with a password at INDIGO IAM; here administrators still can".to_owned());
+        notes.see_to("password sign-in is disabled for all users in INDIGO IAM; in Woad, administrators can still use it".to_owned());
     }
     let chosen = [
         ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&who.as_str())),
@@ -126,7 +126,7 @@ fn sign_in(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     chosen.into_iter().filter(|(.., is_set)| *is_set).flat_map(|(option, value, _)| words(&[option, value])).collect()
 }
 
-/// What the realm's settings say.
+/// Returns the options for the realm's settings.
 fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     let mut words = Vec::new();
     for setting in setting::all() {
@@ -135,7 +135,7 @@ fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
         match option(name, reading, &value) {
             Ok(option) => words.extend(option),
             Err(must) => {
-                notes.leave_out(setting.name, format!("{} ({}) {must}; --{name} is left out", at.name, at.place));
+                notes.leave_out(setting.name, format!("{} ({}) {must}; --{name} is omitted", at.name, at.place));
             }
         }
     }
@@ -171,22 +171,22 @@ fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     words
 }
 
-/// Takes over the keys that services know.
+/// Returns the lines that import the signing keys that services already trust.
 fn keys(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
     let id = given.get("IAM_JWK_DEFAULT_KEY_ID").map_or_else(|| KEY_ID.to_owned(), |(_, id)| id);
     let explained = |text: &str| Step::Comment(text.to_owned());
     let Some((at, place)) = given.get("IAM_KEY_STORE_LOCATION") else {
         return vec![
             explained(
-                "These files name no keystore. With it, services go on accepting tokens while they learn new keys:",
+                "These files specify no keystore. Import it, so that services keep accepting tokens while they \
+                 fetch the new keys:",
             ),
             Step::Comment(format!("  woadctl key import {realm} --file KEYSTORE --signs {id}")),
         ];
     };
     if place.starts_with("classpath:") {
         notes.see_to(format!(
-            "{} ({}) is the keystore that INDIGO IAM is distributed with: everybody has its private key, so it is not taken \
-             over",
+            "{} ({}) is the keystore that ships with INDIGO IAM: its private key is public, so it is not imported",
             at.name, at.place
         ));
         return Vec::new();
@@ -194,12 +194,12 @@ fn keys(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
     let path = place.strip_prefix("file:").unwrap_or(&place);
     let path = if path.starts_with("//") { format!("/{}", path.trim_start_matches('/')) } else { path.to_owned() };
     vec![
-        explained("The keys that services know. Copy INDIGO IAM's keystore to this machine first:"),
+        explained("The signing keys that services already trust. First copy INDIGO IAM's keystore to this machine:"),
         command(&words(&["key", "import", realm, "--file", &path, "--signs", &id])),
     ]
 }
 
-/// Certificate and key of the VOMS server; where one of them is not named, it is where INDIGO IAM looks for it.
+/// Returns the certificate and key paths of the VOMS server. If only one is set, the other is INDIGO IAM's default.
 pub(super) fn voms_files(given: &AllGiven) -> Option<[String; 2]> {
     let value = |name: &str| given.get(name).map(|(_, value)| value);
     let named = [value("VOMS_AA_TLS_CERTIFICATE_PATH"), value("VOMS_AA_TLS_PRIVATE_KEY_PATH")];
@@ -209,7 +209,7 @@ pub(super) fn voms_files(given: &AllGiven) -> Option<[String; 2]> {
     is_named.then(|| [or(certificate, "/certs/hostcert.pem"), or(key, "/certs/hostkey.pem")])
 }
 
-/// Makes the VO.
+/// Returns the lines that create the VO.
 fn vo(given: &AllGiven, realm: &str, issuer: &Issuer, notes: &mut Notes) -> Vec<Step> {
     let value = |name: &str| given.get(name).map(|(_, value)| value);
     let Some(name) = value("VOMS_AA_VONAME").or_else(|| value("VOMS_AA_VO")) else { return Vec::new() };
@@ -221,7 +221,7 @@ fn vo(given: &AllGiven, realm: &str, issuer: &Issuer, notes: &mut Notes) -> Vec<
         } else {
             notes.leave_out(
                 "VOMS_AA_PORT",
-                format!("{} ({}) is no port; {VOMS_PORT} is in its place", at.name, at.place),
+                format!("{} ({}) is not a port; {VOMS_PORT} is used instead", at.name, at.place),
             );
         }
     }
@@ -237,11 +237,11 @@ fn vo(given: &AllGiven, realm: &str, issuer: &Issuer, notes: &mut Notes) -> Vec<
     if !value("VOMS_AA_USE_LEGACY_FQAN_ENCODING").is_some_and(|value| is_yes(&value)) {
         line.push("--short-fqans".to_owned());
     }
-    let told = "The VO. Host and port are those in the vomses files of people's machines; its members are in the group of its name:";
+    let told = "The VO. Host and port are those in the users' vomses files; its members are in the group of the same name:";
     vec![Step::Comment(told.to_owned()), command(&line)]
 }
 
-/// All of them.
+/// Returns the whole script.
 pub(super) fn steps(given: &AllGiven, issuer: &Issuer, realm: Option<String>, notes: &mut Notes) -> Vec<Step> {
     let name = given.get("IAM_ORGANISATION_NAME").map(|(_, name)| name).unwrap_or_default();
     let derived = [id(&name), id(issuer.name())].into_iter().find(|id| !id.is_empty());
@@ -256,14 +256,14 @@ pub(super) fn steps(given: &AllGiven, issuer: &Issuer, realm: Option<String>, no
     line.extend(options(given, notes).iter().flat_map(|word| words(&[word])));
     if !line.iter().any(|word| word == "--client-registration") {
         notes.see_to(
-            "anybody may register clients at INDIGO IAM unless it is told otherwise, and here people who are signed in: where \
-             programs register themselves, add --client-registration anyone"
+            "by default anyone can register clients in INDIGO IAM, but only signed-in users in Woad: if \
+             clients register themselves, add --client-registration anyone"
                 .to_owned(),
         );
     }
     let mut steps = vec![
-        Step::Comment("What all nodes share: run this once, at any node, after `woadctl cluster init`.".to_owned()),
-        Step::Comment(format!("The realm's id, {realm}, can't be changed later; --realm-id chooses another one.")),
+        Step::Comment("Settings that all nodes share: run this once, on any node, after `woadctl cluster init`.".to_owned()),
+        Step::Comment(format!("The realm ID, {realm}, cannot be changed later; use --realm-id to choose another.")),
         Step::Command("set -e".to_owned()),
         command(&line),
     ];
@@ -271,8 +271,9 @@ pub(super) fn steps(given: &AllGiven, issuer: &Issuer, realm: Option<String>, no
     steps.extend(vo(given, &realm, issuer, notes));
     steps.extend(super::providers::steps(given, &realm, notes));
     steps.extend(super::saml::steps(given, &realm, notes));
-    let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says otherwise. Here \
-                     nobody may until a policy permits it. woadctl import indigo brings its policies; without that, this one permits as much:";
+    let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says \
+        otherwise. Woad denies exchanges until a policy permits them. woadctl import indigo imports the policies; \
+        otherwise, this one permits the same:";
     steps.extend([exchanges.to_owned(), format!("  woadctl exchange permit {realm}")].map(Step::Comment));
     steps
 }

@@ -1,34 +1,34 @@
-//! References to variables, as the programs write them that hand them to INDIGO IAM: `${NAME}` (all of them),
-//! `${NAME:default}` (Spring), `$NAME` and `${NAME:-default}` with its relatives (shells, Docker Compose), `$(NAME)`
-//! (Kubernetes). `$$` is a `$`.
+//! Parses variable references in the syntax of the programs that pass variables to INDIGO IAM: `${NAME}` (all of them),
+//! `${NAME:default}` (Spring), `$NAME`, `${NAME:-default}` and its variants (shells, Docker Compose), and `$(NAME)`
+//! (Kubernetes). `$$` is a literal `$`.
 
-/// A piece of a value.
+/// A part of a value: literal text or a reference.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Part<'a> {
     Text(&'a str),
     Reference(Reference<'a>),
 }
 
-/// What stands for the value of a variable.
+/// A reference to a variable.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Reference<'a> {
     pub(super) name: &'a str,
-    /// An empty value counts as none.
+    /// Whether an empty value is treated as unset.
     pub(super) filled: bool,
     pub(super) or: Or<'a>,
 }
 
-/// What else a reference can stand for. These texts may refer to others.
+/// The text that a reference expands to instead of the variable's value. It may contain further references.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Or<'a> {
     Nothing,
-    /// This, if there is no value.
+    /// Used if the variable is unset.
     Default(&'a str),
-    /// This in place of any value, and nothing if there is none.
+    /// Used if the variable is set. If it is unset, the reference expands to nothing.
     Instead(&'a str),
 }
 
-/// The pieces of a value, in their order.
+/// Splits a value into text and references, in order.
 pub(super) fn parts(value: &str) -> Vec<Part<'_>> {
     let (mut parts, mut rest) = (Vec::new(), value);
     while let Some((before, from)) = rest.split_once('$') {
@@ -45,7 +45,7 @@ pub(super) fn parts(value: &str) -> Vec<Part<'_>> {
     parts
 }
 
-/// Whether a value refers to this variable.
+/// Returns whether a value refers to this variable.
 pub(super) fn refers(value: &str, name: &str) -> bool {
     parts(value).into_iter().any(|part| match part {
         Part::Reference(reference) if reference.name == name => true,
@@ -54,12 +54,12 @@ pub(super) fn refers(value: &str, name: &str) -> bool {
     })
 }
 
-/// A text that means itself: only Spring's references count in it, since INDIGO IAM itself looks for those.
+/// Escapes a literal text. Only Spring's references stay active, because INDIGO IAM itself expands those.
 pub(super) fn literal(text: &str) -> String {
     text.replace('$', "$$").replace("$${", "${")
 }
 
-/// The reference behind a `$`, and what follows it; `None`: the `$` means itself.
+/// Parses the reference after a `$`, and returns it with the remaining text. Returns `None` if the `$` is literal.
 fn reference(from: &str) -> Option<(Reference<'_>, &str)> {
     let plain = |name, after| (Reference { name, filled: false, or: Or::Nothing }, after);
     if let Some(inside) = from.strip_prefix('{') {
@@ -73,7 +73,7 @@ fn reference(from: &str) -> Option<(Reference<'_>, &str)> {
     (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit())).then(|| plain(name, after))
 }
 
-/// Where the brace closes that was opened before this text.
+/// Returns the position of the brace that closes the one opened before this text.
 fn closing(text: &str) -> Option<usize> {
     let mut open = 0_usize;
     for (at, letter) in text.char_indices() {
@@ -87,14 +87,14 @@ fn closing(text: &str) -> Option<usize> {
     None
 }
 
-/// The length of a variable's name at the beginning of a text.
+/// Returns the length of the variable name at the start of a text.
 fn word(text: &str) -> usize {
     text.find(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_')).unwrap_or(text.len())
 }
 
-/// What stands between braces.
+/// Parses the text between the braces of a reference.
 fn braced(inside: &str) -> Reference<'_> {
-    // Names in YAML files have dots and hyphens, and begin with a small letter.
+    // YAML property names contain dots and hyphens, and start with a lower-case letter.
     let is_property = |name: &str| name.contains('.') && name.starts_with(|first: char| first.is_ascii_lowercase());
     let before = inside.split(':').next().unwrap_or_default();
     let (name, operator) = inside.split_at(if is_property(before) { before.len() } else { word(inside) });
@@ -105,7 +105,8 @@ fn braced(inside: &str) -> Reference<'_> {
         (Some('+'), instead) => (filled, Or::Instead(instead)),
         (Some('?'), _) => (filled, Or::Nothing),
         _ if filled => (false, Or::Default(text)),
-        // A shell would cut or change the value: nobody has a variable of this name.
+        // A shell would trim or rewrite the value. Use the whole text as the name, which no variable has, so it stays
+        // unresolved.
         _ => return Reference { name: inside, filled, or: Or::Nothing },
     };
     Reference { name, filled, or }

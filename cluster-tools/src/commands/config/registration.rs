@@ -1,23 +1,24 @@
-//! People who register themselves: what of INDIGO IAM's settings becomes an option of the realm.
+//! Translates INDIGO IAM's self-registration settings into realm options.
 
 use super::given::AllGiven;
 use super::notes::Notes;
 use super::realm::is_yes;
 
-/// The settings below this name have no variables.
+/// The settings under this property have no environment variables.
 const BELOW: &str = "iam.registration";
-/// What a form can ask for beside names and address, as both products call it.
+/// The form fields besides name and email address, which have the same names in both products.
 const FIELDS: [&str; 3] = ["affiliation", "notes", "certificate"];
 const NEEDS: [&str; 3] = ["mandatory", "optional", "hidden"];
 
-/// Options of `woadctl realm create`.
+/// Returns the registration options for `woadctl realm create`.
 pub(super) fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     let mut words = Vec::new();
     if given.iter().any(|one| one.name == "profile=registration") {
         match given.get("IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION").filter(|(_, value)| is_yes(value)) {
             Some((at, _)) => notes.see_to(format!(
-                "people register only after they have signed in elsewhere ({}, {}), which can't be required here: registration is \
-                 off. Invite people (woadctl invite), or let anybody apply (--registration approval)",
+                "users can register only after signing in at an external provider ({}, {}), which Woad cannot \
+                 require: registration is off. Invite users (woadctl invite), or let anyone request an account \
+                 (--registration approval)",
                 at.name, at.place
             )),
             None => words.extend(["--registration", "approval"].map(str::to_owned)),

@@ -1,4 +1,5 @@
-//! Sign-in by SAML: one identity manager with INDIGO IAM's entity id and key, so that no institute has to register anything anew.
+//! Translates SAML sign-in into one identity source with INDIGO IAM's entity ID and key, so that no identity provider
+//! has to register the service again.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +11,10 @@ use super::realm::{command, is_yes, words};
 const KEY_FILE: &str = "saml-key.pem";
 const SIGNERS_FILE: &str = "metadata-signers.pem";
 const METADATA_FILE: &str = "institute.xml";
-/// INDIGO IAM's default.
+/// INDIGO IAM's default attributes for identifying a user.
 const IDENTIFIERS: &str = "eduPersonUniqueId,eduPersonTargetedId,eduPersonPrincipalName";
 
-/// One source of metadata.
+/// A source of SAML metadata: a URL or a file.
 struct Feed {
     address: String,
     categories: Vec<&'static str>,
@@ -42,35 +43,36 @@ fn feeds(given: &AllGiven, value: impl Fn(&'static str) -> String) -> Vec<Feed> 
     listed.chain(single).map(feed).filter(|feed| !feed.address.is_empty()).collect()
 }
 
-/// The options that name the metadata, and what has to be done for them first.
+/// Returns the options that specify the metadata, and the step that the operator must take first.
 fn sources(feeds: &[Feed], notes: &mut Notes) -> (Vec<String>, String) {
     let (fetched, files): (Vec<&Feed>, Vec<&Feed>) = feeds.iter().partition(|feed| feed.address.starts_with("http"));
     for file in files.iter().skip(usize::from(fetched.is_empty())) {
         notes.see_to(format!(
-            "the SAML metadata in {} need an identity manager of their own: --preset saml --metadata-file",
+            "the SAML metadata in {} needs an identity source of its own: --preset saml --metadata-file",
             file.address
         ));
     }
     if let (true, Some(file)) = (fetched.is_empty(), files.first()) {
-        let first = format!("Copy {} to {METADATA_FILE}; if it is a federation's, see docs/saml.md.", file.address);
+        let first = format!("Copy {} to {METADATA_FILE}; if it is a federation's metadata, see docs/saml.md.", file.address);
         return (words(&["--preset", "saml", "--metadata-file", METADATA_FILE]), first);
     }
     let mut options = words(&["--preset", "edugain", "--metadata-certificates-file", SIGNERS_FILE]);
     for feed in fetched {
         if feed.address.starts_with("http:") {
-            notes.see_to(format!("{} is fetched by https: see that it answers so", feed.address));
+            notes.see_to(format!("{} will be fetched over https: check that it is available there", feed.address));
         }
         options.extend(words(&["--metadata-urls", &feed.address.replacen("http:", "https:", 1)]));
     }
     (
         options,
         format!(
-            "Write the certificates that sign the metadata into {SIGNERS_FILE}; for one institute without any, say --preset saml."
+            "Write the certificates that sign the metadata to {SIGNERS_FILE}; for a single identity provider \
+             without any, use --preset saml."
         ),
     )
 }
 
-/// The command that makes it.
+/// Returns the command that creates the identity source.
 pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Step> {
     let value = |name: &'static str| given.get(name).map(|(_, value)| value).unwrap_or_default();
     let or = |name: &'static str, default: &str| {
@@ -80,7 +82,7 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
     let Some(first) = feeds.first() else {
         if !value("IAM_SAML_ENTITY_ID").is_empty() {
             notes.see_to(
-                "sign-in by SAML is left out: no file names the institutes' metadata (IAM_SAML_IDP_METADATA)"
+                "SAML sign-in is skipped: no file specifies the identity providers' metadata (IAM_SAML_IDP_METADATA)"
                     .to_owned(),
             );
         }
@@ -88,7 +90,7 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
     };
     if feeds.iter().any(|feed| feed.categories != first.categories) {
         notes.see_to(
-            "the sources of SAML metadata ask for different categories; here each has to meet all of them".to_owned(),
+            "the SAML metadata sources require different categories; in Woad, each must meet all of them".to_owned(),
         );
     }
     let mut categories: Vec<&str> = feeds.iter().flat_map(|feed| feed.categories.clone()).collect();
@@ -97,7 +99,8 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
     let creates = is_yes(&value("IAM_SAML_JIT_ACCOUNT_PROVISIONING_ENABLED"));
     let trusts_all = or("IAM_SAML_JIT_ACCOUNT_PROVISIONING_TRUSTED_IDPS", "all") == "all";
     if creates && !trusts_all {
-        notes.see_to("people of all institutes apply for an account: give the trusted ones an identity manager with --newcomers create".to_owned());
+        notes.see_to("users of all identity providers must request an account: give the trusted providers an \
+            identity source with --newcomers create".to_owned());
     }
     let name_id = or("IAM_SAML_NAMEID_POLICY", "transient").to_lowercase();
     let (mut line, (sources, before)) =
@@ -112,7 +115,8 @@ pub(super) fn steps(given: &AllGiven, realm: &str, notes: &mut Notes) -> Vec<Ste
         ("--categories", categories.join(" ")),
         ("--sync-every", value("IAM_SAML_METADATA_REFRESH_PERIOD_SEC")),
         ("--newcomers", if creates && trusts_all { "create".to_owned() } else { String::new() }),
-        // INDIGO IAM takes the addresses of those whom it makes an account for, and never asks an institute again.
+        // INDIGO IAM trusts the email addresses of the users that it provisions, and never checks a user with the
+        // identity provider again.
         ("--trust-addresses", if creates && trusts_all { "true".to_owned() } else { String::new() }),
         ("--vouches-for", "0".to_owned()),
     ];

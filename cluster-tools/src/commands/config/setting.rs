@@ -1,18 +1,18 @@
-//! The translation of each setting of INDIGO IAM, read from `settings.txt`.
+//! The translation of each INDIGO IAM setting, read from `settings.txt`.
 
 use std::sync::LazyLock;
 
 const TABLE: &str = include_str!("settings.txt");
 
-/// Longest distance at which a name counts as a typing mistake of another.
+/// The largest edit distance at which a name is treated as a typo of another.
 const TYPING_MISTAKES: usize = 2;
 
-/// A setting of INDIGO IAM.
+/// An INDIGO IAM setting.
 #[derive(Clone, Debug)]
 pub(super) struct Setting {
-    /// Its variable, or its name in YAML files if it has none.
+    /// The environment variable, or the YAML property if there is no variable.
     pub(super) name: &'static str,
-    /// Its name in YAML files; empty: none.
+    /// The YAML property; empty if there is none.
     property: &'static str,
     pub(super) outcome: Outcome,
 }
@@ -20,15 +20,15 @@ pub(super) struct Setting {
 /// The translation of a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// An option of `woadctl realm create`.
+    /// It becomes an option of `woadctl realm create`.
     Option { name: &'static str, reading: &'static str },
-    /// Part of something that is put together.
+    /// It is combined with other settings.
     Used(&'static str),
-    /// It has another place here.
+    /// Woad configures this somewhere else.
     Elsewhere(&'static str),
-    /// It comes later.
+    /// Woad does not support this yet.
     Later(&'static str),
-    /// It has no meaning here.
+    /// It does not apply to Woad.
     Nothing(&'static str),
 }
 
@@ -62,22 +62,23 @@ fn read(line: &'static str) -> Option<Outcome> {
     })
 }
 
-/// All of them.
+/// Returns all known settings.
 pub(super) fn all() -> &'static [Setting] {
     &SETTINGS
 }
 
-/// The setting of this name: a variable, or `profile=NAME`.
+/// Finds a setting by name: a variable, or `profile=NAME`.
 pub(super) fn named(name: &str) -> Option<&'static Setting> {
     all().iter().find(|setting| setting.name == name)
 }
 
-/// Names in YAML files are the same with and without hyphens, and in any letter case.
+/// Normalises a YAML property name. Hyphens, underscores and letter case are not significant.
 pub(super) fn plain(property: &str) -> String {
     property.chars().filter(|c| !matches!(c, '-' | '_')).collect::<String>().to_ascii_lowercase()
 }
 
-/// The setting to which a name in a YAML file belongs, and whether it is exactly that name.
+/// Finds the setting that a YAML property belongs to, and returns whether the property is that setting itself rather
+/// than one below it.
 pub(super) fn at(property: &str) -> Option<(&'static Setting, bool)> {
     let wanted = plain(property);
     let within = |setting: &&Setting| {
@@ -88,7 +89,7 @@ pub(super) fn at(property: &str) -> Option<(&'static Setting, bool)> {
     Some((nearest, plain(nearest.property) == wanted))
 }
 
-/// The setting that was probably meant.
+/// Returns the name of the setting that a misspelt name most likely refers to.
 pub(super) fn like(name: &str) -> Option<&'static str> {
     let distance = |setting: &Setting| strsim::damerau_levenshtein(name, setting.name);
     let nearest = all().iter().min_by_key(|setting| distance(setting))?;
@@ -121,7 +122,7 @@ mod tests {
 
     #[test]
     fn typing_mistakes_are_recognised() {
-        // The second is one of INDIGO IAM's documentation.
+        // The second typo is from INDIGO IAM's documentation.
         for (written, meant) in [
             ("IAM_TOP_BAR_TITLE", "IAM_TOPBAR_TITLE"),
             ("IAM_LOGO_HEIGTH", "IAM_LOGO_HEIGHT"),

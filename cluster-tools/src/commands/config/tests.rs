@@ -2,7 +2,7 @@ use std::fs;
 
 use super::*;
 
-/// What is made of files with these names and contents. The commands in it are such that woadctl takes them.
+/// Translates files with these names and contents, and checks that `woadctl` can parse every generated command.
 fn made(files: &[(&str, &str)]) -> Result<(String, String), String> {
     let folder = tempfile::tempdir().unwrap();
     let write = |(name, content): &(&str, &str)| {
@@ -25,7 +25,7 @@ fn commands(script: &str) -> Vec<&str> {
     script.lines().filter(|line| line.starts_with("woadctl ")).collect()
 }
 
-/// As INDIGO IAM's documentation has it for a first installation.
+/// The example for a first installation in INDIGO IAM's documentation.
 const MINIMAL: &str = "\
 IAM_JAVA_OPTS=-Dspring.profiles.active=prod,registration -Djava.security.egd=file:/dev/./urandom
 IAM_HOST=iam.local.io
@@ -100,7 +100,7 @@ fn settings_become_options_of_the_realm() {
     assert!(node.contains("\"0.0.0.0:443\""), "{node}");
 }
 
-/// INDIGO IAM's documentation has these in a file of their own, `application-registration.yml`.
+/// INDIGO IAM's documentation puts these in a separate file, `application-registration.yml`.
 #[test]
 fn people_register_as_before() {
     const FORM: &str = "\
@@ -128,7 +128,7 @@ iam:
     assert!(!commands(&script)[0].contains("--registration ") && script.contains("registration is off"), "{script}");
 }
 
-/// Days until the removal count from the end date there, and from the suspension here.
+/// INDIGO IAM counts the days until removal from the end time; Woad counts them from the suspension.
 #[test]
 fn accounts_end_on_the_same_days_as_before() {
     for (settings, words) in [

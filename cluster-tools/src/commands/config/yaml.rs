@@ -1,36 +1,36 @@
-//! YAML files with settings: INDIGO IAM's own, those of Docker Compose, and those of Kubernetes.
+//! Parses YAML files with settings: INDIGO IAM's own, Docker Compose files and Kubernetes manifests.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize as _;
 use yaml_serde::{Deserializer, Mapping, Value};
 
-/// What a file says.
+/// An entry found in a YAML file.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Said {
-    /// A variable with its value.
+    /// An environment variable and its value.
     Variable(String, String),
-    /// A setting by its name in YAML, as `iam.baseUrl`.
+    /// A YAML property, such as `iam.baseUrl`, and its value.
     Property(String, String),
-    /// Another file, which stands within this one.
+    /// The content of a file that is embedded in this one.
     File(String),
-    /// The name of another file, which holds more.
+    /// The name of another file with more settings.
     Named(String),
 }
 
-/// A file that is no YAML. Never quotes it: it may hold a secret.
+/// A file that cannot be parsed. The message never quotes the file, which may contain a secret.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Fault {
     #[error("line {0} is neither a variable (NAME=value) nor YAML")]
     Line(usize),
-    #[error("holds neither variables (NAME=value) nor settings in YAML")]
+    #[error("contains neither variables (NAME=value) nor settings in YAML")]
     Whole,
 }
 
-/// All that a file says, which may be several documents.
+/// Parses all entries of a file, which may contain several documents.
 ///
 /// # Errors
-/// See [`Fault`].
+/// When the file cannot be parsed: see [`Fault`].
 pub(super) fn read(text: &str) -> Result<Vec<Said>, Fault> {
     let wrong = |error: yaml_serde::Error| error.location().map_or(Fault::Whole, |place| Fault::Line(place.line()));
     let mut all = Vec::new();
@@ -49,7 +49,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Said>, Fault> {
     Ok(all)
 }
 
-/// A value as a variable would have it; none: it is no single value.
+/// Converts a scalar to the text of a variable. Returns `None` for any other value.
 fn single(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
@@ -60,7 +60,7 @@ fn single(value: &Value) -> Option<String> {
     }
 }
 
-/// The settings of a tree, each by its path.
+/// Collects the properties of a tree, each named by its path.
 fn properties(path: &str, value: &Value, all: &mut Vec<Said>) {
     match value {
         Value::Mapping(parts) => {
@@ -82,7 +82,7 @@ fn properties(path: &str, value: &Value, all: &mut Vec<Said>) {
     }
 }
 
-/// Collects the variables of containers, wherever they stand in a description of them.
+/// Collects the environment variables of containers, at any depth of a manifest.
 fn deployed(value: &Value, all: &mut Vec<Said>) {
     let Value::Mapping(parts) = value else {
         value.as_sequence().into_iter().flatten().for_each(|part| deployed(part, all));
@@ -103,7 +103,7 @@ fn deployed(value: &Value, all: &mut Vec<Said>) {
     }
 }
 
-/// Docker Compose takes one name, a list of them, or members with a path.
+/// Collects the names in `env_file`, where Docker Compose accepts one name, a list of names, or mappings with a path.
 fn named(value: &Value, all: &mut Vec<Said>) {
     match value {
         Value::Sequence(parts) => parts.iter().for_each(|part| named(part, all)),
@@ -112,7 +112,7 @@ fn named(value: &Value, all: &mut Vec<Said>) {
     }
 }
 
-/// `NAME=value`, or name and value as members.
+/// Parses an item of an environment list: `NAME=value`, or a mapping with name and value.
 fn listed(variable: &Value) -> Option<Said> {
     if let Value::String(text) = variable {
         let (name, value) = text.split_once('=')?;
@@ -121,7 +121,7 @@ fn listed(variable: &Value) -> Option<Said> {
     Some(Said::Variable(single(variable.get("name")?)?, single(variable.get("value")?)?))
 }
 
-/// The content of a `ConfigMap` or `Secret`: variables, and whole files.
+/// Collects the content of a `ConfigMap` or `Secret`: variables and whole files.
 fn data(files: &Mapping, is_encoded: bool, all: &mut Vec<Said>) {
     for (name, content) in files {
         let (Some(name), Some(mut content)) = (name.as_str(), single(content)) else { continue };

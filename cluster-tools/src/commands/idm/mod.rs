@@ -1,4 +1,4 @@
-//! `woadctl idm`: identity managers.
+//! `woadctl idm`: manages identity sources.
 
 mod settings;
 mod view;
@@ -24,57 +24,57 @@ use crate::output::note;
 use crate::table::{cell, columns, fields, rows};
 use settings::SettingArgs;
 
-/// Between two looks at a synchronisation.
+/// The interval at which a running synchronisation is polled.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Connect a directory or a provider. It is tested first.
+    /// Add an LDAP directory or an identity provider. The connection is tested first.
     Create(CreateArgs),
-    /// List a realm's identity managers, and what needs attention.
+    /// List the identity sources of a realm, with any warnings.
     List(RealmArgs),
-    /// Show an identity manager's settings, keys and last synchronisation.
+    /// Show an identity source's settings, keys and last synchronisation.
     Show(ManagerArgs),
-    /// Change settings. They are tested first; what is not named stays.
+    /// Update the given settings, keeping the others. The connection is tested first.
     Update(UpdateArgs),
-    /// Delete an identity manager to which nobody belongs. Its groups stay.
+    /// Delete an identity source that has no users. Its groups are kept.
     Delete(DeleteArgs),
-    /// Connect with the stored settings, or with others, and save nothing.
+    /// Test the connection with the stored or the given settings, without saving anything.
     Test(TryArgs),
-    /// Show what the stored settings, or others, make of a person, and save nothing.
+    /// Preview how the stored or the given settings map a user, without saving anything.
     Preview(PreviewArgs),
-    /// Read a directory or SAML metadata now, and wait for the report.
+    /// Synchronise a directory or SAML metadata now, and wait for the report.
     Sync(SyncArgs),
-    /// List an identity manager's people.
+    /// List the users of an identity source.
     People(ManagerArgs),
-    /// Keys of an identity manager's SCIM address.
+    /// Manage the keys for an identity source's SCIM endpoint.
     #[command(subcommand)]
     Key(KeyCommand),
-    /// Move people to another identity manager. Their ids, roles and applications stay.
+    /// Move users to another identity source. They keep their IDs, roles and applications.
     Move(MoveArgs),
-    /// List names of groups that look like personal data: they travel in tokens.
+    /// List group names that look like personal data, since group names appear in tokens.
     Lint(RealmArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum KeyCommand {
-    /// Make a key, which is shown once. The others go on.
+    /// Create a key, which is shown only once. Existing keys remain valid.
     Create(CreateKeyArgs),
-    /// Remove a key.
+    /// Delete a key.
     Delete(DeleteKeyArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct RealmArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct ManagerArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The identity manager's id, which never changes.
+    /// Identity source ID, which cannot be changed.
     id: String,
 }
 
@@ -92,10 +92,10 @@ fn presets() -> PossibleValuesParser {
 pub(crate) struct CreateArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// What it is.
+    /// Type of identity source.
     #[arg(long, value_parser = presets())]
     preset: String,
-    /// Save it without connecting to it first.
+    /// Save without testing the connection.
     #[arg(long)]
     untested: bool,
     #[command(flatten)]
@@ -106,7 +106,7 @@ pub(crate) struct CreateArgs {
 pub(crate) struct UpdateArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// Save without connecting first.
+    /// Save without testing the connection.
     #[arg(long)]
     untested: bool,
     #[command(flatten)]
@@ -125,7 +125,7 @@ pub(crate) struct DeleteArgs {
 pub(crate) struct TryArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// What it is, if it does not exist yet.
+    /// Type of identity source, if it does not exist yet.
     #[arg(long, value_parser = presets())]
     preset: Option<String>,
     #[command(flatten)]
@@ -134,10 +134,10 @@ pub(crate) struct TryArgs {
 
 #[derive(Args)]
 pub(crate) struct PreviewArgs {
-    /// Somebody's name in the directory.
+    /// Name of a user in the directory.
     #[arg(long, value_name = "NAME", required_unless_present = "claims_file")]
     person: Option<String>,
-    /// A JSON file with somebody's claims at the provider.
+    /// JSON file with a user's claims from the provider.
     #[arg(long, value_name = "FILE", conflicts_with = "person")]
     claims_file: Option<PathBuf>,
     #[command(flatten)]
@@ -148,10 +148,10 @@ pub(crate) struct PreviewArgs {
 pub(crate) struct SyncArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// Only count what would be done.
+    /// Only count the changes that would be made.
     #[arg(long)]
     dry_run: bool,
-    /// Agree that so many people are suspended, even if that is more than 5 % of all.
+    /// Allow this many users to be suspended, even if that is more than 5 % of all users.
     #[arg(long, value_name = "NUMBER", default_value_t = 0, hide_default_value = true)]
     suspend_up_to: u64,
 }
@@ -160,7 +160,7 @@ pub(crate) struct SyncArgs {
 pub(crate) struct CreateKeyArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// For how long it counts. Default: for ever.
+    /// Lifetime of the key. Default: unlimited.
     #[arg(long, value_name = "TIME", value_parser = span::seconds)]
     ttl: Option<u32>,
 }
@@ -169,7 +169,7 @@ pub(crate) struct CreateKeyArgs {
 pub(crate) struct DeleteKeyArgs {
     #[command(flatten)]
     manager: ManagerArgs,
-    /// The key's id, as `idm show` has it.
+    /// Key ID, as listed by `woadctl idm show`.
     key: String,
     #[command(flatten)]
     confirmation: Confirmation,
@@ -177,18 +177,18 @@ pub(crate) struct DeleteKeyArgs {
 
 #[derive(Args)]
 pub(crate) struct MoveArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Move this person: a user name or an id.
+    /// User to move, by user name or ID.
     #[arg(long, required_unless_present = "from")]
     user: Option<String>,
-    /// Move everybody of this identity manager.
+    /// Move all users of this identity source.
     #[arg(long, value_name = "ID", conflicts_with = "user")]
     from: Option<String>,
-    /// Where to: an identity manager, or local.
+    /// Destination: an identity source ID, or local.
     #[arg(long, value_name = "ID")]
     to: String,
-    /// Their lasting id there. Default: they are whoever has exactly their user name there.
+    /// External ID of the user at the destination. Default: match the user who has exactly the same user name there.
     #[arg(long, value_name = "TEXT", conflicts_with = "from")]
     external_id: Option<String>,
     #[command(flatten)]
@@ -211,9 +211,9 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 .await
         }
         Command::Delete(DeleteArgs { manager, confirmation }) => {
-            let question = format!("Delete identity manager {}? Nobody signs in by it any more.", manager.id);
+            let question = format!("Delete identity source {}? Users will no longer be able to sign in with it.", manager.id);
             operator.confirm(&confirmation, Call::ask(&api::SHOW, &manager.parts()), &question).await?;
-            operator.delete(Call::ask(&api::DELETE, &manager.parts()), "identity manager", manager.id.as_str()).await
+            operator.delete(Call::ask(&api::DELETE, &manager.parts()), "identity source", manager.id.as_str()).await
         }
         Command::Test(TryArgs { manager, preset, settings }) => {
             let body = TryManager { preset, settings: settings.read()?, person: String::new() };
@@ -233,7 +233,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 Pages::new(&operator.admin, "users", || Call::ask(&api::PEOPLE, &manager.parts())).all().await?;
             let table = |all: &Value| {
                 columns(
-                    &["USER NAME", "STATUS", "ID THERE", "ID"],
+                    &["USER NAME", "STATUS", "EXTERNAL ID", "ID"],
                     &rows(all, "users", &["user_name", "status", "external_id", "id"]),
                 )
             };
@@ -246,11 +246,11 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 &CreateScimKey { valid_seconds: ttl.unwrap_or_default() },
             );
             operator
-                .tell(call, |made| fields(made, &[("id", "id"), ("SCIM address", "scim_url"), ("key", "key")]))
+                .tell(call, |made| fields(made, &[("id", "id"), ("SCIM URL", "scim_url"), ("key", "key")]))
                 .await
         }
         Command::Key(KeyCommand::Delete(DeleteKeyArgs { manager, key, confirmation })) => {
-            let question = format!("Remove SCIM key {key}? Whoever uses it is refused from now on.");
+            let question = format!("Delete SCIM key {key}? Requests that use it will be rejected.");
             operator.confirm(&confirmation, Call::ask(&api::SHOW, &manager.parts()), &question).await?;
             operator
                 .delete(Call::ask(&api::DELETE_KEY, &[&manager.realm, &manager.id, &key]), "SCIM key", key.as_str())
@@ -270,7 +270,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
-/// The leader reads the directory, whether or not this goes on waiting.
+/// Starts a synchronisation and waits for its report. The leader runs it, whether or not this command keeps waiting.
 async fn synchronise(
     operator: &Operator,
     SyncArgs { manager, dry_run, suspend_up_to }: SyncArgs,
@@ -287,14 +287,15 @@ async fn synchronise(
     operator.output.show(&report, |report| view::report(report, is_saml))?;
     if let Some(waiting) = report.get("waiting").and_then(Value::as_u64).filter(|waiting| *waiting != 0) {
         note(&format!(
-            "{waiting} people are gone or disabled, and so many are not suspended unasked: say --suspend-up-to {waiting}"
+            "{waiting} users are missing or disabled at the source, too many to suspend without confirmation: \
+             pass --suspend-up-to {waiting}"
         ));
     }
     match report.get("fault").and_then(Value::as_str) {
         None | Some("") => Ok(()),
-        Some(_) if is_saml => Err(Failure::Missing(format!("the last good metadata stay: {}", cell(&report, "fault")))),
+        Some(_) if is_saml => Err(Failure::Missing(format!("keeping the last valid metadata: {}", cell(&report, "fault")))),
         Some(_) => Err(Failure::Missing(format!(
-            "the directory was not read to its end, and nobody was suspended: {}",
+            "the directory was not read completely, so no user was suspended: {}",
             cell(&report, "fault")
         ))),
     }
@@ -307,8 +308,8 @@ async fn move_people(operator: &Operator, args: MoveArgs) -> Result<(), Failure>
         let all = Pages::new(&operator.admin, "users", || Call::ask(&api::PEOPLE, &[&realm, from])).all().await?;
         people.extend(all.iter().map(|person| cell(person, "id")));
     }
-    let whom = user.unwrap_or_else(|| format!("{} people", people.len()));
-    confirmation.ask(&format!("Move {whom} to {to}? From then on they sign in as its people do."))?;
+    let whom = user.unwrap_or_else(|| format!("{} users", people.len()));
+    confirmation.ask(&format!("Move {whom} to {to}? They will then sign in through it."))?;
     let body = MovePerson { to, external_id: external_id.unwrap_or_default() };
     for person in &people {
         operator.admin.insist(|| Call::send(&api::MOVE, &[&realm, person], &body)).await?;

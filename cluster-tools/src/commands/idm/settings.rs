@@ -1,4 +1,4 @@
-//! An option for each setting of identity managers.
+//! Generates a command-line option for each identity source setting.
 
 use std::path::PathBuf;
 
@@ -19,10 +19,11 @@ enum Given {
     Default,
 }
 
-/// The settings that were given, by their names in the API.
+/// The settings given on the command line, by their names in the API.
 pub(crate) struct SettingArgs(Vec<(String, Given)>);
 
-/// Secrets don't belong on a command line, and certificates and metadata come as files.
+/// Returns whether a setting is read from a file. Secrets do not belong on a command line, and certificates and
+/// metadata come as files.
 const fn is_file(setting: &Setting) -> bool {
     matches!(setting.value, Type::Secret | Type::Pem | Type::Xml)
 }
@@ -39,7 +40,7 @@ fn heading(setting: &Setting) -> &'static str {
 fn option(setting: &'static Setting) -> Arg {
     let long = format!("{}{}", setting.name.replace('_', "-"), if is_file(setting) { "-file" } else { "" });
     let help = setting.help.strip_suffix('.').unwrap_or(setting.help);
-    // clap keeps names for as long as the program runs.
+    // clap needs names that live as long as the program.
     let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(heading(setting));
     match setting.value {
         Type::Secret | Type::Pem | Type::Xml => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
@@ -59,7 +60,7 @@ impl Args for SettingArgs {
     fn augment_args(command: Command) -> Command {
         let unset = Arg::new(UNSET).long(UNSET).value_name("SETTING").action(ArgAction::Append);
         command
-            .arg(unset.help("Give a setting its default, or remove a secret"))
+            .arg(unset.help("Reset a setting to its default, or remove a secret"))
             .args(SETTINGS.iter().copied().map(option))
     }
 
@@ -95,7 +96,7 @@ impl FromArgMatches for SettingArgs {
 }
 
 impl SettingArgs {
-    /// With what the files hold.
+    /// Returns the settings, reading those that were given as files.
     pub(super) fn read(self) -> Result<Settings, Failure> {
         let value = |given| match given {
             Given::Text(text) => Ok(Some(Secret(text.into()))),

@@ -1,4 +1,4 @@
-//! Identity managers, previews and reports as people read them.
+//! Renders identity sources, previews and synchronisation reports as text.
 
 use std::fmt::Write as _;
 
@@ -10,11 +10,11 @@ use crate::table::{cell, columns, fields, is, list, printable, rows};
 fn warning(one: &Value) -> String {
     let ends = cell(one, "ends_ms");
     match cell(one, "what").as_str() {
-        "secret_ends" => format!("its secret ends {ends}"),
-        "certificate_ends" => format!("its certificate ends {ends}"),
-        "key_ends" => format!("its last SCIM key ends {ends}"),
+        "secret_ends" => format!("its secret expires {ends}"),
+        "certificate_ends" => format!("its certificate expires {ends}"),
+        "key_ends" => format!("its last SCIM key expires {ends}"),
         "no_key" => "it has no SCIM key".to_owned(),
-        "waiting" => format!("{0} people are gone: idm sync --suspend-up-to {0}", cell(one, "people")),
+        "waiting" => format!("{0} users are missing: woadctl idm sync --suspend-up-to {0}", cell(one, "people")),
         "metadata_failed" => "its metadata could not be loaded".to_owned(),
         _ => "it could not be read".to_owned(),
     }
@@ -47,8 +47,8 @@ pub(super) fn one(manager: &Value) -> String {
         ("kind", "kind"),
         ("attention", "attention"),
         ("redirect URI", "redirect_uri"),
-        ("our metadata", "metadata_url"),
-        ("SCIM address", "scim_url"),
+        ("metadata URL", "metadata_url"),
+        ("SCIM URL", "scim_url"),
     ];
     let names: Vec<(&str, &str)> =
         own.into_iter().chain(SETTINGS.iter().map(|setting| (setting.name, setting.name))).collect();
@@ -79,18 +79,18 @@ pub(super) fn report(report: &Value, of_metadata: bool) -> String {
         ("new", "created"),
         ("changed", "changed"),
         ("removed", "removed"),
-        ("left out", "left_out"),
+        ("skipped", "left_out"),
     ];
     let counts = [
-        (if is(report, "dry_run") { "dry run ended" } else { "last read" }, "ended_ms"),
+        (if is(report, "dry_run") { "dry run ended" } else { "last sync" }, "ended_ms"),
         ("failed", "fault"),
-        ("people listed", "read"),
+        ("users listed", "read"),
         ("created", "created"),
         ("changed", "changed"),
         ("moved here", "moved"),
         ("suspended", "suspended"),
-        ("left out", "left_out"),
-        ("gone, not suspended", "waiting"),
+        ("skipped", "left_out"),
+        ("missing, not suspended", "waiting"),
     ];
     let more = Some(cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
     fields(report, if of_metadata { &institutes } else { &counts }) + &notes(report) + &more.unwrap_or_default()
@@ -101,8 +101,8 @@ fn notes(of: &Value) -> String {
 }
 
 pub(super) fn findings(found: &Value) -> String {
-    let more = if is(found, "more") { "there are more than this first page\n" } else { "" };
-    format!("it answers\n{}{more}", fields(found, &[("people", "people"), ("groups", "groups")]))
+    let more = if is(found, "more") { "there are more entries than this first page\n" } else { "" };
+    format!("connection successful\n{}{more}", fields(found, &[("people", "people"), ("groups", "groups")]))
 }
 
 pub(super) fn preview(preview: &Value) -> String {
@@ -112,6 +112,6 @@ pub(super) fn preview(preview: &Value) -> String {
     let of = |when: &str, name: &str| cell(preview.get(when).unwrap_or(&Value::Null), name);
     let names = ["user_name", "name", "email", "active", "attributes", "groups"];
     let account = names.map(|name| vec![name.replace('_', " "), of("before", name), of("after", name)]);
-    let (said, account) = (columns(&["IT SAYS", "VALUE"], &said), columns(&["ACCOUNT", "NOW", "THEN"], &account));
+    let (said, account) = (columns(&["SOURCE ATTRIBUTE", "VALUE"], &said), columns(&["ACCOUNT", "NOW", "THEN"], &account));
     format!("{said}\n{account}\n{}{}", fields(preview, &[("outcome", "outcome")]), notes(preview))
 }

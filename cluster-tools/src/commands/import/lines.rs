@@ -1,4 +1,4 @@
-//! `woadctl import --realm REALM --file FILE`
+//! `woadctl import --file`: imports JSON lines or CSV.
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::PathBuf;
@@ -14,30 +14,30 @@ use crate::input;
 use crate::output::note;
 use crate::table::{cell, columns, list};
 
-/// Most concurrent requests. More would only wait at the node.
+/// The maximum number of concurrent requests. More would only queue at the node.
 const MOST_AT_ONCE: i64 = 64;
-/// Most bytes of a line that tell what the file is.
+/// The maximum number of bytes of a line that are read to detect the file format.
 const MAX_FIRST: u64 = 64 * 1024;
-/// Most errors that the table lists; JSON output has all.
+/// The maximum number of errors in the table. JSON output has all of them.
 const SHOWN: usize = 20;
 
 #[derive(Args)]
 pub(super) struct LinesArgs {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
-    /// JSON lines of groups, users, memberships and managers, as export writes them, or a spreadsheet of people saved as
-    /// CSV with a line that names the columns (`user_name`, given, family, email, groups, ...); - for standard input.
+    /// JSON lines of groups, users, memberships and managers, as export writes them, or a CSV file of users with a
+    /// header row (`user_name`, given, family, email, groups, ...); - for standard input.
     #[arg(long, value_name = "FILE")]
     file: PathBuf,
-    /// Requests under way at once.
+    /// Number of concurrent requests.
     #[arg(long, value_name = "NUMBER", default_value_t = AT_ONCE, value_parser = at_once)]
     parallel: usize,
 }
 
 pub(super) fn at_once(text: &str) -> Result<usize, String> {
     let number = text.parse::<i64>().ok().filter(|number| (1..=MOST_AT_ONCE).contains(number));
-    number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("between 1 and {MOST_AT_ONCE}"))
+    number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("must be between 1 and {MOST_AT_ONCE}"))
 }
 
 fn table(answer: &Value) -> String {
@@ -46,7 +46,7 @@ fn table(answer: &Value) -> String {
         vec![kind.name().to_owned(), cell(counts, "created"), cell(counts, "existed")]
     });
     let errors = list(answer, "errors");
-    let mut out = columns(&["KIND", "CREATED", "WERE THERE"], &kinds);
+    let mut out = columns(&["KIND", "CREATED", "EXISTED"], &kinds);
     if !errors.is_empty() {
         let shown: Vec<_> = errors
             .iter()
@@ -54,7 +54,7 @@ fn table(answer: &Value) -> String {
             .map(|error| ["line", "kind", "why"].iter().map(|name| cell(error, name)).collect())
             .collect();
         out.push('\n');
-        out.push_str(&columns(&["LINE", "KIND", "WHY NOT"], &shown));
+        out.push_str(&columns(&["LINE", "KIND", "ERROR"], &shown));
     }
     if errors.len() > SHOWN {
         out.push_str("and more; --output json shows all\n");
@@ -88,7 +88,7 @@ pub(crate) async fn run(operator: &Operator, args: LinesArgs) -> Result<(), Fail
     tally.troubles.sort_by_key(|trouble| trouble.line);
     operator.output.show(&tally.to_json(), table)?;
     outcome.inspect_err(|_| {
-        note("broken off; what was made stays, and the same command goes on from there");
+        note("interrupted; what was imported is kept, and the same command resumes from there");
     })?;
     if tally.troubles.is_empty() { Ok(()) } else { Err(Failure::NotAll(tally.troubles.len())) }
 }

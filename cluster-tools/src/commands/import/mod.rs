@@ -1,4 +1,4 @@
-//! `woadctl import`: people and groups from a file, or all that another server holds.
+//! `woadctl import`: imports users and groups from a file, or everything that another server holds.
 
 mod lines;
 
@@ -27,15 +27,15 @@ pub(crate) struct ImportArgs {
 
 #[derive(Subcommand)]
 enum Source {
-    /// Take over the database of INDIGO IAM, with ids, secrets, keys and refresh tokens.
+    /// Import an INDIGO IAM database, including IDs, secrets, keys and refresh tokens.
     Indigo(With<indigo::IndigoArgs>),
-    /// Take over the database of VOMS Admin.
+    /// Import a VOMS Admin database.
     Voms(With<voms::VomsArgs>),
-    /// Take over a realm that Keycloak has exported.
+    /// Import a Keycloak realm export.
     Keycloak(With<keycloak::KeycloakArgs>),
-    /// Take over people and groups from CSV, a workbook, LDIF or JSON lines.
+    /// Import users and groups from CSV, a workbook, LDIF or JSON lines.
     File(With<file::FileArgs>),
-    /// Take over people and groups from a running SCIM server.
+    /// Import users and groups from a running SCIM server.
     Scim(With<scim::ScimArgs>),
 }
 
@@ -50,18 +50,19 @@ struct With<A: Args> {
 
 #[derive(Args)]
 struct How {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
     /// Write nothing, and report what would happen.
     #[arg(long)]
     dry_run: bool,
-    /// Requests under way at once.
+    /// Number of concurrent requests.
     #[arg(long, value_name = "NUMBER", default_value_t = AT_ONCE, value_parser = lines::at_once)]
     parallel: usize,
 }
 
-/// The ids of the realm's people by the labels with their numbers at VOMS Admin, which INDIGO IAM's importer has left, too.
+/// Returns the IDs of the realm's users, by the labels that hold their VOMS Admin numbers. INDIGO IAM's importer sets
+/// the same labels.
 async fn labelled(operator: &Operator, realm: &str) -> Result<BTreeMap<(String, String), String>, Failure> {
     let (mut pages, mut all) =
         (Pages::new(&operator.admin, "users", || Call::ask(&user::LIST, &[realm])).patient(), BTreeMap::new());
@@ -77,7 +78,7 @@ async fn labelled(operator: &Operator, realm: &str) -> Result<BTreeMap<(String, 
 pub(crate) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
     let Some(source) = args.source else {
         let lines =
-            args.lines.ok_or_else(|| Failure::Usage("woadctl import --help says what can be imported".to_owned()))?;
+            args.lines.ok_or_else(|| Failure::Usage("no source specified; woadctl import --help lists what can be imported".to_owned()))?;
         return lines::run(operator, lines).await;
     };
     let (Source::Indigo(With { how, .. })
@@ -110,12 +111,12 @@ pub(crate) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Fai
     };
     let sent = sender.run(&mut plan).await;
     operator.output.show(&plan.report.sorted(how.dry_run), Report::table)?;
-    sent.inspect_err(|_| note("broken off; what was carried stays, and the same command goes on from there"))?;
+    sent.inspect_err(|_| note("interrupted; what was imported is kept, and the same command resumes from there"))?;
     if plan.report.met_people() {
-        note("what an earlier run has brought stays here, also if it was deleted or revoked at the source since");
+        note("records from an earlier run are kept, even if they have since been deleted or revoked at the source");
     }
     match plan.report.missing() {
         0 => Ok(()),
-        missing => Err(Failure::Stopped(format!("the report names {missing} that can't be carried"))),
+        missing => Err(Failure::Stopped(format!("the report lists {missing} that cannot be imported"))),
     }
 }

@@ -1,26 +1,28 @@
-//! Where two answers differ. What differs between any two servers does not count: times of creation and change, versions, the order of lists.
+//! Finds the differences between two responses. It ignores what differs between any two servers: creation and
+//! modification times, versions, and the order of lists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-/// Members that are never the same.
+/// The keys whose values always differ.
 const VOLATILE: [&str; 10] =
     ["created", "creationTime", "lastModified", "lastUpdateTime", "version", "iat", "nbf", "exp", "jti", "last_used"];
-/// Parts of the names of members whose values are never shown.
+/// Substrings of the keys whose values are never shown.
 const SECRET: [&str; 3] = ["secret", "password", "access_token"];
-/// What an entry of a list is known by.
+/// The keys that identify an entry of a list.
 const IDS: [&str; 6] = ["id", "client_id", "uuid", "kid", "value", "name"];
-/// Characters of a value that are shown.
+/// The maximum number of characters shown of a value.
 const SHOWN: usize = 120;
 
-/// In place of a body that is no JSON, and may hold anything: enough to tell it from another.
+/// Returns a short hash in place of a body that is not JSON and could contain anything. It is enough to tell two bodies
+/// apart.
 pub(super) fn opaque(text: &str) -> Value {
     let hash = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes());
     format!("text {}", data_encoding::HEXLOWER.encode(hash.as_ref().get(..4).unwrap_or_default())).into()
 }
 
-/// A JWT is a secret, whatever its member is called.
+/// Returns whether a text looks like a token, which is a secret whatever its key is.
 fn is_token(text: &str) -> bool {
     text.starts_with("eyJ") || text.starts_with("wr1.")
 }
@@ -38,7 +40,7 @@ fn shown(at: &str, value: Option<&Value>) -> String {
     }
 }
 
-/// The entries of a list by what they are known by.
+/// Indexes the entries of a list by their identifying value.
 fn keyed(all: &[Value]) -> BTreeMap<String, &Value> {
     let mut keyed = BTreeMap::new();
     for (place, one) in all.iter().enumerate() {
@@ -78,7 +80,7 @@ fn walk(at: &str, both: [Option<&Value>; 2], found: &mut Vec<[String; 3]>) {
             let [old, new] = [old, new].map(|scopes| scopes.split_whitespace().collect::<Value>());
             walk(at, [Some(&old), Some(&new)], found);
         }
-        // The same moment in another zone, or to the millisecond.
+        // The same time in another time zone, or with milliseconds.
         [Some(Value::String(old)), Some(Value::String(new))] if second(old).is_some() && second(old) == second(new) => {
         }
         [old, new] => found.push([at.trim_start_matches('.').to_owned(), shown(at, old), shown(at, new)]),
@@ -89,7 +91,7 @@ fn second(text: &str) -> Option<i64> {
     text.parse().ok().map(jiff::Timestamp::as_second)
 }
 
-/// All differences. Where the statuses differ, that is the only one.
+/// Returns all differences. If the status codes differ, that is the only one reported.
 pub(super) fn differences(request: &str, old: &Value, new: &Value) -> Vec<Value> {
     let (mut found, statuses) = (Vec::new(), [old.get("status"), new.get("status")]);
     walk("status", statuses, &mut found);

@@ -1,4 +1,5 @@
-//! `woadctl rehearse`: the same reads at the old server and here, each with a token of its own for the same client.
+//! `woadctl rehearse`: sends the same read requests to the old server and to this one, and compares the responses. Each
+//! server issues its own token for the same client.
 
 mod compare;
 mod requests;
@@ -23,36 +24,36 @@ use crate::web;
 
 #[derive(Args)]
 pub(crate) struct RehearseArgs {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
-    /// The old server: its issuer.
+    /// Issuer URL of the old server.
     #[arg(long, value_name = "URL", value_parser = web::address)]
     old: Url,
-    /// This one. Default: the realm's issuer.
+    /// Issuer URL of the new server. Default: the realm's issuer.
     #[arg(long, value_name = "URL", value_parser = web::address)]
     new: Option<Url>,
-    /// The address of a node, while that host name still leads to the old server.
+    /// Address of a node to connect to, while the host name still resolves to the old server.
     #[arg(long, value_name = "IP:PORT")]
     new_at: Option<SocketAddr>,
-    /// Paths, one a line, or a web server's log. Only GET requests to the APIs are sent.
+    /// File with one path per line, or a web server's access log. Only GET requests to the APIs are sent.
     #[arg(long, value_name = "FILE")]
     requests: PathBuf,
-    /// A client that both have, with the grant `client_credentials` and the scopes to read.
+    /// Client that exists on both servers, with the `client_credentials` grant type and the scopes to read.
     #[arg(long, value_name = "ID")]
     client_id: String,
-    /// A file with its secret; - for standard input.
+    /// File with the client secret; - for standard input.
     #[arg(long, value_name = "FILE")]
     client_secret_file: PathBuf,
-    /// The scopes that it asks for.
+    /// Scopes to request.
     #[arg(long, value_name = "SCOPES", default_value = "scim:read iam:admin.read")]
     scope: String,
-    /// The authorities of both servers' certificates, in PEM. Default: those of this machine.
+    /// PEM file with the CAs of both servers' certificates. Default: the system's trusted CAs.
     #[arg(long, value_name = "FILE")]
     server_ca_file: Option<PathBuf>,
 }
 
-/// One of the two.
+/// One of the two servers that are compared.
 struct Server {
     client: Client,
     issuer: Url,
@@ -64,28 +65,28 @@ impl Server {
         self.issuer.origin().ascii_serialization()
     }
 
-    /// Status and body, with the server's own address taken out: that is meant to differ.
+    /// Returns the status and body of a response, without the server's own origin, which is expected to differ.
     fn read(&self, (status, body): (u16, Vec<u8>)) -> Value {
         let text = String::from_utf8_lossy(&body).replace("\\/", "/").replace(&self.origin(), "");
         json!({ "status": status, "body": serde_json::from_str::<Value>(&text).unwrap_or_else(|_| compare::opaque(&text)) })
     }
 
-    /// Gets a token, and answers with what is said of it.
+    /// Fetches an access token, and returns its scope and claims.
     async fn sign_in(&mut self, args: &RehearseArgs, secret: &str) -> Result<Value, Failure> {
         let discovery = format!("{}/.well-known/openid-configuration", self.issuer.as_str().trim_end_matches('/'));
         let (_, document) = web::send(self.client.get(&discovery), &self.issuer).await?;
         let named = serde_json::from_slice::<Value>(&document)
             .ok()
             .and_then(|all| Url::parse(all.get("token_endpoint")?.as_str()?).ok());
-        let named = named.ok_or_else(|| Failure::Stopped(format!("{discovery} names no token endpoint")))?;
+        let named = named.ok_or_else(|| Failure::Stopped(format!("{discovery} has no token endpoint")))?;
         let form = [("grant_type", "client_credentials"), ("scope", &args.scope)];
-        // Only its path: the secret goes to no other host.
+        // Use only the endpoint's path, so that the secret is sent to no other host.
         let request = self.client.post(self.origin() + named.path()).basic_auth(&args.client_id, Some(secret));
         let (status, body) = web::send(request.form(&form), &self.issuer).await?;
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
         let Some(token) = answer.get("access_token").and_then(Value::as_str) else {
             return Err(Failure::Stopped(format!(
-                "{} gives {} no token: {status} {}",
+                "{} did not issue a token to {}: {status} {}",
                 self.issuer,
                 args.client_id,
                 cell(&answer, "error")
@@ -106,14 +107,14 @@ impl Server {
 fn table(answer: &Value) -> String {
     let text = |one: &Value, name| printable(one.get(name).and_then(Value::as_str).unwrap_or_default());
     let line = |one: &Value| {
-        format!("{} {}: {} there, {} here\n", text(one, "request"), text(one, "at"), text(one, "old"), text(one, "new"))
+        format!("{} {}: {} on the old server, {} on the new one\n", text(one, "request"), text(one, "at"), text(one, "old"), text(one, "new"))
     };
     let (sent, differing, skipped) = (cell(answer, "sent"), cell(answer, "differing"), cell(answer, "skipped"));
     let lines: String = list(answer, "differences").iter().map(line).collect();
     let refused = cell(answer, "refused");
     format!(
-        "{lines}{sent} requests sent, {differing} answered differently, {refused} refused by both for lack of rights\n\
-         {skipped} lines are no reads of an API, and were not sent\n"
+        "{lines}{sent} requests sent, {differing} with different responses, {refused} denied by both \
+         servers\n{skipped} lines are not API reads, and were not sent\n"
     )
 }
 
@@ -126,7 +127,7 @@ pub(crate) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), 
             .map_err(Failure::Usage)?,
     };
     if issuer.origin() == args.old.origin() && args.new_at.is_none() {
-        return Err(Failure::Usage("both servers have the same address: say by --new-at where a node is".to_owned()));
+        return Err(Failure::Usage("both servers have the same URL: pass the address of a node with --new-at".to_owned()));
     }
     let authorities = args.server_ca_file.as_deref();
     let client = web::client(authorities, issuer.host_str().zip(args.new_at))?;
@@ -141,12 +142,12 @@ pub(crate) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), 
     let (mut differing, mut refused) = (usize::from(!differences.is_empty()), 0);
     for path in &paths {
         let (mut there, mut here) = tokio::try_join!(old.get(path), new.get(path))?;
-        // A long log outlasts a token.
+        // A token can expire while a long log is replayed.
         if [&there, &here].iter().any(|answer| answer.get("status") == Some(&json!(401))) {
             tokio::try_join!(old.sign_in(args, secret.trim()), new.sign_in(args, secret.trim()))?;
             (there, here) = tokio::try_join!(old.get(path), new.get(path))?;
         }
-        // Alike, but nothing was compared.
+        // If both servers deny a request, the responses match but nothing was compared.
         let is_refusal = |answer: &Value| matches!(answer.get("status").and_then(Value::as_u64), Some(401 | 403));
         refused += usize::from(is_refusal(&there) && is_refusal(&here));
         let found = compare::differences(path, &there, &here);
@@ -157,5 +158,5 @@ pub(crate) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), 
         &json!({ "sent": paths.len() + 1, "skipped": skipped, "refused": refused, "differing": differing, "differences": differences }),
         table,
     )?;
-    if differing == 0 { Ok(()) } else { Err(Failure::Disagreement("the servers don't answer alike".to_owned())) }
+    if differing == 0 { Ok(()) } else { Err(Failure::Disagreement("the servers' responses differ".to_owned())) }
 }

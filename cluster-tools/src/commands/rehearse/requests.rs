@@ -1,4 +1,4 @@
-//! Which requests of a list or a log are sent again.
+//! Selects the requests to replay from a list of paths or an access log.
 
 use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader};
@@ -7,12 +7,13 @@ use std::path::Path;
 use crate::failure::Failure;
 use crate::input;
 
-/// Where a GET only reads. Elsewhere it may sign somebody out, or confirm an address.
+/// The path prefixes where a GET only reads. Elsewhere it may sign a user out or confirm an email address.
 const READS: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
-/// Below those: what acts, or has a secret in its address.
+/// Substrings of the paths under those prefixes that have side effects or contain a secret.
 const NOT: [&str; 6] = ["password", "account-linking", "token=", "secret", "code=", ".."];
 
-/// The path of a line that is a GET: `/path`, `GET /path`, a whole URL, or one of these within a line of a log.
+/// Returns the path of a GET request that is safe to replay. Accepts `/path`, `GET /path`, a full URL, or one of these
+/// in a log line.
 fn path(line: &str) -> Option<&str> {
     let words: Vec<&str> = line.split([' ', '\t', '"']).filter(|word| !word.is_empty()).collect();
     let target = match words.as_slice() {
@@ -27,7 +28,7 @@ fn path(line: &str) -> Option<&str> {
     (READS.iter().any(|start| path.starts_with(start)) && !NOT.iter().any(|part| lower.contains(part))).then_some(path)
 }
 
-/// Each path once, in their order, and how many lines are none.
+/// Returns the distinct paths in order, and the number of skipped lines.
 pub(super) fn read(file: &Path) -> Result<(Vec<String>, usize), Failure> {
     let (mut paths, mut seen, mut skipped) = (Vec::new(), BTreeSet::new(), 0);
     for line in BufReader::new(input::open(file)?).split(b'\n') {
@@ -39,7 +40,7 @@ pub(super) fn read(file: &Path) -> Result<(Vec<String>, usize), Failure> {
         }
     }
     if paths.is_empty() {
-        return Err(Failure::Usage(format!("{} has no GET of {}", file.display(), READS.join(", "))));
+        return Err(Failure::Usage(format!("{} contains no GET request for {}", file.display(), READS.join(", "))));
     }
     Ok((paths, skipped))
 }

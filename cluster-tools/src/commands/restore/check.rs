@@ -1,4 +1,4 @@
-//! Checks of a restored copy.
+//! The checks that a restore drill runs on the restored copy.
 
 use std::time::Instant;
 
@@ -24,13 +24,13 @@ pub(super) enum Verdict {
     Skipped,
 }
 
-/// One check.
+/// One check of a restore drill, with its result.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Check {
     #[serde(rename = "check")]
     pub(super) what: &'static str,
     pub(super) verdict: Verdict,
-    /// What was seen.
+    /// The details that the check observed.
     pub(super) seen: String,
     pub(super) seconds: f64,
 }
@@ -50,7 +50,7 @@ impl Check {
     }
 }
 
-/// Checks everything, also after something has failed.
+/// Runs all checks, even after one has failed.
 pub(super) async fn all(copy: &RestoredCopy) -> Vec<Check> {
     vec![
         proven(&copy.report),
@@ -61,18 +61,19 @@ pub(super) async fn all(copy: &RestoredCopy) -> Vec<Check> {
     ]
 }
 
-/// A difference would have stopped the restore.
+/// Reports whether an older backup and the log led to the same state. A difference would have aborted the restore, so
+/// this cannot fail.
 fn proven(report: &Value) -> Check {
     const WHAT: &str = "the backup before it and the log lead to the same state";
     let Some(proven) = report.get("proven").filter(|proven| proven.is_object()) else {
         return Check::new(WHAT, Verdict::Skipped, "no older backup and log lead to this one", 0.0);
     };
-    let seen = format!("{} and {} pieces of log", cell(proven, "from"), cell(proven, "segments"));
+    let seen = format!("{} and {} log segments", cell(proven, "from"), cell(proven, "segments"));
     Check::new(WHAT, Verdict::Holds, seen, proven.get("seconds").and_then(Value::as_f64).unwrap_or_default())
 }
 
-/// A check that the restore has made itself: the list `name` of its report has the faults, `seen` says what was looked
-/// at.
+/// Reports a check that the restore ran itself. The list `name` in its report holds the errors, and `seen` describes
+/// what was checked.
 fn listed(what: &'static str, report: &Value, name: &str, seen: String) -> Check {
     let faults: Vec<&str> = list(report, name).iter().filter_map(Value::as_str).collect();
     match faults.as_slice() {
@@ -98,8 +99,8 @@ async fn healthy(copy: &RestoredCopy) -> Result<String, Failure> {
     if found.is_empty() { Ok(summary.to_owned()) } else { Err(Failure::Disagreement(found.join("; "))) }
 }
 
-/// A status without what an operator has to see to in a cluster that goes on, and never in a copy: more voters, custody of its
-/// bundle, end dates that wait, reverted restrictions, backups.
+/// Removes from a status the findings that matter for a running cluster but never for a copy: too few voters, custody
+/// of the bundle, held end dates, reverted restrictions and backups.
 fn alone(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
         status.retain(|name, _| {
@@ -123,13 +124,13 @@ async fn tokens(copy: &RestoredCopy) -> Result<String, Failure> {
     let realms = realms(copy).await?;
     if copy.report.get("realms") != Some(&json!(realms.len())) {
         let (served, restored) = (realms.len(), cell(&copy.report, "realms"));
-        return Err(Failure::Disagreement(format!("the node serves {served} realms, and {restored} were restored")));
+        return Err(Failure::Disagreement(format!("the node serves {served} realms, but {restored} were restored")));
     }
     for realm in &realms {
         let failed = |why: String| Failure::Disagreement(format!("realm {}: {why}", cell(realm, "id")));
         sign_and_verify(copy, realm).await.map_err(failed)?;
     }
-    Ok(format!("a new one in each of {} realms", realms.len()))
+    Ok(format!("a new token in each of {} realms", realms.len()))
 }
 
 #[cfg(test)]

@@ -1,5 +1,4 @@
-//! A restored copy on this machine: a cluster of one node on loopback, which writes to no backup and goes when it was
-//! looked at.
+//! A restored copy on this machine: a single-node cluster on loopback that writes no backups and is removed after use.
 
 use std::fs::{self, File};
 use std::io;
@@ -27,19 +26,19 @@ use crate::moment::last_second;
 use crate::output::{Format, note};
 use crate::private_file;
 
-/// How often it is looked whether the node leads.
+/// The interval at which the node is polled until it is the leader.
 const LOOK: Duration = Duration::from_millis(50);
-/// A node that has not stopped by then is killed; it promises to need less than 3 s.
+/// A node that has not stopped after this time is killed. It guarantees to stop in less than 3 s.
 const STOP: Duration = Duration::from_secs(10);
-/// Lines of the node's log that a failure shows.
+/// The number of lines of the node's log that an error shows.
 const LAST_LINES: usize = 5;
-/// Variables that the node gets of ours: neither settings nor keys of an object store are among them.
+/// The environment variables that the node inherits. They include neither settings nor object store credentials.
 const VARIABLES: [&str; 4] = ["PATH", "HOME", "TMPDIR", "RUST_BACKTRACE"];
 
-/// The copy's folder, and the process that works in it.
+/// The copy's directory, and the process that runs in it.
 struct Scratch {
     path: PathBuf,
-    /// Removes the folder when dropped; `None`: it stays.
+    /// Removes the directory when dropped; `None` if the directory is to be kept.
     _folder: Option<TempDir>,
     watchdog: Watchdog,
     running: Option<Running>,
@@ -48,38 +47,38 @@ struct Scratch {
 }
 
 struct Running {
-    /// Kept here: the child does not tell it once it has ended.
+    /// Stored here because the child no longer reports it after it has exited.
     pid: u32,
     child: Child,
 }
 
-/// A copy that serves.
+/// A restored copy whose node is running.
 pub(crate) struct RestoredCopy {
-    /// Its administration.
+    /// The context for calling the copy's admin API.
     pub(crate) operator: Operator,
-    /// Where it answers people and programs, over plain HTTP.
+    /// The address of the public listener, which serves plain HTTP.
     pub(crate) http: SocketAddr,
-    /// What `woad restore --report` said.
+    /// The report that `woad restore --report` wrote.
     pub(crate) report: Value,
-    /// How long restoring it took.
+    /// The duration of the restore.
     pub(crate) restored_in: Duration,
-    /// How long it took to lead.
+    /// The time that the node took to start and become the leader.
     pub(crate) started_in: Duration,
 }
 
-/// How a copy is made.
+/// The options for restoring a copy.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct How<'a> {
-    /// A new folder in which it stays. Default: it is removed.
+    /// A new directory in which to keep the copy. By default the copy is removed.
     pub(crate) keep: Option<&'a Path>,
     /// Whether an older backup and the log must lead to the same state.
     pub(crate) prove: bool,
-    /// Authors whose later revocations are not repeated.
+    /// The authors whose later revocations are not reapplied.
     pub(crate) leave_out: &'a [String],
 }
 
-/// Restores a copy, starts it, and lets `work` use it. When this returns the node has ended and the folder is gone, whatever
-/// happened; so too after a signal, upon which it fails.
+/// Restores a copy, starts it, and passes it to `work`. When this returns, the node has exited and the temporary
+/// directory is gone, whatever the outcome. This also holds after a signal, which makes it fail.
 pub(crate) async fn with_copy<T>(
     source: &SourceArgs,
     how: How<'_>,
@@ -89,9 +88,9 @@ pub(crate) async fn with_copy<T>(
     let (binary, place, output) = (source.binary()?, source.place(asking).await?, asking.output);
     let mut scratch = None;
     let outcome = tokio::select! {
-        // Signals are heard before there is anything that they could leave behind.
+        // Install the signal handlers before creating anything that a signal could leave behind.
         biased;
-        signal = told_to_stop() => Err(Failure::Backup(format!("stopped by {signal}; the copy is given up"))),
+        signal = told_to_stop() => Err(Failure::Backup(format!("stopped by {signal}; the copy is discarded"))),
         outcome = async {
             let scratch = scratch.insert(Scratch::make(source, &place, how.keep).await?);
             let copy = scratch.restore(&binary, (source, &place), how, output).await?;
@@ -116,7 +115,7 @@ impl Scratch {
             Some(keep) => {
                 let failed = |source| Failure::File { path: keep.to_owned(), source };
                 let path = std::path::absolute(keep).map_err(failed)?;
-                // One that is there may hold anything.
+                // The directory must be new, because an existing one could contain anything.
                 fs::DirBuilder::new().mode(0o700).create(&path).map_err(failed)?;
                 (None, path)
             }
@@ -125,7 +124,7 @@ impl Scratch {
         Ok(Self { path, _folder: folder, watchdog, running: None, ports, _reservation: reservation })
     }
 
-    /// Writes the node's configuration: all of it on loopback.
+    /// Writes the node's configuration, with every listener on loopback.
     fn configure(&self) -> Result<(PathBuf, SocketAddr), Failure> {
         let at = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         let http = at(self.ports.https);
@@ -175,7 +174,7 @@ impl Scratch {
         if how.prove {
             command.arg("--prove");
         }
-        // Settings of the machine's own node are none of the copy's business.
+        // The settings of this machine's own node must not apply to the copy.
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"WOAD_")) {
             command.env_remove(name);
         }
@@ -193,7 +192,7 @@ impl Scratch {
     }
 
     fn spawn(&mut self, command: &mut Command) -> Result<(), Failure> {
-        // A group of its own: Ctrl-C is for us, who end it in order.
+        // Use a separate process group, so that Ctrl-C reaches only this process, which then stops the child in order.
         command.process_group(0).kill_on_drop(true).stdin(Stdio::null());
         let child = command.spawn().map_err(Failure::Machine)?;
         let pid = child.id().unwrap_or_default();
@@ -208,7 +207,7 @@ impl Scratch {
         log.map_err(|source| Failure::File { path, source })
     }
 
-    /// Runs the restore to its end. It tells on standard error how far it is, and why it fails.
+    /// Runs the restore to completion. It reports its progress and errors on standard error.
     async fn run(&mut self, mut command: Command) -> Result<(), Failure> {
         self.spawn(command.stdout(self.log()?).stderr(Stdio::piped()))?;
         let Some(Running { child, .. }) = &mut self.running else { return Ok(()) };
@@ -219,7 +218,7 @@ impl Scratch {
                 match line.strip_prefix("woad: ").or_else(|| line.strip_prefix("error: ")) {
                     Some(reason) => reason.clone_into(&mut why),
                     None if why.is_empty() => note(&line),
-                    // The usage of a command that nobody typed.
+                    // Skip the usage text that follows, since the operator did not type this command.
                     None if line.is_empty() => break,
                     None => why.extend(["\n", &line]),
                 }
@@ -242,7 +241,7 @@ impl Scratch {
         self.spawn(&mut command)
     }
 
-    /// Waits until the node leads and serves. That takes as long as it takes, while its process lives.
+    /// Waits until the node is ready and is the leader. There is no timeout as long as its process is alive.
     async fn leads(&mut self, operator: &Operator) -> Result<(), Failure> {
         loop {
             let ready = operator.call(Call::get("/readyz")).await.is_ok();
@@ -258,7 +257,7 @@ impl Scratch {
                 let log = fs::read_to_string(self.path.join("woad.log")).unwrap_or_default();
                 let lines: Vec<&str> = log.lines().collect();
                 let last = lines.get(lines.len().saturating_sub(LAST_LINES)..).unwrap_or_default().join("\n");
-                return Err(Failure::Backup(format!("the restored node does not start ({status}):\n{last}")));
+                return Err(Failure::Backup(format!("the restored node failed to start ({status}):\n{last}")));
             }
             sleep(LOOK).await;
         }
@@ -270,11 +269,11 @@ impl Scratch {
         }
     }
 
-    /// Ends what runs, before its folder goes.
+    /// Stops the running process, before its directory is removed.
     async fn stop(&mut self) {
         if let Some(Running { pid, child }) = &mut self.running {
             if let Some(pid) = i32::try_from(*pid).ok().and_then(Pid::from_raw) {
-                // It may have ended meanwhile.
+                // The process may have exited meanwhile.
                 let _ = kill_process(pid, Signal::TERM);
             }
             if timeout(STOP, child.wait()).await.is_err() {

@@ -1,4 +1,4 @@
-//! `woadctl backup drill --bundle FILE`
+//! `woadctl backup drill`: restores a backup into a temporary copy and checks it.
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -18,7 +18,8 @@ use crate::units;
 pub(crate) struct DrillArgs {
     #[command(flatten)]
     source: SourceArgs,
-    /// Leave the copy in this new folder, with the configuration it ran with. It holds all secrets of the cluster.
+    /// Keep the copy in this new directory, with the configuration that it ran with. It contains all secrets of the
+    /// cluster.
     #[arg(long, value_name = "FOLDER", conflicts_with = "scratch")]
     keep: Option<PathBuf>,
 }
@@ -50,8 +51,8 @@ pub(in crate::commands) async fn run(operator: &Operator, args: DrillArgs) -> Re
     operator.output.show(&report, |report| table(report, &checks))?;
     match failed {
         0 => Ok(()),
-        1 => Err(Failure::Backup("the drill failed: a check does not hold".to_owned())),
-        several => Err(Failure::Backup(format!("the drill failed: {several} checks do not hold"))),
+        1 => Err(Failure::Backup("the drill failed: one check did not pass".to_owned())),
+        several => Err(Failure::Backup(format!("the drill failed: {several} checks did not pass"))),
     }
 }
 
@@ -73,18 +74,16 @@ fn table(report: &Value, checks: &[Check]) -> String {
     let verdict = if report.get("restorable") == Some(&json!(true)) {
         "the backup can be restored"
     } else {
-        "THE BACKUP CAN'T BE RELIED ON"
+        "THE BACKUP CANNOT BE RELIED ON"
     };
     let kept = match report.get("kept_in").and_then(Value::as_str) {
-        Some(folder) => format!("\nthe copy is in {folder}; it runs with: woad --config {folder}/woad.toml\n"),
+        Some(folder) => format!("\nthe copy is in {folder}; start it with: woad --config {folder}/woad.toml\n"),
         None => String::new(),
     };
     format!(
-        "backup   {} of cluster {}, {sealed} (state: {plain}), and {} pieces of log\n\
-        up to    {until} ({age}), log entry {}\n\
-        holds    {} realms, {} people, {} groups, {} memberships, {} clients\n\
-        took     {:.1} s to restore, {:.1} s to start, {:.1} s in all\n\n\
-        {checks}\n{verdict}\n{kept}",
+        "backup   {} of cluster {}, {sealed} (state: {plain}), and {} log segments\nup to    {until} ({age}), \
+         log entry {}\nholds    {} realms, {} users, {} groups, {} memberships, {} clients\ntook     {:.1} s to \
+         restore, {:.1} s to start, {:.1} s in total\n\n{checks}\n{verdict}\n{kept}",
         cell(report, "backup"),
         cell(report, "cluster"),
         number("segments"),

@@ -1,4 +1,5 @@
-//! Tries backups on this machine, beside whatever runs here. `woadctl restore drill` is what 0.2 called `backup drill`.
+//! Tests backups by restoring a copy on this machine, next to any node that runs here. `woadctl restore drill` is the
+//! name that `backup drill` had in 0.2.
 
 mod check;
 mod copy;
@@ -17,8 +18,8 @@ use crate::failure::Failure;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Restore the newest backup into a scratch folder, start a node with it, and check that everything is there and works.
-    /// Exit code 1 unless it is. The copy is reached on loopback only, writes to no backup, and is removed again.
+    /// Restore the newest backup into a scratch directory, start a node on it, and check that it is complete and works.
+    /// Exits with code 1 if not. The copy listens only on loopback, writes no backups, and is removed afterwards.
     Drill(DrillArgs),
 }
 

@@ -1,4 +1,4 @@
-//! Whether a restored realm signs tokens that others can verify.
+//! Checks that a restored realm signs tokens that others can verify.
 
 use std::time::Duration;
 
@@ -13,13 +13,12 @@ use super::copy::RestoredCopy;
 use crate::admin::Call;
 use crate::table::{cell, list};
 
-/// How long an answer may take.
 const ANSWER: Duration = Duration::from_secs(10);
-/// The scope of the token: it opens nothing, and every realm knows it.
+/// The scope of the test token. It grants nothing useful, and every realm knows it.
 const SCOPE: &str = "storage.read:/restore-drill";
 
-/// Makes a client in the copy, gets a token with it, and verifies that as a relying party would: with the published keys
-/// and nothing else.
+/// Creates a client in the copy, requests a token with it, and verifies the token as a relying party would: with only
+/// the published keys.
 pub(super) async fn sign_and_verify(copy: &RestoredCopy, realm: &Value) -> Result<(), String> {
     let fields = json!({ "client_name": "restore drill", "grant_types": ["client_credentials"], "scope": SCOPE });
     let body = json!({ "client": fields }).as_object().cloned().unwrap_or_default();
@@ -27,18 +26,18 @@ pub(super) async fn sign_and_verify(copy: &RestoredCopy, realm: &Value) -> Resul
     let made = made.map_err(|failure| failure.to_string())?;
     let id = made.pointer("/client/client_id").or_else(|| made.get("client_id")).and_then(Value::as_str);
     let secret = made.get("client_secret").and_then(Value::as_str);
-    let (Some(id), Some(secret)) = (id, secret) else { return Err("a new client has no secret".to_owned()) };
+    let (Some(id), Some(secret)) = (id, secret) else { return Err("the new client has no secret".to_owned()) };
 
     let http = Client::builder().timeout(ANSWER).no_proxy().redirect(redirect::Policy::none()).retry(retry::never());
     let http = http.build().map_err(|error| error.to_string())?;
     let hosts = list(realm, "hosts");
-    let host = hosts.first().and_then(Value::as_str).ok_or("it has no host name")?;
-    // The realm's name is in the header alone: nobody is looked up, and the copy is asked.
+    let host = hosts.first().and_then(Value::as_str).ok_or("the realm has no host name")?;
+    // Send the realm's host name only in the header, so that there is no DNS lookup and the request goes to the copy.
     let at = |path: &str| format!("http://{}{path}", copy.http);
     let form = [("grant_type", "client_credentials"), ("scope", SCOPE)];
     let issued = answer(http.post(at("/token")).header(HOST, host).basic_auth(id, Some(secret)).form(&form)).await?;
     let keys = answer(http.get(at("/jwk")).header(HOST, host)).await?;
-    let token = issued.get("access_token").and_then(Value::as_str).ok_or("it issues no token")?;
+    let token = issued.get("access_token").and_then(Value::as_str).ok_or("no access token was issued")?;
     verify(token, keys, &cell(realm, "issuer"))
 }
 
@@ -49,12 +48,12 @@ async fn answer(request: RequestBuilder) -> Result<Value, String> {
     if status.is_success() {
         return Ok(body);
     }
-    // Never the whole body: it might hold a secret.
-    Err(format!("{path} answers {status} {}", body.get("error_description").map(Value::to_string).unwrap_or_default()))
+    // Never include the whole body, which might contain a secret.
+    Err(format!("{path} responded with {status} {}", body.get("error_description").map(Value::to_string).unwrap_or_default()))
 }
 
 fn verify(token: &str, keys: Value, issuer: &str) -> Result<(), String> {
-    let keys: JwkSet = serde_json::from_value(keys).map_err(|_| "its key set is none".to_owned())?;
+    let keys: JwkSet = serde_json::from_value(keys).map_err(|_| "the published key set is invalid".to_owned())?;
     let header = decode_header(token).map_err(|error| error.to_string())?;
     let key = header.kid.as_deref().and_then(|kid| keys.find(kid)).ok_or("the token's key is not published")?;
     let key = DecodingKey::from_jwk(key).map_err(|error| error.to_string())?;
@@ -62,5 +61,5 @@ fn verify(token: &str, keys: Value, issuer: &str) -> Result<(), String> {
     validation.validate_aud = false;
     validation.set_issuer(&[issuer]);
     let checked = decode::<Value>(token, &key, &validation);
-    checked.map(drop).map_err(|error| format!("its token does not verify: {error}"))
+    checked.map(drop).map_err(|error| format!("the token failed verification: {error}"))
 }

@@ -1,4 +1,4 @@
-//! `woadctl settings …`
+//! `woadctl settings`: manages the cluster-wide settings.
 
 mod name;
 
@@ -17,14 +17,14 @@ use name::{BACKUP, Named, SETTINGS, Setting};
 pub(crate) enum Command {
     /// Show the settings.
     Show,
-    /// Change settings, all at once or none.
+    /// Change settings. Either all changes are applied, or none.
     #[command(after_help = name::help())]
     Set(SetArgs),
-    /// Give settings their defaults back; `unset backup` ends the schedule of backups.
+    /// Reset settings to their defaults. `unset backup` removes the backup schedule.
     Unset(UnsetArgs),
-    /// Show the last hundred versions: when, by whom, and what each changed.
+    /// Show the last hundred versions, with their time, author and changes.
     History,
-    /// Make a new version with the content of an earlier one.
+    /// Create a new version with the content of an earlier one.
     #[command(alias = "roll-back")]
     Rollback(RollbackArgs),
 }
@@ -32,14 +32,14 @@ pub(crate) enum Command {
 #[derive(Args)]
 pub(crate) struct SetArgs {
     /// Settings with their new values.
-    // Read by `name`, because the parser's own errors would repeat a secret that doesn't belong here.
+    // Parsed by `name`, because clap's own errors would echo a secret that was passed here by mistake.
     #[arg(required = true, value_name = "NAME=VALUE")]
     changes: Vec<String>,
 }
 
 #[derive(Args)]
 pub(crate) struct UnsetArgs {
-    /// Names of settings, or backup for the whole schedule.
+    /// Names of settings, or backup for the whole backup schedule.
     #[arg(required = true, value_name = "NAME")]
     names: Vec<String>,
     #[command(flatten)]
@@ -48,14 +48,14 @@ pub(crate) struct UnsetArgs {
 
 #[derive(Args)]
 pub(crate) struct RollbackArgs {
-    /// The version, as the history numbers them.
+    /// Version number, as shown by `history`.
     version: u64,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-const NO_SCHEDULE: &str = "backups are made only when somebody asks for one; woadctl settings set backup.to=… makes a \
-                           schedule (--help lists all settings)\n";
+const NO_SCHEDULE: &str = "backups are created only on request; woadctl settings set backup.to=… creates a schedule \
+    (--help lists all settings)\n";
 
 pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
     match command {
@@ -70,7 +70,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
-/// The schedule in an answer's settings, if there is one.
+/// Returns the backup schedule of a settings version, if it has one.
 fn schedule(version: &Value) -> Option<&Value> {
     version.get("settings")?.get(BACKUP).filter(|backup| !backup.is_null())
 }
@@ -83,7 +83,7 @@ fn by(version: &Value) -> String {
 fn table(answer: &Value) -> String {
     let head = match answer.get("version").and_then(Value::as_u64) {
         None | Some(0) => String::new(),
-        Some(version) => format!("version {version}, made {} by {}\n", cell(answer, "changed_ms"), by(answer)),
+        Some(version) => format!("version {version}, created {} by {}\n", cell(answer, "changed_ms"), by(answer)),
     };
     let Some(backup) = schedule(answer) else { return head + NO_SCHEDULE };
     let value = |setting: &Setting| (setting.name.to_owned(), setting.written(backup.get(setting.field)).into());
@@ -96,7 +96,7 @@ fn history(answer: &Value) -> String {
     let rows = list(answer, "versions").iter().flat_map(|version| {
         let changes = match version.get("changes").and_then(Value::as_array) {
             Some(changes) => changes.iter().map(change).collect(),
-            None => vec!["the version before it is not kept any more".to_owned()],
+            None => vec!["the previous version is no longer stored".to_owned()],
         };
         let row = |change| vec![cell(version, "version"), cell(version, "changed_ms"), by(version), change];
         changes.into_iter().map(row).collect::<Vec<_>>()
@@ -104,7 +104,7 @@ fn history(answer: &Value) -> String {
     columns(&["VERSION", "MADE", "BY", "CHANGE"], &rows.collect::<Vec<_>>())
 }
 
-/// `backup.keep: 7 → 14`.
+/// Formats a change, such as `backup.keep: 7 → 14`.
 fn change(change: &Value) -> String {
     let name = cell(change, "name");
     let known = SETTINGS.iter().find(|setting| setting.is_field(&name));
@@ -135,7 +135,7 @@ async fn end_schedule(operator: &Operator, confirmation: &Confirmation) -> Resul
     let now = operator.call(Call::ask(&SHOW, &[])).await?;
     if let Some(backup) = schedule(&now) {
         let to = cell(backup, "to");
-        confirmation.ask(&format!("End the schedule of backups to {to}? Those that lie there stay."))?;
+        confirmation.ask(&format!("Remove the schedule of backups to {to}? Existing backups are kept."))?;
     }
     let body = Map::from_iter([(BACKUP.to_owned(), Value::Null)]);
     operator.tell(Call::send_fields(&UPDATE, &[], body).if_revision(revision(&now)?), table).await
@@ -147,14 +147,14 @@ async fn roll_back(operator: &Operator, args: &RollbackArgs) -> Result<(), Failu
     let wanted = versions.iter().find(|version| version.get("version") == Some(&json!(args.version)));
     let ends = wanted.is_some_and(|wanted| schedule(wanted).is_none());
     if ends && versions.first().and_then(schedule).is_some() {
-        let question = format!("Version {} has no schedule of backups. End the present one?", args.version);
+        let question = format!("Version {} has no backup schedule. Remove the current one?", args.version);
         args.confirmation.ask(&question)?;
     }
     let call = Call::send(&ROLL_BACK, &[], &RollBack { version: args.version });
     operator.tell(call.if_revision(revision(&history)?), table).await
 }
 
-/// The revision that the operator has seen. If somebody changes the settings meanwhile, the node refuses.
+/// Returns the revision that the operator has seen. The node rejects the request if the settings have changed since.
 fn revision(answer: &Value) -> Result<u64, Failure> {
     answer.get("revision").and_then(Value::as_u64).ok_or(Failure::Answer)
 }

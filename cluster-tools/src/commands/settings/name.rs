@@ -1,4 +1,4 @@
-//! The names of settings on the command line, and how their values are written.
+//! Defines the cluster settings on the command line: their names and the syntax of their values.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -9,11 +9,11 @@ use crate::commands::token::up_to;
 use crate::failure::Failure;
 use crate::table::cell;
 
-/// The schedule of backups, the only part of the settings so far.
+/// The key of the backup schedule, so far the only section of the settings.
 pub(super) const BACKUP: &str = "backup";
-/// A century: the node knows each setting's own limit.
+/// A century. The node enforces each setting's own limit.
 const LONGEST: Duration = Duration::from_secs(36_500 * 24 * 3600);
-/// How much alike names are that may be meant (0 to 1), as for the names of commands.
+/// The similarity (0 to 1) above which a name is suggested, the same as for command names.
 const ALIKE: f64 = 0.7;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,11 +25,11 @@ enum Kind {
     Size,
 }
 
-/// A setting.
+/// A cluster setting.
 #[derive(Debug)]
 pub(super) struct Setting {
     pub(super) name: &'static str,
-    /// Its field in the API's schedule.
+    /// The name of its field in the API's backup schedule.
     pub(super) field: &'static str,
     kind: Kind,
     about: &'static str,
@@ -40,25 +40,25 @@ const fn setting(name: &'static str, field: &'static str, kind: Kind, about: &'s
 }
 
 pub(super) const SETTINGS: [Setting; 9] = [
-    setting("backup.to", "to", Kind::Text, "a folder that all nodes have, or s3://bucket/prefix"),
+    setting("backup.to", "to", Kind::Text, "a directory that all nodes have, or s3://bucket/prefix"),
     setting("backup.every", "every_seconds", Kind::Time, "time between full backups; default 1d"),
-    setting("backup.keep", "keep", Kind::Number, "how many of them are kept; default 7"),
-    setting("backup.keep_for", "keep_for_seconds", Kind::Time, "for how long they are kept; default: no limit"),
-    setting("backup.ship_log", "ship_log_seconds", Kind::Time, "how often new log is copied there; default 60s"),
-    setting("backup.log_cap", "log_cap_bytes", Kind::Size, "most log that waits on a node for that; default 4GiB"),
-    setting("backup.recipients", "recipients", Kind::Texts, "further public keys (age1…) that open backups"),
-    setting("backup.credentials_file", "credentials_file", Kind::Text, "file on every node with the keys for S3"),
+    setting("backup.keep", "keep", Kind::Number, "number of backups to keep; default 7"),
+    setting("backup.keep_for", "keep_for_seconds", Kind::Time, "how long to keep backups; default: no limit"),
+    setting("backup.ship_log", "ship_log_seconds", Kind::Time, "how often to ship new log entries; default 60s"),
+    setting("backup.log_cap", "log_cap_bytes", Kind::Size, "maximum unshipped log on a node; default 4GiB"),
+    setting("backup.recipients", "recipients", Kind::Texts, "additional public keys (age1…) that open backups"),
+    setting("backup.credentials_file", "credentials_file", Kind::Text, "file on every node with the S3 credentials"),
     setting("backup.drill_every", "drill_every_seconds", Kind::Time, "time between restore drills; default: none"),
 ];
 
-/// The setting that a name refers to.
+/// The target of a name: the whole backup schedule, or one setting.
 #[derive(Debug)]
 pub(super) enum Named {
     Schedule,
     Setting(&'static Setting),
 }
 
-/// All settings, for `--help`.
+/// Renders the list of settings for `--help`.
 pub(super) fn help() -> String {
     SETTINGS.iter().fold("Settings:".to_owned(), |mut text, setting| {
         // Writing to a string cannot fail.
@@ -67,13 +67,13 @@ pub(super) fn help() -> String {
     })
 }
 
-/// A name without what people write in different ways: `backup.keep-for`, `backup.keepFor`.
+/// Normalises a name, so that spellings such as `backup.keep-for` and `backup.keepFor` match.
 fn plain(name: &str) -> String {
     name.trim().chars().filter(|c| !matches!(c, '-' | '_')).collect::<String>().to_ascii_lowercase()
 }
 
-/// The setting of this name, in any letter case. Only a name much like a known one is repeated in the error: anything
-/// else may be a secret.
+/// Finds a setting by name, ignoring letter case. The error repeats only a name that is similar to a known one, because
+/// anything else may be a secret.
 pub(super) fn named(name: &str) -> Result<Named, Failure> {
     let plain_name = plain(name);
     if plain_name == BACKUP {
@@ -86,20 +86,20 @@ pub(super) fn named(name: &str) -> Result<Named, Failure> {
     let likeness = |setting: &Setting| strsim::jaro(&last(&plain_name), &last(&plain(setting.name)));
     let nearest = SETTINGS.iter().max_by(|one, other| likeness(one).total_cmp(&likeness(other)));
     let text = match nearest.filter(|setting| likeness(setting) > ALIKE) {
-        Some(setting) => format!("there is no setting {}; is {} meant?", name.escape_default(), setting.name),
-        None => format!("there is no such setting; there are {}", SETTINGS.map(|setting| setting.name).join(", ")),
+        Some(setting) => format!("there is no setting {}; did you mean {}?", name.escape_default(), setting.name),
+        None => format!("there is no such setting; the settings are {}", SETTINGS.map(|setting| setting.name).join(", ")),
     };
     Err(Failure::Usage(text))
 }
 
-/// The body of a request that makes these changes, each `NAME=VALUE`.
+/// Parses `NAME=VALUE` arguments into the body of an update request.
 pub(super) fn changes(words: &[String]) -> Result<Map<String, Value>, Failure> {
     let mut schedule = Map::new();
     for word in words {
-        let needed = || Failure::Usage("NAME=VALUE is needed, such as backup.keep=7".to_owned());
+        let needed = || Failure::Usage("expected NAME=VALUE, such as backup.keep=7".to_owned());
         let (name, value) = word.split_once('=').ok_or_else(needed)?;
         let Named::Setting(setting) = named(name)? else {
-            let text = "backup is the whole schedule; set its parts, such as backup.to=/srv/backup";
+            let text = "backup is the whole schedule; set its individual settings, such as backup.to=/srv/backup";
             return Err(Failure::Usage(text.to_owned()));
         };
         if schedule.insert(setting.field.to_owned(), setting.parse(value)?).is_some() {
@@ -110,15 +110,15 @@ pub(super) fn changes(words: &[String]) -> Result<Map<String, Value>, Failure> {
 }
 
 impl Setting {
-    /// Whether differences between versions call it so.
+    /// Returns whether a change in the history refers to this setting by that name.
     pub(super) fn is_field(&self, name: &str) -> bool {
         name.strip_prefix(BACKUP).and_then(|rest| rest.strip_prefix('.')) == Some(self.field)
     }
 
-    /// The value that sets the default in a request.
+    /// Returns the value that resets this setting in a request.
     pub(super) fn default(&self) -> Result<Value, Failure> {
         if self.field == "to" {
-            let text = "backup.to has no default; woadctl settings unset backup ends the schedule";
+            let text = "backup.to has no default; woadctl settings unset backup removes the schedule";
             return Err(Failure::Usage(text.to_owned()));
         }
         Ok(Value::Null)
@@ -136,19 +136,19 @@ impl Setting {
                 let texts = text.split(|c: char| c == ',' || c.is_whitespace()).filter(|text| !text.is_empty());
                 texts.collect::<Vec<_>>().into()
             }
-            Kind::Number => text.parse::<u32>().map_err(|_| needs("a whole number such as 7 is needed"))?.into(),
+            Kind::Number => text.parse::<u32>().map_err(|_| needs("expected a whole number such as 7"))?.into(),
             Kind::Time => {
-                // In small letters only if need be: `M` is a month, `m` a minute.
+                // Try lower case only as a fallback, because `M` is a month and `m` a minute.
                 let time = up_to(LONGEST, text).or_else(|why| up_to(LONGEST, &text.to_lowercase()).map_err(|_| why));
-                time.map_err(|why| needs(&format!("a time such as 24h or 30 days is needed: {why}")))?.as_secs().into()
+                time.map_err(|why| needs(&format!("expected a duration such as 24h or 30 days: {why}")))?.as_secs().into()
             }
             Kind::Size => {
-                parse_size::parse_size(text).map_err(|_| needs("a size such as 4GiB or 4096MB is needed"))?.into()
+                parse_size::parse_size(text).map_err(|_| needs("expected a size such as 4GiB or 4096MB"))?.into()
             }
         })
     }
 
-    /// A value as `set` takes it; `-` if there is none.
+    /// Formats a value in the syntax that `set` accepts; `-` if there is none.
     pub(super) fn written(&self, value: Option<&Value>) -> String {
         let value = value.unwrap_or(&Value::Null);
         match (self.kind, value) {
@@ -156,13 +156,13 @@ impl Setting {
             (Kind::Texts, Value::Array(texts)) if !texts.is_empty() => {
                 texts.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(",")
             }
-            // Knows times by the name of their field.
+            // `cell` recognises durations by the name of their field.
             _ => cell(&json!({ self.field: value }), self.field),
         }
     }
 }
 
-/// Bytes in the largest unit that gives a whole number, so that nothing is rounded.
+/// Formats bytes in the largest unit that gives a whole number, so that nothing is rounded.
 fn size(bytes: u64) -> String {
     let units = [("TiB", 1 << 40), ("GiB", 1 << 30), ("MiB", 1 << 20), ("GB", 1_000_000_000), ("MB", 1_000_000)];
     let unit = units.iter().find(|(_, unit)| bytes > 0 && bytes.is_multiple_of(*unit));
@@ -237,7 +237,7 @@ mod tests {
 
     #[test]
     fn every_setting_of_the_api_has_a_name() {
-        // Without `..`, so that a new field has to be named here, too.
+        // No `..` here, so that a new field fails to compile until it is added.
         let all = woad_admin_api::settings::BackupSchedule {
             to: Some(String::new()),
             every_seconds: Some(None),

@@ -1,4 +1,4 @@
-//! The values that are needed to set a host up, from the command line or from questions.
+//! Collects the values for setting up a host, from the command line or from prompts.
 
 use std::io::{self, BufRead as _, IsTerminal as _, Write as _};
 use std::path::PathBuf;
@@ -11,23 +11,23 @@ use super::files::is_written;
 use crate::failure::Failure;
 use crate::password;
 
-/// The port at which nodes speak to each other.
+/// The default port for traffic between nodes.
 const PEER_PORT: u16 = 7443;
-/// First parts of service names that name no organisation.
+/// Leading labels of host names that do not identify an organisation.
 const GENERIC: [&str; 8] = ["iam", "id", "login", "auth", "sso", "idp", "accounts", "www"];
 
-/// Everything that setup needs.
+/// The values that setup needs.
 pub(super) struct Answers {
-    /// Empty for a node that joins: what it serves is known to the others.
+    /// The public host name. Empty for a joining node, because the cluster already knows it.
     pub(super) name: String,
     pub(super) realm_id: String,
-    /// Certificate and key. None where there is a configuration already.
+    /// The paths of the certificate and key. `None` if a configuration already exists.
     pub(super) certificate: Option<(PathBuf, PathBuf)>,
     pub(super) peer: String,
     pub(super) join_token: Option<Zeroizing<String>>,
 }
 
-/// Asks for missing values. Where nobody can be asked, it names all of them at once.
+/// Prompts for missing values. Without a terminal, it collects the missing options so that one error can list them all.
 struct Questions {
     has_terminal: bool,
     missing: Vec<&'static str>,
@@ -63,16 +63,16 @@ impl Answers {
             Some(file) => Some(password::from_file(file)?),
             None if args.first => None,
             None => {
-                let question = "First node of a new cluster? Then press y; to join one, press n";
+                let question = "Is this the first node of a new cluster? Enter y, or n to join an existing one";
                 let first = questions.ask(None, "--first or --join-token-file FILE", question)?;
                 let joins = questions.has_terminal && !first.to_lowercase().starts_with('y');
-                if joins { Some(password::ask("Join token (woadctl token create join, at a node)")?) } else { None }
+                if joins { Some(password::ask("Join token (from woadctl token create join on a member)")?) } else { None }
             }
         };
         let name = if join_token.is_some() {
             String::new()
         } else {
-            let question = "Name by which people reach the service, such as iam.example.org";
+            let question = "Public host name of the service, such as iam.example.org";
             questions.ask(args.name.clone(), "--name NAME", question)?
         };
         let name = name.trim_start_matches("https://").trim_end_matches('/').to_ascii_lowercase();
@@ -89,7 +89,7 @@ impl Answers {
         };
         if !questions.missing.is_empty() {
             let missing = questions.missing.join(", ");
-            return Err(Failure::Usage(format!("there is nobody to ask; say {missing}")));
+            return Err(Failure::Usage(format!("cannot prompt without a terminal; pass {missing}")));
         }
         let peer = args.peer.clone().unwrap_or_else(|| format!("{}:{PEER_PORT}", own_name()));
         let realm_id = args.realm_id.clone().unwrap_or_else(|| realm_id(&name));
@@ -97,7 +97,7 @@ impl Answers {
     }
 }
 
-/// This host's name with its domain, as far as the host knows it.
+/// Returns this host's fully qualified name, or its short name if that is unknown.
 fn own_name() -> String {
     let full = Command::new("hostname").arg("-f").output().ok().filter(|output| output.status.success());
     let full = full.and_then(|output| String::from_utf8(output.stdout).ok()).map(|name| name.trim().to_owned());
@@ -105,7 +105,7 @@ fn own_name() -> String {
     full.filter(|name| !name.is_empty() && name != "localhost").unwrap_or_else(short)
 }
 
-/// The first part of a service's name that tells whose it is.
+/// Derives a realm ID from the first label of a host name that is not generic.
 fn realm_id(name: &str) -> String {
     let host = name.split(':').next().unwrap_or_default();
     let mut parts = host.split('.').filter(|part| !GENERIC.contains(part));

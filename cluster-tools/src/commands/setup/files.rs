@@ -1,4 +1,4 @@
-//! The files of a new node: its configuration, its certificate and the key to that.
+//! Writes the files of a new node: its configuration, certificate and private key.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write as _};
@@ -9,10 +9,10 @@ use super::answers::Answers;
 use crate::failure::Failure;
 use crate::output::note;
 
-/// The example configuration of the packages. A host that has it unchanged counts as not configured.
+/// The example configuration in the packages. A host that has it unchanged is treated as not configured.
 const EXAMPLE: &str = include_str!("../../../../deploy/woad.toml");
 
-/// Whether somebody has written this configuration.
+/// Returns whether the configuration exists and differs from the packaged example.
 pub(super) fn is_written(config: &Path) -> bool {
     match fs::read_to_string(config) {
         Ok(text) => text != EXAMPLE,
@@ -20,11 +20,11 @@ pub(super) fn is_written(config: &Path) -> bool {
     }
 }
 
-/// Writes the configuration, unless there is one. A certificate from elsewhere is copied beside it, where the node may read
-/// it.
+/// Writes the configuration, unless one exists. A certificate from another directory is copied next to it, where the
+/// node can read it.
 pub(super) fn configure(config: &Path, answers: &Answers) -> Result<(), Failure> {
     let Some((certificate, key)) = &answers.certificate else {
-        note(&format!("{} stays as it is: --certificate, --key and --peer are for a new one", config.display()));
+        note(&format!("{} is left unchanged: --certificate, --key and --peer apply only to a new configuration", config.display()));
         return Ok(());
     };
     let folder = config.parent().unwrap_or(Path::new("/"));
@@ -39,17 +39,18 @@ fn text(certificate: &Path, key: &Path, peer: &str) -> String {
     let path = |path: &Path| quoted(path.display().to_string());
     let port = peer.rsplit_once(':').map_or("7443", |(_, port)| port);
     format!(
-        "# Written by `woadctl setup`, and yours from now on. All keys: `woad config-reference`. Then:\n\
-         # `woad check-config` and `woadctl upgrade run --node ID`, or `systemctl restart woad`.\n\n\
-         [https]\nlisten = [\"0.0.0.0:443\"]\ncertificate = {}\nkey = {}\n\n\
-         [peer]\nlisten = \"0.0.0.0:{port}\"\n# This host as the other nodes reach it.\nadvertise = {}\n",
+        "# Written by `woadctl setup`; edit it as needed. All keys: `woad config-reference`. After a \
+         change:\n# `woad check-config` and `woadctl upgrade run --node ID`, or `systemctl restart \
+         woad`.\n\n[https]\nlisten = [\"0.0.0.0:443\"]\ncertificate = {}\nkey = {}\n\n[peer]\nlisten = \
+         \"0.0.0.0:{port}\"\n# This host as the other nodes reach it.\nadvertise = {}\n",
         path(certificate),
         path(key),
         quoted(peer.to_owned()),
     )
 }
 
-/// Where the node finds a file: at the same place if it lies beside the configuration, else in a copy.
+/// Returns the path at which the node reads a file: the original if it is in the configuration directory, otherwise a
+/// copy.
 fn placed(from: &Path, to: &Path, mode: u32) -> Result<PathBuf, Failure> {
     let failed = |path: &Path| {
         let path = path.to_owned();
@@ -62,11 +63,11 @@ fn placed(from: &Path, to: &Path, mode: u32) -> Result<PathBuf, Failure> {
     let content = zeroize::Zeroizing::new(fs::read(&from).map_err(failed(&from))?);
     write(to, &content, mode).map_err(failed(to))?;
     let renewed = format!("install -m {mode:04o} -g woad {} {}", from.display(), to.display());
-    note(&format!("{} is copied. When it is renewed: {renewed}", from.display()));
+    note(&format!("{} was copied. After renewing it, run: {renewed}", from.display()));
     Ok(to.to_owned())
 }
 
-/// Writes a file for the node's group, which is that of the folder.
+/// Writes a file that belongs to the node's group, which is the group of the directory.
 fn write(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
     let folder = path.parent().unwrap_or(Path::new("/"));
     if !folder.exists() {
@@ -74,7 +75,8 @@ fn write(path: &Path, content: &[u8], mode: u32) -> io::Result<()> {
         let above = folder.parent().unwrap_or(folder);
         chown(folder, None, Some(fs::metadata(above)?.gid()))?;
     }
-    // Its mode counts for new files alone, and a file that is there may be open to more people.
+    // Remove any existing file first: the mode applies only to new files, and an existing one may be readable by more
+    // users.
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}

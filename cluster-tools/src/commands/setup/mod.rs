@@ -1,4 +1,4 @@
-//! `woadctl setup`: makes an installed host a node, of a new cluster or of one that is there.
+//! `woadctl setup`: turns a host with Woad installed into a node of a new or existing cluster.
 
 mod answers;
 mod files;
@@ -21,38 +21,39 @@ use crate::table::{cell, is, list};
 use answers::Answers;
 use service::Service;
 
-/// How long a started node may take until it answers, and a joined one until it has copied the data.
+/// The time that a started node may take to respond, and a joined node to copy the data.
 const PATIENCE: Duration = Duration::from_secs(600);
 const LOOK: Duration = Duration::from_millis(200);
 
-/// What is not given is asked for, at a terminal.
+/// On a terminal, missing options are prompted for.
 #[derive(Args)]
 pub(crate) struct SetupArgs {
-    /// The name by which people reach the service: iam.example.org. It also becomes the issuer of its realm.
+    /// Public host name of the service, such as iam.example.org. It also becomes the issuer of the realm.
     #[arg(long, value_name = "NAME", conflicts_with = "join_token_file")]
     name: Option<String>,
-    /// PEM file with the certificate for that name, and with those that lead to its authority.
+    /// PEM file with the certificate for that name, and its chain to the CA.
     #[arg(long, value_name = "FILE")]
     certificate: Option<PathBuf>,
-    /// PEM file with its private key.
+    /// PEM file with the certificate's private key.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     /// Make this host the first node of a new cluster.
     #[arg(long, conflicts_with = "join_token_file")]
     first: bool,
-    /// Join a cluster: file with a token that `woadctl token create join` made at one of its nodes; - for standard input.
+    /// Join a cluster: file with a token from `woadctl token create join` on one of its nodes; - for standard input.
     #[arg(long, value_name = "FILE")]
     join_token_file: Option<PathBuf>,
-    /// This host's own name or address and its port, as other nodes reach it. Default: its full name, and port 7443.
+    /// Host name or IP address, and port, at which the other nodes reach this host. Default: its fully qualified name
+    /// and port 7443.
     #[arg(long, value_name = "HOST:PORT")]
     peer: Option<String>,
-    /// The realm's id in commands. Default: a part of the service's name.
+    /// ID of the realm, used in commands. Default: derived from the service's host name.
     #[arg(long = "realm-id", value_name = "ID", conflicts_with = "join_token_file")]
     realm_id: Option<String>,
-    /// The first administrator's user name.
+    /// User name of the first administrator.
     #[arg(long, value_name = "NAME", default_value = "admin", conflicts_with = "join_token_file")]
     admin: String,
-    /// Their e-mail address.
+    /// Email address of the first administrator.
     #[arg(
         long,
         value_name = "MAIL",
@@ -61,7 +62,7 @@ pub(crate) struct SetupArgs {
         conflicts_with = "join_token_file"
     )]
     admin_email: String,
-    /// A new file for the recovery bundle.
+    /// File to create for the recovery bundle.
     #[arg(
         long,
         value_name = "FILE",
@@ -69,18 +70,18 @@ pub(crate) struct SetupArgs {
         conflicts_with = "join_token_file"
     )]
     bundle: PathBuf,
-    /// The node's configuration. One that is there stays as it is.
+    /// Configuration file of the node. An existing configuration is left unchanged.
     #[arg(long, value_name = "FILE", default_value = "/etc/woad/woad.toml")]
     config: PathBuf,
 }
 
 /// The state of this host.
 enum Host {
-    /// Nothing answers.
+    /// No node responds.
     Silent,
-    /// A node runs that waits to be told what to become.
+    /// A node is running, and waits to create or join a cluster.
     Waiting,
-    /// It is a member.
+    /// The node is a member of a cluster, with this status.
     Member(Value),
 }
 
@@ -93,7 +94,7 @@ async fn host(operator: &Operator) -> Result<Host, Failure> {
     }
 }
 
-/// Waits until the node is something else than silent, and for a member until `wanted` holds for it.
+/// Polls the host until `wanted` accepts its state, or the timeout expires.
 async fn becomes(operator: &Operator, wanted: impl Fn(&Host) -> bool) -> Result<Host, Failure> {
     let began = Instant::now();
     loop {
@@ -103,7 +104,7 @@ async fn becomes(operator: &Operator, wanted: impl Fn(&Host) -> bool) -> Result<
         }
         if began.elapsed() > PATIENCE {
             return Err(Failure::Stopped(
-                "the node does not get ready; its log tells why: journalctl -u woad".to_owned(),
+                "the node did not become ready; see its log: journalctl -u woad".to_owned(),
             ));
         }
         tokio::time::sleep(LOOK).await;
@@ -126,7 +127,7 @@ pub(crate) async fn run(operator: &Operator, args: SetupArgs) -> Result<(), Fail
     becomes(operator, |host| matches!(host, Host::Member(status) if takes_part(status))).await.map(drop)
 }
 
-/// Whether the asked node has all data: it votes, or is there to read.
+/// Returns whether the queried node takes part in the cluster, as a voter or a read replica.
 fn takes_part(status: &Value) -> bool {
     let own = list(status, "members").iter().find(|member| member.get("id") == status.get("node"));
     own.is_some_and(|own| is(own, "voter") || is(own, "reader"))
@@ -139,16 +140,17 @@ fn show_member(operator: &Operator, status: &Value) -> Result<(), Failure> {
     })
 }
 
-/// This host is a node already. Run again with the same answers, the command changes nothing; but it makes the realm if an
-/// earlier run was interrupted before that.
+/// Handles a host that is already a member. Running the command again with the same values changes nothing, except that
+/// it creates the realm if an earlier run was interrupted before that.
 async fn already(operator: &Operator, args: &SetupArgs, status: &Value) -> Result<(), Failure> {
     let alone = cluster::voters(status) == 1;
     if args.join_token_file.is_some() {
         if alone {
             let id = cell(status, "cluster_id");
             return Err(Failure::Stopped(format!(
-                "this host is a cluster of its own ({id}), so it can't join another one. If nobody needs its data: stop the \
-                 node, move what is in its data folder (/var/lib/woad) away, and run this again"
+                "this host is a cluster of its own ({id}), so it cannot join another one. If its data is not \
+                 needed: stop the node, move the contents of its data directory (/var/lib/woad) away, and run \
+                 this again"
             )));
         }
         return show_member(operator, status);
@@ -160,13 +162,13 @@ async fn already(operator: &Operator, args: &SetupArgs, status: &Value) -> Resul
     begin(operator, args, &Answers::get(args)?, None).await
 }
 
-/// Makes the cluster.
+/// Creates the cluster, then its first realm.
 async fn first(operator: &Operator, args: &SetupArgs, answers: &Answers) -> Result<(), Failure> {
     let bundle = cluster::keep_bundle(operator, args.bundle.clone(), Call::ask(&INIT, &[])).await?;
     begin(operator, args, answers, bundle.as_deref()).await
 }
 
-/// Makes the first realm and its administrator.
+/// Creates the first realm and its administrator.
 async fn begin(operator: &Operator, args: &SetupArgs, answers: &Answers, bundle: Option<&Path>) -> Result<(), Failure> {
     let issuer = format!("https://{}", answers.name);
     let (id, settings) = (answers.realm_id.clone(), woad_admin_api::Object::default());
@@ -190,7 +192,8 @@ async fn begin(operator: &Operator, args: &SetupArgs, answers: &Answers, bundle:
     });
     operator.output.show(&shown, |shown| {
         format!(
-            "The service is at {}. Its first administrator, {}, sets a password here, once, until {}:\n\n  {}\n",
+            "The service is at {}. Its first administrator, {}, can set a password with this single-use link \
+             until {}:\n\n  {}\n",
             cell(shown, "address"),
             cell(shown, "administrator"),
             cell(shown, "password_url_expires_ms"),
@@ -198,7 +201,8 @@ async fn begin(operator: &Operator, args: &SetupArgs, answers: &Answers, bundle:
         )
     })?;
     note(
-        "one node survives no failure. For the next ones: `woadctl token create join` here, then `woadctl setup` there",
+        "a single node tolerates no failure. To add nodes, run `woadctl token create join` here, then `woadctl \
+         setup` on the new host",
     );
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The node as a service of this host.
+//! Runs the node as a systemd service on this host.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::output::note;
 
 const UNIT: &str = "woad.service";
-/// There while systemd runs, as `sd_booted(3)` says.
+/// Exists while systemd is running: see `sd_booted(3)`.
 const BOOTED: &str = "/run/systemd/system";
 
 pub(super) struct Service {
@@ -29,7 +29,7 @@ impl Service {
         Self { config: config.to_owned() }
     }
 
-    /// Whether the node would start. Asked as the node's user, because root can read files that this user can't.
+    /// Checks that the node would start. Runs as the node's user, because root can read files that this user cannot.
     pub(super) fn check(&self) -> Result<(), Failure> {
         let woad = program(None);
         let mut command = if rustix::process::geteuid().is_root() {
@@ -50,11 +50,11 @@ impl Service {
         Err(Failure::Stopped(format!("the node would not start with {}:\n{why}", self.config.display())))
     }
 
-    /// Starts the node, or starts it again so that it reads its configuration.
+    /// Starts the node, or restarts it so that it reads its configuration.
     pub(super) fn start(&self, runs: bool) -> Result<(), Failure> {
         if !Path::new(BOOTED).exists() {
             let config = self.config.display();
-            note(&format!("systemd does not run here, so start the node yourself: woad --config {config}"));
+            note(&format!("systemd is not running here, so start the node yourself: woad --config {config}"));
             return Ok(());
         }
         let enabled = systemctl(&["enable", UNIT])?;
@@ -65,7 +65,7 @@ impl Service {
         if started.status.success() {
             return Ok(());
         }
-        // It would be tried again and again.
+        // Otherwise systemd would keep restarting it.
         systemctl(&["stop", UNIT])?;
         let log = Command::new("journalctl").args(["-u", UNIT, "-o", "cat", "-n", "20", "--no-pager"]).output();
         let log = log.map(|output| text(&output)).unwrap_or_default();

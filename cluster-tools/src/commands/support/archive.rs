@@ -1,4 +1,4 @@
-//! The file itself: a tar archive, compressed, for its owner alone.
+//! The support bundle's file: a compressed tar archive that only its owner can read.
 
 use std::fs::{self, File};
 use std::io;
@@ -14,7 +14,7 @@ use crate::private_file;
 pub(super) struct Archive {
     path: PathBuf,
     tar: Builder<GzEncoder<File>>,
-    /// The folder in it that holds all files.
+    /// The top-level directory in the archive.
     folder: String,
     seconds: u64,
     is_whole: bool,
@@ -23,14 +23,14 @@ pub(super) struct Archive {
 impl Drop for Archive {
     fn drop(&mut self) {
         if !self.is_whole {
-            // Half of an archive is of no use.
+            // An incomplete archive is of no use.
             let _ = fs::remove_file(&self.path);
         }
     }
 }
 
 impl Archive {
-    /// Makes a new file with mode 0600.
+    /// Creates a new file with mode 0600.
     pub(super) fn create(path: &Path, folder: &str, seconds: u64) -> Result<Self, Failure> {
         let file = private_file::create(path).map_err(|source| Failure::File { path: path.to_owned(), source })?;
         let tar = Builder::new(GzEncoder::new(file, Compression::default()));
@@ -45,7 +45,7 @@ impl Archive {
         self.tar.append_data(&mut header, format!("{}/{name}", self.folder), content.as_bytes())
     }
 
-    /// Writes everything, and flushes it to disk.
+    /// Writes all files, and flushes the archive to disk.
     pub(super) fn write(mut self, readme: &str, files: &[(String, String)]) -> Result<(), Failure> {
         let written = self
             .add("README", readme)

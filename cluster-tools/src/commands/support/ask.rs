@@ -1,4 +1,4 @@
-//! The cluster's part of a support bundle, as far as nodes answer.
+//! Collects the cluster's part of a support bundle, from the nodes that respond.
 
 use futures::StreamExt as _;
 use futures::future::join_all;
@@ -16,7 +16,7 @@ fn written(value: &Value) -> String {
     format!("{value:#}\n")
 }
 
-/// All answers, with the ids that stand for people in them.
+/// Collects the nodes' responses, and returns them with the masker that replaced the personal data in them.
 pub(super) async fn cluster(operator: &Operator) -> (Gathered, Masks) {
     let ask = async |call: Call| operator.call(call).await.map_err(|failure| failure.to_string());
     let (status, nodes, realms) =
@@ -55,18 +55,18 @@ pub(super) async fn cluster(operator: &Operator) -> (Gathered, Masks) {
         Ok(nodes) => list(&nodes, "nodes").iter().for_each(|node| of_node(node, &mut gathered, &mut masks)),
         Err(why) => {
             gathered.add("nodes", Err(why));
-            // It may belong to no cluster, or be of an older version.
+            // The node may not belong to a cluster, or may run an older version.
             gathered.add("metrics.txt", metrics(operator).await);
         }
     }
     (gathered, masks)
 }
 
-/// The files of a node.
+/// Adds the files of one node.
 fn of_node(node: &Value, gathered: &mut Gathered, masks: &mut Masks) {
     let folder = format!("nodes/{}", cell(node, "node"));
     let Some(report) = node.get("report").filter(|report| report.is_object()) else {
-        gathered.add(&folder, Err("it did not answer, or is of a version that can't".to_owned()));
+        gathered.add(&folder, Err("the node did not respond, or its version does not support this".to_owned()));
         return;
     };
     let text = |name: &str| report.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
@@ -86,7 +86,7 @@ fn of_node(node: &Value, gathered: &mut Gathered, masks: &mut Masks) {
     gathered.add(&format!("{folder}/metrics.txt"), Ok(metrics.to_owned()));
 }
 
-/// The metrics of the node that was asked.
+/// Fetches the metrics of the queried node.
 async fn metrics(operator: &Operator) -> Result<String, String> {
     let mut pieces = operator.admin.stream(Call::get("/metrics")).await.map_err(|failure| failure.to_string())?;
     let mut text = Vec::new();

@@ -1,4 +1,4 @@
-//! This machine's part of a support bundle, which works without a node.
+//! Collects this machine's part of a support bundle, which works without a running node.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom};
@@ -13,23 +13,24 @@ use super::mask::Masks;
 use crate::commands::cluster::recover::program;
 use crate::failure::in_words;
 
-/// None of these programs takes long.
+/// The timeout for external programs, none of which should take long.
 const PATIENCE: Duration = Duration::from_secs(15);
-/// Log lines, and bytes of them, the last that there are.
+/// The maximum number of lines and bytes taken from the end of the log.
 const LINES: &str = "20000";
 const BYTES: usize = 4 * 1024 * 1024;
 
-/// The output of a program; an error if it can't be run, or takes too long.
+/// Returns the output of a program, or an error if it cannot be run or times out.
 async fn printed(program: impl AsRef<std::ffi::OsStr>, arguments: &[&str]) -> Result<String, String> {
     let name = program.as_ref().to_string_lossy().into_owned();
     let run = Command::new(program).args(arguments).stdin(Stdio::null()).kill_on_drop(true).output();
-    let output = tokio::time::timeout(PATIENCE, run).await.map_err(|_| format!("{name} takes too long"))?;
+    let output = tokio::time::timeout(PATIENCE, run).await.map_err(|_| format!("{name} timed out"))?;
     let output = output.map_err(|error| format!("{name}: {}", in_words(&error)))?;
     let text = [output.stdout, output.stderr].concat();
     Ok(String::from_utf8_lossy(&text).into_owned())
 }
 
-/// System, memory and disks; and what the node's program thinks of its configuration, if the node does not tell itself.
+/// Collects system, memory and disk information, and the result of `woad check-config` if no node reported its
+/// configuration.
 pub(super) async fn machine(gathered: &mut Gathered) {
     let system = printed("uname", &["-srvm"]).await;
     let disks = printed("df", &["-k", "-x", "tmpfs", "-x", "devtmpfs", "--output=fstype,size,used,avail,pcent"]).await;
@@ -48,13 +49,13 @@ pub(super) async fn machine(gathered: &mut Gathered) {
     }
 }
 
-/// The last lines of the node's log.
+/// Collects the last lines of the node's log.
 pub(super) async fn log(gathered: &mut Gathered, masks: &mut Masks, file: Option<&Path>, unit: &str) {
     let text = if let Some(path) = file {
         end_of(path).map_err(|error| format!("{}: {}", path.display(), in_words(&error)))
     } else {
         let arguments = ["--unit", unit, "--lines", LINES, "--output", "cat", "--no-pager", "--quiet"];
-        let none = || format!("the journal has no lines of unit {unit}; --log FILE names a file in its place");
+        let none = || format!("the journal has no lines for unit {unit}; use --log FILE to read a log file instead");
         printed("journalctl", &arguments).await.and_then(|text| if text.is_empty() { Err(none()) } else { Ok(text) })
     };
     let masked = text.map(|text| {
@@ -65,7 +66,7 @@ pub(super) async fn log(gathered: &mut Gathered, masks: &mut Masks, file: Option
     gathered.add("log.txt", masked);
 }
 
-/// The last bytes of a file.
+/// Reads the last bytes of a file.
 fn end_of(path: &Path) -> io::Result<String> {
     let mut file = File::open(path)?;
     let length = file.metadata()?.len();

@@ -1,5 +1,5 @@
-//! Takes people out of what goes into a support bundle. What could name one becomes an id that is the same throughout the
-//! bundle and means nothing outside it.
+//! Masks personal data in a support bundle. Anything that could identify a user is replaced with a placeholder that is
+//! the same throughout the bundle and means nothing outside it.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::LazyLock;
@@ -8,8 +8,8 @@ use aho_corasick::{AhoCorasick, MatchKind};
 use regex::{Captures, Regex};
 use serde_json::{Map, Value};
 
-/// Members of log lines whose texts say nothing of people, apart from what [`PATTERNS`] finds in them. Those of all others
-/// are replaced as a whole: a new one counts as personal until it stands here.
+/// The log fields that contain no personal data, apart from what [`PATTERNS`] finds in them. The values of all other
+/// fields are replaced entirely, so a new field is treated as personal until it is listed here.
 const PLAIN: [&str; 62] = [
     "@type",
     "address",
@@ -74,51 +74,52 @@ const PLAIN: [&str; 62] = [
     "resource",
     "remedy",
 ];
-/// Members of answers that name people; the others are settings and figures.
+/// The response fields that identify users. The others hold settings and statistics.
 const PERSONAL: [&str; 4] = ["by", "changed_by", "support_mail", "username"];
-/// Members of log lines that name people, who may then stand in other texts, too.
+/// The log fields that hold a user's name, which may then also appear in other text.
 const PEOPLE: [&str; 4] = ["username", "user", "email", "holder"];
-/// Members of log lines that are people, with an id and a name.
+/// The log fields that hold an account, as an object with an ID and a name.
 const ACCOUNTS: [&str; 2] = ["account", "previousAccount"];
-/// Shorter texts are found in every other word.
+/// Shorter names are not searched for in other text, because they would match too often.
 const SHORTEST: usize = 3;
 
-/// What names people or opens doors wherever it stands: addresses, certificates' names, tokens, passwords in URLs, e-mail.
+/// Matches personal data and credentials in any text: IP addresses, certificate names, tokens, passwords in URLs and
+/// email addresses.
 static PATTERNS: LazyLock<Option<Regex>> = LazyLock::new(|| {
     let patterns = [
         // Passwords in URLs.
         r"(?:[^\s/:@]+):(?:[^\s/@]+)@",
-        // E-mail.
+        // Email addresses.
         r"[\w.+%-]+@[\w-]+(?:\.[\w-]+)*",
-        // Names of certificates, as OpenSSL and as RFC 4514 write them.
+        // Distinguished names, in OpenSSL and RFC 4514 format.
         r"(?:/(?:DC|C|O|OU|CN|L|ST)=[^/\n\x22]+){2,}",
         r"\b(?:CN|DC|OU|O|C)=[^,\n\x22]+(?:,\s*(?:CN|DC|OU|O|C|L|ST)=[^,\n\x22]+)*",
         // Tokens.
         r"\beyJ[\w-]+(?:\.[\w-]*)*",
         r"\b[A-Za-z0-9_-]{40,}\b",
-        // Addresses of machines.
+        // IP addresses.
         r"\b\d{1,3}(?:\.\d{1,3}){3}\b",
         r"\b(?:[0-9a-fA-F]{1,4}:){3,7}[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{1,4})*",
         r"\b[0-9a-fA-F]{1,4}(?::[0-9a-fA-F]{1,4})*::(?:[0-9a-fA-F]{1,4}(?::[0-9a-fA-F]{1,4})*)?",
     ];
     Regex::new(&patterns.join("|")).ok()
 });
-/// `name=value` in lines of text.
+/// Matches `name=value` in plain-text log lines.
 static FIELDS: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r#"\b([a-z_]+)=("(?:[^"\\]|\\.)*"|[^\s"]+)"#).ok());
 
-/// The ids of a bundle.
+/// Replaces personal data with placeholders that are consistent within one bundle.
 #[derive(Default)]
 pub(super) struct Masks {
     ids: HashMap<String, String>,
-    /// Names of people among them.
+    /// The masked values that are names of users.
     people: BTreeSet<String>,
-    /// Addresses of the cluster's own nodes.
+    /// The addresses of the cluster's own nodes, which are not masked.
     own: BTreeSet<String>,
 }
 
 impl Masks {
-    /// Leaves the addresses of the nodes as they are.
+    /// Creates a masker that leaves the addresses of the nodes in this status unmasked.
     pub(super) fn of(status: &Value) -> Self {
         let members = status.get("members").and_then(Value::as_array).into_iter().flatten();
         let addresses = members.filter_map(|member| member.get("peer_address")?.as_str());
@@ -133,7 +134,7 @@ impl Masks {
         self.ids.entry(text.to_owned()).or_insert_with(|| format!("masked-{next}")).clone()
     }
 
-    /// The value of a member as a whole.
+    /// Masks the entire value of a field.
     fn member(&mut self, name: &str, text: &str) -> String {
         if PEOPLE.contains(&name) {
             self.people.insert(text.to_owned());
@@ -141,9 +142,9 @@ impl Masks {
         self.id(text)
     }
 
-    /// A text with ids for all that a pattern finds.
+    /// Replaces every pattern match in a text with its placeholder.
     pub(super) fn text(&mut self, text: &str) -> String {
-        // Without patterns nothing can be told apart.
+        // Without the patterns nothing can be masked, so return nothing.
         let Some(patterns) = PATTERNS.as_ref() else { return String::new() };
         let replaced = patterns.replace_all(text, |found: &Captures<'_>| {
             let found = found.get(0).map_or("", |found| found.as_str());
@@ -152,7 +153,7 @@ impl Masks {
         replaced.into_owned()
     }
 
-    /// An answer of a node.
+    /// Masks a node's response.
     pub(super) fn answer(&mut self, value: &Value) -> Value {
         self.value(value, &|name| !PERSONAL.contains(&name))
     }
@@ -182,7 +183,7 @@ impl Masks {
         self.value(account, &|name| name == "uuid")
     }
 
-    /// A line of a log, in either format. In both, what the audit log says is JSON.
+    /// Masks a log line in JSON or plain-text format. Audit events are JSON in both.
     pub(super) fn line(&mut self, line: &str) -> String {
         let (before, rest) = line.split_at(line.find('{').unwrap_or(0));
         if let Ok(value @ Value::Object(_)) = serde_json::from_str(rest) {
@@ -201,7 +202,7 @@ impl Masks {
         self.text(&masked)
     }
 
-    /// What the log says of a failed request: a message, and fields behind it as `, name: value`.
+    /// Masks the logged reason of a failed request: a message followed by fields as `, name: value`.
     pub(super) fn reason(&mut self, reason: &str) -> String {
         let (mut parts, mut personal): (Vec<String>, Option<(String, String)>) = (Vec::new(), None);
         let masked = |masks: &mut Self, (name, value): (String, String)| {
@@ -211,7 +212,7 @@ impl Masks {
             let field =
                 part.split_once(": ").filter(|(name, _)| name.bytes().all(|b| b.is_ascii_lowercase() || b == b'_'));
             if let (None, Some((_, value))) = (field, &mut personal) {
-                // The value itself has a comma.
+                // The value itself contains a comma.
                 value.extend([", ", part]);
                 continue;
             }
@@ -225,12 +226,13 @@ impl Masks {
         parts.join(", ")
     }
 
-    /// Replaces people once more: whom one line names in a member of its own may stand in the message of another.
+    /// Masks the known user names in a second pass, because a name from one line's field may appear in another line's
+    /// message.
     pub(super) fn everywhere(&self, text: &str) -> String {
         let long_enough = |person: &&String| person.chars().count() >= SHORTEST;
         let people: Vec<&String> = self.people.iter().filter(long_enough).collect();
         let finder = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&people);
-        // Without it nobody could be found.
+        // Without the matcher no name can be masked, so return nothing.
         let Ok(finder) = finder else { return String::new() };
         let is_in_word = |letter: Option<char>| letter.is_some_and(char::is_alphanumeric);
         let mut out = String::with_capacity(text.len());

@@ -1,4 +1,5 @@
-//! `woadctl support-bundle`: one file with what a developer needs to find a fault, and nobody's secrets or names.
+//! `woadctl support-bundle`: writes one archive with the diagnostics that a developer needs, without secrets or the
+//! names of users.
 
 mod archive;
 mod ask;
@@ -18,18 +19,18 @@ use mask::Masks;
 
 #[derive(Args)]
 pub(crate) struct SupportArgs {
-    /// The new file, which only you can read. Default: woad-support-TIME.tar.gz in this folder.
+    /// File to create, readable only by you. Default: woad-support-TIME.tar.gz in the current directory.
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The systemd unit whose last log lines are taken, if the node runs on this machine.
+    /// systemd unit to take the latest log lines from, if the node runs on this machine.
     #[arg(long, value_name = "NAME", default_value = "woad")]
     unit: String,
-    /// A file with the node's log, where it does not go to the system's.
+    /// File with the node's log, if it does not log to the journal.
     #[arg(long, value_name = "FILE", conflicts_with = "unit")]
     log: Option<PathBuf>,
 }
 
-/// What goes into the bundle, and what is missing.
+/// The files of the bundle, and those that could not be collected.
 #[derive(Default)]
 struct Gathered {
     files: Vec<(String, String)>,
@@ -37,7 +38,7 @@ struct Gathered {
 }
 
 impl Gathered {
-    /// Adds a file, or says why it is missing.
+    /// Adds a file, or records why it is missing.
     fn add(&mut self, name: &str, content: Result<String, String>) {
         match content {
             Ok(content) => self.files.push((name.to_owned(), content)),
@@ -54,7 +55,7 @@ addresses of machines that are no nodes) is written as masked-1, masked-2 and so
 without meaning outside it. Names of realms, nodes, folders and of your own hosts are in it: look through it before you send it.
 ";
 
-/// The file that says what is here and what is missing.
+/// Renders the README, which lists the included and the missing files.
 fn readme(gathered: &Gathered, masks: &mut Masks) -> String {
     let files: String = gathered.files.iter().map(|(name, _)| ["- ", name, "\n"].concat()).collect();
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
@@ -67,7 +68,7 @@ fn readme(gathered: &Gathered, masks: &mut Masks) -> String {
     let missing = reasons.iter().map(|(why, names)| format!("- {}: {}\n", names.join(", "), masks.text(why)));
     let missing: String = missing.collect();
     let missing = if missing.is_empty() { "- nothing\n".to_owned() } else { missing };
-    format!("{ABOUT}\nwoadctl {}\n\nHere:\n{files}\nMissing:\n{missing}", env!("CARGO_PKG_VERSION"))
+    format!("{ABOUT}\nwoadctl {}\n\nIncluded:\n{files}\nMissing:\n{missing}", env!("CARGO_PKG_VERSION"))
 }
 
 pub(crate) async fn run(operator: &Operator, args: SupportArgs) -> Result<(), Failure> {
@@ -75,7 +76,7 @@ pub(crate) async fn run(operator: &Operator, args: SupportArgs) -> Result<(), Fa
     let time = jiff::Timestamp::from_second(i64::try_from(seconds).unwrap_or_default()).unwrap_or_default();
     let name = format!("woad-support-{}", time.strftime("%Y%m%dT%H%M%SZ"));
     let path = args.out.unwrap_or_else(|| PathBuf::from(format!("{name}.tar.gz")));
-    // Made first: if it can't be, nobody has to wait.
+    // Create the archive first, so that a failure is reported without delay.
     let archive = Archive::create(&path, &name, seconds)?;
     let (mut gathered, mut masks) = ask::cluster(operator).await;
     if operator.admin.is_local() {
@@ -91,6 +92,6 @@ pub(crate) async fn run(operator: &Operator, args: SupportArgs) -> Result<(), Fa
     let made = json!({ "file": path, "missing": missing });
     operator.output.show(&made, |_| {
         let missing = if missing.is_empty() { String::new() } else { format!("missing: {}\n", missing.join(", ")) };
-        format!("{}\n{missing}Look through it before you send it: README says what it holds.\n", path.display())
+        format!("{}\n{missing}Review it before you send it: its README lists the contents.\n", path.display())
     })
 }

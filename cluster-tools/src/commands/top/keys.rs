@@ -1,4 +1,4 @@
-//! The keys that end the view.
+//! Keyboard handling for quitting the live view.
 
 use std::io;
 use std::time::{Duration, Instant};
@@ -10,7 +10,7 @@ fn ends(key: KeyEvent) -> bool {
     interrupted || matches!(key.code, KeyCode::Char('q' | 'Q') | KeyCode::Esc)
 }
 
-/// Waits so long, or until the terminal has another size. Says whether the user wants to end.
+/// Waits until the timeout passes or the terminal is resized. Returns whether the user asked to quit.
 pub(super) async fn end_within(time: Duration) -> io::Result<bool> {
     let until = Instant::now() + time;
     let wait = move || {

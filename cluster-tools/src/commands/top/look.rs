@@ -1,4 +1,4 @@
-//! The nodes' figures at one moment, and the differences to an earlier one.
+//! Samples of the nodes' metrics, and the differences between two samples.
 
 use std::time::Instant;
 
@@ -23,7 +23,7 @@ impl Look {
         Ok(Self { at: Instant::now(), status, figures })
     }
 
-    /// A node's figures by name.
+    /// Returns a node's metrics as pairs of name and value.
     fn of(&self, node: u64) -> impl Iterator<Item = (&str, f64)> {
         let node =
             list(&self.figures, "nodes").iter().find(move |one| one.get("node").and_then(Value::as_u64) == Some(node));
@@ -36,7 +36,7 @@ impl Look {
     }
 }
 
-/// Two looks, one after the other.
+/// Two consecutive samples.
 #[derive(Clone, Copy)]
 pub(super) struct Between<'a> {
     pub(super) before: &'a Look,
@@ -44,7 +44,7 @@ pub(super) struct Between<'a> {
 }
 
 impl Between<'_> {
-    /// How much a counter of a node has grown: from zero, if the node has started meanwhile.
+    /// Returns the increase of a node's counter, by labels. Counts from zero if the node restarted in between.
     fn grown<'b>(&'b self, node: u64, metric: &'b str) -> impl Iterator<Item = (&'b str, f64)> + 'b {
         self.now.of(node).filter_map(move |(name, value)| {
             let labels = name.strip_prefix(metric)?;
@@ -54,14 +54,14 @@ impl Between<'_> {
         })
     }
 
-    /// The same a second, by labels.
+    /// Returns the per-second rate of a node's counter, by labels.
     pub(super) fn rates<'b>(&'b self, node: u64, metric: &'b str) -> impl Iterator<Item = (&'b str, f64)> + 'b {
         let seconds = (self.now.at - self.before.at).as_secs_f64().max(f64::EPSILON);
         self.grown(node, metric).map(move |(labels, grown)| (labels, grown / seconds))
     }
 
-    /// The bound below which this share of what a histogram of a node counted lies; `None`: it counted nothing, or it lies
-    /// above all bounds.
+    /// Returns the upper bound of the bucket that holds the given quantile of a node's histogram. Returns `None` if
+    /// nothing was observed, or if the quantile is above all finite bounds.
     pub(super) fn quantile(&self, node: u64, metric: &str, share: f64) -> Option<f64> {
         let buckets = self.grown(node, metric).filter_map(|(bound, count)| Some((bound.parse::<f64>().ok()?, count)));
         let mut buckets: Vec<(f64, f64)> = buckets.collect();

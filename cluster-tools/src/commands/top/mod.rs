@@ -18,10 +18,10 @@ use view::View;
 
 #[derive(Args)]
 pub(crate) struct TopArgs {
-    /// Between two looks.
+    /// Refresh interval.
     #[arg(long, value_name = "TIME", default_value = "2s", value_parser = whole_seconds)]
     every: Duration,
-    /// Look twice, print what was seen, and end; also where standard output is no terminal.
+    /// Take two samples, print the result and exit. This is also the behaviour when standard output is not a terminal.
     #[arg(long)]
     once: bool,
 }
@@ -51,7 +51,7 @@ async fn live(
         if keys::end_within(every).await.map_err(Failure::Machine)? {
             return Ok(());
         }
-        // A node that starts again, or is lost: what was seen last stays, and the reason stands above it.
+        // If the node is restarting or unreachable, keep the last view and show the error above it.
         match Look::take(operator).await {
             Ok(next) => {
                 view = View::new(&next, Some(&now));

@@ -1,4 +1,4 @@
-//! How it looks.
+//! Rendering of the `woadctl top` view.
 
 use std::collections::BTreeMap;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -15,7 +15,7 @@ use super::look::{Between, Look};
 use crate::commands::cluster::status::state;
 use crate::table::{cell, list};
 
-/// Without a terminal.
+/// Width of the output when there is no terminal.
 const WIDTH: u16 = 120;
 /// Shown in place of a missing value.
 const NONE: &str = "-";
@@ -26,7 +26,7 @@ const NODES: [(&str, u16); 11] = [
     ("5xx/s", 6),
     ("99 %", 7),
     ("COMMIT", 7),
-    ("UNDER WAY", 9),
+    ("IN FLIGHT", 9),
     ("MEMORY", 9),
     ("FREE DISK", 9),
     ("CLOCK", 8),
@@ -42,7 +42,7 @@ pub(super) struct View {
     backup: String,
 }
 
-/// Text in lines of so many places, broken between words.
+/// Wraps text at word boundaries into lines of at most `width` columns.
 fn wrapped(text: &str, width: u16) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
@@ -57,7 +57,7 @@ fn wrapped(text: &str, width: u16) -> Vec<String> {
     lines
 }
 
-/// A number with its unit.
+/// Formats a value, or returns the placeholder if it is missing.
 fn shown(value: Option<f64>, show: impl Fn(f64) -> String) -> String {
     value.map_or_else(|| NONE.to_owned(), show)
 }
@@ -75,7 +75,7 @@ fn milliseconds(seconds: f64) -> String {
     format!("{} ms", seconds * 1000.0)
 }
 
-/// How long ago, or how long until then.
+/// Formats an age or a remaining time in minutes, hours or days.
 fn time(seconds: f64) -> String {
     match seconds.abs() {
         short if short < 7200.0 => format!("{:.0} min", seconds / 60.0),
@@ -110,7 +110,7 @@ fn node(now: &Look, between: Option<Between<'_>>, member: &Value, clock: f64) ->
     ]
 }
 
-/// Tokens by grant, at all nodes together.
+/// Builds the rows of token rates by grant type, summed over all nodes.
 fn tokens(between: Between<'_>, members: &[Value]) -> Vec<Vec<String>> {
     let mut grants: BTreeMap<&str, (f64, f64)> = BTreeMap::new();
     for id in members.iter().filter_map(|member| member.get("id").and_then(Value::as_u64)) {
@@ -147,11 +147,11 @@ impl View {
                 .collect(),
             nodes: members.iter().map(|member| node(now, between, member, clock)).collect(),
             tokens: between.map(|between| tokens(between, members)).unwrap_or_default(),
-            backup: format!("Newest whole backup: {backup}"),
+            backup: format!("Latest verified backup: {backup}"),
         }
     }
 
-    /// Says above what was seen last why there is nothing newer.
+    /// Shows, above the last data, why it could not be refreshed.
     pub(super) fn complain(&mut self, why: &str) {
         self.verdict = vec![why.to_owned()];
     }
@@ -161,11 +161,11 @@ impl View {
     }
 
     fn height(&self) -> u16 {
-        // Two tables with their headings, the backup, and a line between any two of the four.
+        // Two table headings, the backup line, and a blank line between each of the four sections.
         u16::try_from(self.verdict(WIDTH).len() + self.nodes.len() + self.tokens.len() + 6).unwrap_or(u16::MAX)
     }
 
-    /// The same for a file or a pipe.
+    /// Renders the view as plain text for a file or a pipe.
     pub(super) fn text(&self) -> String {
         let area = Rect::new(0, 0, WIDTH, self.height());
         let mut buffer = Buffer::empty(area);

@@ -1,5 +1,5 @@
-//! `woadctl upgrade …`: nodes restart as newer programs, and then the cluster's level rises, which says what they may
-//! write.
+//! `woadctl upgrade …`: restarts the nodes with a newer binary, then raises the cluster level, which determines what
+//! they may write.
 
 mod nodes;
 mod run;
@@ -16,11 +16,12 @@ use crate::table::{cell, fields, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Restart the nodes whose program was replaced on its host, one after the other, each when all others are well.
+    /// Restart the nodes whose binary has been replaced, one at a time, each only when all other nodes are healthy.
     Run(run::RunArgs),
-    /// Show how far the cluster's level can rise, and what stands in the way.
+    /// Show how far the cluster level can be raised, and what blocks it.
     Plan,
-    /// Raise the level as far as every node understands it. Older versions can't serve this cluster from then on.
+    /// Raise the cluster level to the highest that every node supports. Older versions can no longer serve this cluster
+    /// afterwards.
     Finalise(Confirmation),
 }
 
@@ -37,9 +38,9 @@ fn table(plan: &Value) -> String {
     let advice = if number("level") == number("newest") {
         "Nothing to do: the cluster is at the newest level that this node knows.\n".to_owned()
     } else if number("possible") > number("level") {
-        "Once no node is to go back to an older version: woadctl upgrade finalise\n".to_owned()
+        "When you no longer need to roll any node back to an older version, run: woadctl upgrade finalise\n".to_owned()
     } else {
-        format!("In the way:\n{hindrances}")
+        format!("Blocked by:\n{hindrances}")
     };
     format!("{}\n{next}{advice}", fields(plan, &FIELDS))
 }
@@ -52,7 +53,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             let plan = operator.call(Call::ask(&PLAN_UPGRADE, &[])).await?;
             if plan.get("possible") != plan.get("level") {
                 let question = format!(
-                    "Raise the cluster from level {} to {}? Older versions can't serve it from then on.",
+                    "Raise the cluster from level {} to {}? Older versions can no longer serve it afterwards.",
                     cell(&plan, "level"),
                     cell(&plan, "possible")
                 );

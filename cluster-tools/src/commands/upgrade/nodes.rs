@@ -1,14 +1,14 @@
-//! The nodes with what they run, and whether one of them may be taken away for a moment.
+//! The nodes and their binaries, and the check whether one node can safely be stopped for a restart.
 
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::table::{cell, is, list};
 
-/// Findings that forbid to stop a node that is well.
+/// Health findings that forbid stopping a healthy node.
 const SERIOUS: [&str; 7] = ["no-quorum", "silent", "unanswered", "cut-off", "fault", "disk-full", "clock"];
 
-/// The program of a node.
+/// The state of a node's running and installed binary.
 #[derive(Clone, Debug, Deserialize)]
 pub(super) struct Program {
     pub(super) running: String,
@@ -18,33 +18,33 @@ pub(super) struct Program {
     pub(super) started_ms: u64,
 }
 
-/// A member.
+/// A cluster member, as an upgrade sees it.
 #[derive(Debug)]
 pub(super) struct Node {
     pub(super) id: u64,
     pub(super) host: String,
     pub(super) leads: bool,
-    /// As the others have heard.
+    /// The version last reported to the other nodes.
     pub(super) version: Option<String>,
-    /// `None`: it does not answer, or its version can't tell.
+    /// `None` if the node does not respond, or if its version cannot report this.
     pub(super) program: Option<Program>,
-    /// Why it is not up to date, if it is not.
+    /// Whether the node is still catching up, and so is neither a voter nor a read replica yet.
     catches_up: bool,
 }
 
 impl Node {
-    /// Whether another program is installed than the one that runs.
+    /// Returns whether the installed binary differs from the running one.
     pub(super) fn waits_for_restart(&self) -> bool {
         self.program.as_ref().is_none_or(|program| program.replaced)
     }
 
-    /// The version that runs.
+    /// Returns the running version.
     pub(super) fn running(&self) -> Option<&str> {
         self.program.as_ref().map(|program| program.running.as_str()).or(self.version.as_deref())
     }
 }
 
-/// The members, from the answers to two questions.
+/// Builds the list of members from the cluster status and the nodes' binary reports.
 pub(super) fn nodes(status: &Value, programs: &Value) -> Vec<Node> {
     let member = |member: &Value| {
         let id = member.get("id")?.as_u64()?;
@@ -62,7 +62,8 @@ pub(super) fn nodes(status: &Value, programs: &Value) -> Vec<Node> {
     list(status, "members").iter().filter_map(member).collect()
 }
 
-/// Why no node may be stopped now, if so. Each node is asked itself: what the others have heard of it may be seconds old.
+/// Returns the reason why no node may be stopped now, if there is one. Uses each node's own report, because what the
+/// other nodes know about it may be seconds old.
 pub(super) fn hindrance(status: &Value, nodes: &[Node]) -> Option<String> {
     let findings = status.get("health").map(|health| list(health, "findings")).unwrap_or_default();
     let serious = |finding: &&Value| SERIOUS.iter().any(|code| finding.get("code").is_some_and(|is| is == code));

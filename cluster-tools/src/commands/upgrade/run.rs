@@ -1,4 +1,4 @@
-//! `woadctl upgrade run`: one node after the other restarts as the program that is installed on its host.
+//! `woadctl upgrade run`: restarts one node at a time with the binary that is installed on its host.
 
 use std::time::{Duration, Instant};
 
@@ -14,32 +14,33 @@ use crate::confirm::Confirmation;
 use crate::failure::Failure;
 use crate::output::note;
 
-/// How often the cluster is looked at.
+/// Interval between checks of the cluster state.
 const LOOK: Duration = Duration::from_millis(500);
-/// For how long a cluster must be well while a member is of a version that can't say so itself: it is missed that late.
+/// How long the cluster must stay healthy if a member's version cannot report its own readiness. It takes this long to
+/// notice that such a member is down.
 const STEADY: Duration = Duration::from_secs(4);
 
 #[derive(Args)]
 pub(crate) struct RunArgs {
-    /// Restart this node alone; may repeat.
+    /// Restart only this node; can be repeated.
     #[arg(long = "node", value_name = "NODE")]
     nodes: Vec<u64>,
-    /// Restart nodes that run the installed program, too.
+    /// Also restart nodes that already run the installed binary.
     #[arg(long)]
     all: bool,
-    /// How long a node may take to come back and catch up, and the others to be well.
+    /// How long to wait for a node to come back and catch up, and for the other nodes to be healthy.
     #[arg(long, value_name = "TIME", default_value = "5m", value_parser = whole_seconds)]
     patience: Duration,
     #[command(flatten)]
     confirmation: Confirmation,
 }
 
-/// The cluster at one moment.
+/// Fetches the current cluster status and the list of nodes.
 async fn look(operator: &Operator) -> Result<(Value, Vec<Node>), Failure> {
     let status = operator.call(Call::ask(&STATUS, &[])).await?;
     let programs = match operator.call(Call::ask(&PROGRAMS, &[])).await {
         Ok(programs) => programs,
-        // The node that is asked is of a version that has no programs to tell of.
+        // The queried node runs a version that does not report binaries.
         Err(Failure::Refused { status: 404, .. }) => Value::Null,
         Err(failure) => return Err(failure),
     };
@@ -47,7 +48,7 @@ async fn look(operator: &Operator) -> Result<(Value, Vec<Node>), Failure> {
     Ok((status, nodes))
 }
 
-/// Returns the nodes once all of them are well, and `also` holds.
+/// Waits until all nodes are healthy and `also` reports no problem, then returns them.
 async fn well(
     operator: &Operator,
     patience: Duration,
@@ -70,13 +71,13 @@ async fn well(
                 }
                 Some(why) => (why, false),
             },
-            // It may be the node that restarts.
+            // The queried node may be the one that is restarting.
             Err(failure @ (Failure::Unreachable { .. } | Failure::Unavailable(_))) => (failure.to_string(), true),
             Err(failure) => return Err(failure),
         };
         since = None;
         if began.elapsed() >= patience {
-            let next = "no other node was touched; once this is mended, run the same command again, and it goes on";
+            let next = "no other node was changed; fix this, then run the same command again to continue";
             return Err(Failure::Stopped(format!("{why}; {next}")));
         }
         if !told && !silent && began.elapsed() > Duration::from_secs(5) {
@@ -87,7 +88,7 @@ async fn well(
     }
 }
 
-/// The nodes to restart in their order: the leader last, so that leadership changes once.
+/// Returns the nodes to restart, in order. The leader comes last, so that leadership changes only once.
 fn due<'a>(nodes: &'a [Node], args: &RunArgs) -> Vec<&'a Node> {
     let wanted = |node: &&Node| {
         let named = args.nodes.is_empty() || args.nodes.contains(&node.id);
@@ -98,7 +99,8 @@ fn due<'a>(nodes: &'a [Node], args: &RunArgs) -> Vec<&'a Node> {
     due
 }
 
-/// Asks again while nothing has happened: a node that has just come back may not have reached the others yet.
+/// Retries a request as long as it has had no effect. A node that has just restarted may not have reached the others
+/// yet.
 async fn patiently<T>(patience: Duration, ask: impl AsyncFn() -> Result<T, Failure>) -> Result<T, Failure> {
     let began = Instant::now();
     loop {
@@ -114,14 +116,15 @@ async fn patiently<T>(patience: Duration, ask: impl AsyncFn() -> Result<T, Failu
 async fn restart(operator: &Operator, node: &Node, patience: Duration) -> Result<(), Failure> {
     let id = node.id.to_string();
     match patiently(patience, async || operator.call(Call::ask(&RESTART, &[&id])).await).await {
-        // The node that is asked may itself be the one, and its answer be lost.
-        Ok(_) | Err(Failure::Unknown(_)) => note(&format!("node {id} restarts")),
+        // The queried node may be the one that restarts, in which case its response can be lost.
+        Ok(_) | Err(Failure::Unknown(_)) => note(&format!("node {id} is restarting")),
         Err(failure)
             if failure.is_kind("restart-it-there") || matches!(failure, Failure::Refused { status: 404, .. }) =>
         {
             let (version, host) = (node.version.as_deref().unwrap_or("an old version"), &node.host);
             note(&format!(
-                "node {id} runs {version}, which can't be restarted from here. On {host}: sudo systemctl restart woad"
+                "node {id} runs {version}, which can't be restarted remotely. On {host}, run: sudo systemctl \
+                 restart woad"
             ));
         }
         Err(failure) => return Err(failure),
@@ -131,7 +134,7 @@ async fn restart(operator: &Operator, node: &Node, patience: Duration) -> Result
         let now = nodes.iter().find(|node| node.id == id).and_then(|node| node.program.as_ref());
         match now {
             Some(program) if Some(program.started_ms) != before => None,
-            _ => Some(format!("node {id} has not come back; its log tells why: journalctl -u woad")),
+            _ => Some(format!("node {id} has not come back; check its log: journalctl -u woad")),
         }
     };
     let nodes = well(operator, patience, back).await?;
@@ -148,14 +151,14 @@ pub(crate) async fn run(operator: &Operator, args: &RunArgs) -> Result<(), Failu
     }
     for node in &nodes {
         if let Some(fault) = node.program.as_ref().and_then(|program| program.fault.as_ref()) {
-            let why = format!("the program that is installed on {} can't be started: {fault}", node.host);
+            let why = format!("the binary installed on {} can't be started: {fault}", node.host);
             return Err(Failure::Stopped(why));
         }
     }
     let due: Vec<u64> = due(&nodes, args).iter().map(|node| node.id).collect();
     if !due.is_empty() {
         let list = due.iter().map(ToString::to_string).collect::<Vec<_>>().join(", then ");
-        args.confirmation.ask(&format!("Restart node {list}, each when all others are well?"))?;
+        args.confirmation.ask(&format!("Restart node {list}, each only when all other nodes are healthy?"))?;
     }
     for id in &due {
         let nodes = well(operator, args.patience, |_| None).await?;
@@ -169,17 +172,19 @@ pub(crate) async fn run(operator: &Operator, args: &RunArgs) -> Result<(), Failu
     operator.output.show(&answer, |_| told(&nodes, &due))
 }
 
-/// The closing message, with the next step.
+/// Formats the closing message, with the next step.
 fn told(nodes: &[Node], restarted: &[u64]) -> String {
     let mut versions: Vec<&str> = nodes.iter().filter_map(Node::running).collect();
     versions.sort_unstable();
     versions.dedup();
-    let first = if restarted.is_empty() { "every node runs the program that is installed on its host\n" } else { "" };
+    let first = if restarted.is_empty() { "every node already runs the binary installed on its host\n" } else { "" };
     match versions.as_slice() {
-        [one] => format!("{first}all nodes run version {one}. What the cluster may write now: woadctl upgrade plan\n"),
+        [one] => format!("{first}all nodes run version {one}. To see whether the cluster level can be raised: \
+            woadctl upgrade plan\n"),
         several => {
             let versions = several.join(" and ");
-            format!("{first}the nodes run versions {versions}: install the newest on all hosts, then run this again\n")
+            format!("{first}the nodes run versions {versions}: install the newest on all hosts, then run this \
+                command again\n")
         }
     }
 }

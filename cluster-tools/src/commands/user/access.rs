@@ -1,4 +1,4 @@
-//! Passwords, links to set them, and sessions: `woadctl user set-password|link|sessions`, `woadctl admin …`
+//! Passwords, password setup links and sessions: `woadctl user set-password|link|sessions` and `woadctl admin …`
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -24,10 +24,10 @@ use crate::units::from_now;
 pub(crate) struct SetPasswordArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// File whose first line is the password; - for standard input. Without it, it is asked for, unseen.
+    /// File with the password on its first line; - for standard input. Default: prompt for the password without echo.
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
-    /// It signs nobody in: the person chooses another one at the login page first.
+    /// Make the password temporary: the user must choose a new one on the login page before being signed in.
     #[arg(long)]
     temporary: bool,
 }
@@ -36,7 +36,7 @@ pub(crate) struct SetPasswordArgs {
 pub(crate) struct LinkArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// How long it is good for: 30m; at most 1h.
+    /// Link lifetime, such as 30m; at most 1h.
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = up_to_an_hour)]
     ttl: Duration,
 }
@@ -45,31 +45,31 @@ pub(crate) struct LinkArgs {
 pub(crate) struct SessionArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// End this one.
+    /// Terminate this session.
     #[arg(long, value_name = "SESSION", conflicts_with = "end_all")]
     end: Option<String>,
-    /// End all of them, and every refresh and access token that applications hold in the person's name.
+    /// Terminate all sessions, and revoke every refresh token and access token that clients hold for the user.
     #[arg(long)]
     end_all: bool,
 }
 
 #[derive(Subcommand)]
 pub(crate) enum AdminCommand {
-    /// Make the first administrator of a realm, and print a page's URL, good once, where they set their password.
+    /// Create the first administrator of a realm, and print a single-use link for setting the password.
     Create(CreateAdminArgs),
-    /// List who administers a realm, the suspended as well.
+    /// List the administrators of a realm, including suspended ones.
     List(AdminListArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct AdminListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct CreateAdminArgs {
-    /// The realm's id.
+    /// Realm ID.
     #[arg(long)]
     realm: String,
     #[command(flatten)]
@@ -94,7 +94,7 @@ fn up_to_an_hour(text: &str) -> Result<Duration, String> {
     up_to(Duration::from_secs(3600), text)
 }
 
-/// The URL alone, so that the output can be piped to another program.
+/// Renders only the URL, so that the output can be piped to another program.
 fn url(answer: &Value) -> String {
     if answer.get("url").is_some() { format!("{}\n", cell(answer, "url")) } else { String::new() }
 }
@@ -103,12 +103,12 @@ pub(super) async fn link(operator: &Operator, args: &LinkArgs) -> Result<(), Fai
     let body = CreateLink { valid_seconds: Some(args.ttl.as_secs()) };
     let answer = operator.call(args.user.send(&CREATE_LINK, &[], &body)).await?;
     operator.output.show(&answer, url)?;
-    note(&format!("good once, until {}; give it to that person alone", cell(&answer, "expires_ms")));
+    note(&format!("the link is valid once, until {}; give it only to that user", cell(&answer, "expires_ms")));
     Ok(())
 }
 
 pub(super) async fn sessions(operator: &Operator, args: &SessionArgs) -> Result<(), Failure> {
-    let ended = |answer: &Value| format!("{} ended\n", cell(answer, "ended"));
+    let ended = |answer: &Value| format!("{} terminated\n", cell(answer, "ended"));
     if args.end_all {
         return operator.tell(args.user.ask(&END_SESSIONS, &[]), ended).await;
     }
@@ -160,7 +160,7 @@ async fn create_administrator(operator: &Operator, args: &CreateAdminArgs) -> Re
     operator.output.show(&answer, url)?;
     if answer.get("url").is_some() {
         let (name, until) = (&args.administrator.user_name, cell(&answer, "expires_ms"));
-        note(&format!("{name} sets a password there; good once, until {until}"));
+        note(&format!("{name} can set a password at this link; it is valid once, until {until}"));
     } else {
         note(&cell(&answer, "note"));
     }

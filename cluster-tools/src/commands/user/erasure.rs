@@ -15,9 +15,9 @@ use crate::failure::Failure;
 use crate::output::note;
 use crate::table::{cell, columns, list as members};
 
-/// How long the command waits until nothing is left. With a long audit log it takes some seconds.
+/// How long the command waits for an erasure to complete. With a long audit log it takes several seconds.
 const PATIENCE: Duration = Duration::from_secs(60);
-/// The pause before it asks again.
+/// Interval between checks of the erasure's progress.
 const PAUSE: Duration = Duration::from_millis(300);
 
 #[derive(Args)]
@@ -30,19 +30,19 @@ pub(crate) struct EraseArgs {
 
 #[derive(Args)]
 pub(crate) struct ErasedArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct ReadmitArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The user name that they had, or one of their mail addresses.
+    /// The erased user's former user name, or one of their email addresses.
     login: String,
 }
 
-/// What went: "3 sessions, 12 audit events".
+/// Formats the counts of removed records: "3 sessions, 12 audit events".
 fn went(erasure: &Value) -> String {
     let removed = members(erasure, "removed").iter().map(|one| format!("{} {}", cell(one, "count"), cell(one, "what")));
     removed.collect::<Vec<_>>().join(", ")
@@ -55,9 +55,9 @@ fn is_done(erasure: &Value) -> bool {
 pub(super) async fn erase(operator: &Operator, args: &EraseArgs) -> Result<(), Failure> {
     let UserArgs { realm, user: who } = &args.user;
     let question =
-        format!("Erase {who} of realm {realm}? Nothing that tells of them stays, and no restore brings them back.");
+        format!("Erase {who} of realm {realm}? All data about this user is removed, and no restore brings it back.");
     if is_id(who) {
-        // Of somebody who was deleted before there is nothing to look at but what the audit log says.
+        // A user who was already deleted cannot be looked up; only the audit log still refers to them.
         args.confirmation.ask(&question)?;
     } else {
         operator.confirm(&args.confirmation, args.user.ask(&user::SHOW, &[]), &question).await?;
@@ -70,9 +70,10 @@ pub(super) async fn erase(operator: &Operator, args: &EraseArgs) -> Result<(), F
     }
     operator.output.show(&erasure, |erasure| format!("erased: {}\n", went(erasure)))?;
     if is_done(&erasure) {
-        note(&format!("the audit log calls them {id} from now on. Backups and logs outside of Woad still have them"));
+        note(&format!("the audit log now refers to the user as {id}. Backups and logs outside Woad still contain the user's data"));
     } else {
-        note("they are gone, and the rest of their data is being removed: woadctl user erased shows when that is done");
+        note("the user is erased, and the remaining data is being removed: woadctl user erased shows when that is \
+            complete");
     }
     Ok(())
 }
@@ -82,18 +83,18 @@ pub(super) async fn list(operator: &Operator, args: &ErasedArgs) -> Result<(), F
     operator.output.show(&json!({ "erasures": found }), |answer| {
         let row = |one: &Value| vec![cell(one, "id"), cell(one, "erased_ms"), cell(one, "done_ms"), went(one)];
         let rows: Vec<_> = members(answer, "erasures").iter().map(row).collect();
-        columns(&["CALLED", "ERASED", "DONE", "WHAT WENT"], &rows)
+        columns(&["CALLED", "ERASED", "DONE", "REMOVED"], &rows)
     })
 }
 
 pub(super) async fn readmit(operator: &Operator, args: &ReadmitArgs) -> Result<(), Failure> {
     let body = Readmit { login: args.login.clone() };
     let call = Call::send(&READMIT, &[&args.realm], &body);
-    let told = |_: &Value| format!("{} may return: an account with this name can be made again\n", args.login);
+    let told = |_: &Value| format!("{} is readmitted: an account with this name can be created again\n", args.login);
     operator.tell(call, told).await
 }
 
-/// JSON in any case, since the person is to get it.
+/// Prints a user's data, as JSON even in table mode, because it is meant to be given to the user.
 pub(super) async fn data(operator: &Operator, user: &UserArgs) -> Result<(), Failure> {
     let held = operator.call(user.ask(&DATA, &[])).await?;
     operator.output.show(&held, |held| format!("{held:#}\n"))

@@ -13,8 +13,8 @@ use crate::table::{cell, columns, list, rows};
 pub(crate) struct FactorArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Remove all of them with the recovery codes, and end the person's sessions. Their password is then enough to sign in, or to
-    /// add a new factor: make sure who asks for this.
+    /// Remove all second factors and recovery codes, and terminate the user's sessions. The password alone is then
+    /// enough to sign in or to add a new factor, so verify who is asking for the reset.
     #[arg(long)]
     reset: bool,
     #[command(flatten)]

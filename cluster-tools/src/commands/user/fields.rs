@@ -1,4 +1,4 @@
-//! The fields of a person, as options.
+//! Command-line options for a user's fields.
 
 use std::path::PathBuf;
 
@@ -11,37 +11,37 @@ use crate::commands::labels::{attribute, label};
 use crate::failure::Failure;
 use crate::input;
 
-/// What may be said of a person, by the API's names. An empty text unsets; a list is replaced whole.
+/// User fields, named as in the API. An empty string clears a field; a list is replaced as a whole.
 #[derive(Args, Serialize)]
 pub(super) struct FieldArgs {
-    /// JSON file with any fields, as user show --output json names them; - for standard input. Options override it.
+    /// JSON file with fields named as in user show --output json; - for standard input. Options override the file.
     #[arg(long, alias = "from", value_name = "FILE")]
     #[serde(skip)]
     file: Option<PathBuf>,
     #[command(flatten)]
     name: NameArgs,
-    /// The whole name as it is shown, where that is not the first and the last.
+    /// Display name, if it differs from the first and last name.
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
-    /// E-mail address; may repeat, the first counts.
+    /// Email address; can be repeated. The first is the primary address.
     #[arg(long = "email", value_name = "MAIL")]
     #[serde(serialize_with = "addresses")]
     emails: Vec<String>,
-    /// The provisioning system's id of them.
+    /// The user's ID in the provisioning system.
     #[arg(long, value_name = "TEXT")]
     external_id: Option<String>,
-    /// Institute.
+    /// The user's home institution.
     #[arg(long, value_name = "TEXT")]
     affiliation: Option<String>,
-    /// An attribute; may repeat.
+    /// Attribute; can be repeated.
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = attribute)]
     #[serde(serialize_with = "some")]
     attributes: Vec<Attribute>,
-    /// A label; may repeat.
+    /// Label; can be repeated.
     #[arg(long = "label", value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
     #[serde(serialize_with = "some")]
     labels: Vec<Label>,
-    /// Not a person but a program with an account.
+    /// Mark the account as a service account, used by a program instead of a human.
     #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     service_account: Option<bool>,
 }
@@ -61,7 +61,7 @@ fn some<T: Serialize, S: Serializer>(values: &[T], to: S) -> Result<S::Ok, S::Er
     if values.is_empty() { to.serialize_none() } else { values.serialize(to) }
 }
 
-/// Serializes e-mail addresses, the first as the primary one; null if none is given. A single empty address becomes the
+/// Serializes email addresses, the first as the primary one; null if none is given. A single empty address becomes the
 /// empty list, which removes all existing addresses.
 fn addresses<S: Serializer>(values: &[String], to: S) -> Result<S::Ok, S::Error> {
     if matches!(values, [none] if none.is_empty()) {

@@ -13,16 +13,17 @@ use crate::table::{cell, columns, list};
 
 #[derive(Args)]
 pub(crate) struct HeldArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those of this person, by id or user name.
+    /// Include only this user's end dates, by ID or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Put them back. What should have ended already ends at once. An account, membership or role that got another end since
-    /// keeps that, but a membership never outlasts the one in the parent group.
+    /// Apply the held end dates. Anything already past its end date expires immediately. An account, membership or role
+    /// that has since been given another end date keeps it, but a membership never outlasts the one in the parent
+    /// group.
     #[arg(long, conflicts_with = "drop")]
     apply: bool,
-    /// Drop them for good.
+    /// Drop the held end dates permanently.
     #[arg(long)]
     drop: bool,
     #[command(flatten)]
@@ -35,15 +36,15 @@ impl HeldArgs {
         self.user.iter().fold(call, |call, user| call.with("user", user))
     }
 
-    /// Whose dates these are, in words.
+    /// Describes the selected users for a confirmation prompt.
     fn whose(&self) -> String {
-        self.user.clone().unwrap_or_else(|| format!("everybody in realm {}", self.realm))
+        self.user.clone().unwrap_or_else(|| format!("all users in realm {}", self.realm))
     }
 }
 
-const COLUMNS: [&str; 3] = ["USER NAME", "WHAT ENDS", "END"];
+const COLUMNS: [&str; 3] = ["USER NAME", "APPLIES TO", "END"];
 
-/// The cells of a held date under [`COLUMNS`].
+/// Builds the cells of a held end date for [`COLUMNS`].
 fn cells(one: &Value) -> Vec<String> {
     let user = if one.get("user_name").is_some() { "user_name" } else { "user" };
     let what = match (one.get("role"), one.get("group")) {
@@ -57,7 +58,7 @@ fn cells(one: &Value) -> Vec<String> {
 
 fn table(held: &[Value]) -> String {
     let row = |one: &Value| [cells(one), vec![cell(one, "extended_ms"), cell(one, "superseded")]].concat();
-    let titles = [COLUMNS.as_slice(), &["ENDS MEANWHILE", "SUPERSEDED"]].concat();
+    let titles = [COLUMNS.as_slice(), &["CURRENT END", "SUPERSEDED"]].concat();
     let table = columns(&titles, &held.iter().map(row).collect::<Vec<_>>());
     if held.iter().any(|one| one.get("superseded") == Some(&Value::Bool(true))) {
         format!(
@@ -82,12 +83,12 @@ fn group(one: &Value) -> String {
 pub(crate) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Failure> {
     let whose = args.whose();
     if args.apply {
-        let question = format!("Put back the held end dates of {whose}? What should have ended ends at once.");
+        let question = format!("Apply the held end dates of {whose}? Anything already past its end date expires immediately.");
         operator.confirm(&args.confirmation, args.call(&HELD_END_DATES), &question).await?;
         return settle(operator, args, &APPLY_HELD_END_DATES).await;
     }
     if args.drop {
-        let question = format!("Drop the held end dates of {whose} for good?");
+        let question = format!("Drop the held end dates of {whose} permanently?");
         operator.confirm(&args.confirmation, args.call(&HELD_END_DATES), &question).await?;
         return settle(operator, args, &DROP_HELD_END_DATES).await;
     }
@@ -95,7 +96,7 @@ pub(crate) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Fail
     operator.output.show(&json!({ "held": held }), |shown| table(list(shown, "held")))
 }
 
-/// Takes all of them off the list, page by page.
+/// Applies or drops all selected end dates, page by page.
 async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Result<(), Failure> {
     let (mut applied, mut dropped, mut kept) = (0, 0, Vec::new());
     let mut dropped_dates = Vec::new();
@@ -109,7 +110,7 @@ async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Re
         dropped_dates.extend(list(&answer, "dropped_dates").iter().cloned());
         kept.extend(list(&answer, "kept").iter().cloned());
         let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
-        // A place that is told twice would be followed for ever.
+        // Stop on a repeated cursor, which would otherwise loop forever.
         if next.is_none() || next == after {
             break;
         }
@@ -117,9 +118,9 @@ async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Re
     }
     let settled = json!({ "applied": applied, "dropped": dropped, "dropped_dates": dropped_dates, "kept": kept });
     operator.output.show(&settled, |_| {
-        let stay = |one: &Value| format!("{} stays held: {}\n", cell(one, "user_name"), cell(one, "why"));
+        let stay = |one: &Value| format!("{} remains on hold: {}\n", cell(one, "user_name"), cell(one, "why"));
         let kept: String = kept.iter().map(stay).collect();
-        format!("{applied} put back, {dropped} dropped\n{kept}{}", dropped_table(&dropped_dates))
+        format!("{applied} applied, {dropped} dropped\n{kept}{}", dropped_table(&dropped_dates))
     })
 }
 

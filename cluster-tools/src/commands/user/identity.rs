@@ -15,26 +15,26 @@ use crate::input;
 
 #[derive(Subcommand)]
 pub(crate) enum CertificateCommand {
-    /// Add a certificate, or change label and rank of one that they have.
+    /// Add a certificate, or update the label and primary flag of one that the user already has.
     Add(AddCertificateArgs),
-    /// Take a certificate away.
+    /// Remove a certificate.
     Remove(CertificateArgs),
-    /// Follow an authority that changed its name: all certificates that it signed get the new one.
+    /// Change the issuer name of all certificates from a certificate authority (CA) that has been renamed.
     MoveIssuer(super::move_issuer::MoveIssuerArgs),
 }
 
-/// A certificate: the file, or both its names.
+/// A certificate, given as a file or by its subject and issuer.
 #[derive(Args)]
 pub(crate) struct CertificateArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// The certificate in PEM; - for standard input.
+    /// Certificate file in PEM format; - for standard input.
     #[arg(long, alias = "pem-file", value_name = "FILE", required_unless_present = "subject")]
     file: Option<PathBuf>,
-    /// Whom it names, as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira.
+    /// Subject DN, as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira.
     #[arg(long, value_name = "DN", requires = "issuer", conflicts_with = "file")]
     subject: Option<String>,
-    /// Who signed it, in either form.
+    /// Issuer DN, in either form.
     #[arg(long, value_name = "DN", requires = "subject", conflicts_with = "file")]
     issuer: Option<String>,
 }
@@ -47,13 +47,13 @@ pub(crate) struct AddCertificateArgs {
     rank: RankArgs,
 }
 
-/// What is said of a certificate or a key when it is added.
+/// Options for a certificate or key that is being added.
 #[derive(Args)]
 pub(crate) struct RankArgs {
-    /// A name for it.
+    /// A descriptive label.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     label: String,
-    /// Make it the one that counts. The first always is.
+    /// Make this the user's primary certificate or key. The first one added is always primary.
     #[arg(long)]
     primary: bool,
 }
@@ -87,9 +87,9 @@ impl CertificateArgs {
 
 #[derive(Subcommand)]
 pub(crate) enum SshKeyCommand {
-    /// Add a public key, or change label and rank of one that they have.
+    /// Add a public key, or update the label and primary flag of one that the user already has.
     Add(AddSshKeyArgs),
-    /// Take a public key away.
+    /// Remove a public key.
     Remove(SshKeyArgs),
 }
 
@@ -108,7 +108,7 @@ pub(crate) struct AddSshKeyArgs {
 pub(crate) struct SshKeyArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// The key's fingerprint, as user show has it, or `ssh-keygen -l`.
+    /// Key fingerprint, as printed by user show or `ssh-keygen -l`.
     fingerprint: String,
 }
 
@@ -128,9 +128,9 @@ impl SshKeyCommand {
 
 #[derive(Subcommand)]
 pub(crate) enum AccountCommand {
-    /// Link an account that they have at another provider.
+    /// Link a user's account at another identity provider.
     Add(AccountArgs),
-    /// Take such a link away.
+    /// Unlink an account.
     Remove(AccountArgs),
 }
 
@@ -138,13 +138,13 @@ pub(crate) enum AccountCommand {
 pub(crate) struct AccountArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// What the other provider speaks.
+    /// Protocol of the identity provider.
     #[arg(long, value_enum)]
     kind: Provider,
-    /// The other provider: an issuer, or an entity id.
+    /// Issuer or entity ID of the identity provider.
     #[arg(long, value_name = "URI")]
     issuer: String,
-    /// What it calls them.
+    /// The user's subject identifier at the identity provider.
     #[arg(long, value_name = "TEXT")]
     subject: String,
 }

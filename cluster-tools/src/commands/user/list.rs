@@ -15,30 +15,30 @@ use crate::table::{columns, list};
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// Only those whose names and e-mail addresses hold each of these words.
+    /// List only users whose names and email addresses contain all of these words.
     #[arg(long, value_name = "TEXT")]
     search: Option<String>,
-    /// Only those who may sign in, or only those who may not.
+    /// List only users who can sign in, or only those who cannot.
     #[arg(long, value_enum)]
     status: Option<UserStatus>,
-    /// Only those who administer the realm, or only those who may see all of it.
+    /// List only the realm's administrators, or only its readers.
     #[arg(long, value_enum)]
     authority: Option<UserAuthority>,
-    /// What they are ordered by.
+    /// Sort order.
     #[arg(long, value_enum, value_name = "ORDER", default_value_t = UserOrder::UserName)]
     sort: UserOrder,
-    /// From the last to the first.
+    /// Reverse the sort order.
     #[arg(long)]
     reverse: bool,
-    /// List so many at most. What to say for the next ones is told beside them.
+    /// Maximum number of users to list. If there are more, the option for the next page is printed too.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..))]
     limit: Option<u32>,
-    /// Go on behind this one: a user name, or what the last list told.
+    /// Continue after this position: a user name, or the position printed with the previous page.
     #[arg(long, value_name = "PLACE")]
     after: Option<String>,
-    /// Only those with this e-mail address.
+    /// List only users with this email address.
     #[arg(
         long,
         value_name = "MAIL",
@@ -49,7 +49,7 @@ pub(crate) struct ListArgs {
 }
 
 impl ListArgs {
-    /// The request for the first page.
+    /// Builds the request for the first page.
     fn call(&self) -> Call {
         let call = Call::ask(&LIST, &[&self.realm]);
         if let Some(email) = &self.email {
@@ -59,7 +59,7 @@ impl ListArgs {
         let call = if self.reverse { call.with("reverse", "true") } else { call };
         let call = self.status.iter().fold(call, |call, status| call.with("status", &status.name()));
         let call = self.authority.iter().fold(call, |call, authority| call.with("authority", &authority.name()));
-        // Words of nothing are no search.
+        // Ignore a blank search string.
         let search = self.search.iter().filter(|text| !text.trim().is_empty());
         search.fold(call, |call, search| call.with("search", search))
     }
@@ -97,7 +97,7 @@ pub(crate) async fn run(operator: &Operator, args: &ListArgs) -> Result<(), Fail
     operator.output.show(&shown, |answer| table(answer, operator.output.is_wide()))?;
     if let Some(next) = found.next {
         let of = found.total.map(|total| format!(" of {total}")).unwrap_or_default();
-        note(&format!("{count}{of} people; for the next ones, add --after {next}"));
+        note(&format!("{count}{of} users; for the next page, add --after {next}"));
     }
     Ok(())
 }

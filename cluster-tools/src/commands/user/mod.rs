@@ -36,94 +36,96 @@ pub(crate) use access::{AdminCommand, run_admin};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a person, who may sign in once they have a password (user link, user set-password).
+    /// Create a user. The user can sign in once a password is set (user link, user set-password).
     Create(CreateArgs),
-    /// List the people of a realm.
+    /// List the users of a realm.
     List(list::ListArgs),
-    /// Show a person with their groups. Never their password.
+    /// Show a user and their groups. The password is never shown.
     Show(UserArgs),
-    /// Change the fields that are named.
+    /// Update the specified fields of a user.
     Update(UpdateArgs),
-    /// Delete a person: their name is free and their tokens are dead at once, what hangs on them goes in the background.
+    /// Delete a user. The user name is released and all tokens are revoked immediately; related data is removed in the
+    /// background.
     Delete(DeleteArgs),
-    /// Erase a person: nothing that tells of them stays, also not in the audit log, and nobody else gets their user name.
+    /// Erase a user. All data about the user is removed, including from the audit log, and the user name cannot be
+    /// reused.
     Erase(erasure::EraseArgs),
-    /// List what erasures removed. They don't say who it was.
+    /// List erasures and what they removed. The list does not identify the users.
     Erased(erasure::ErasedArgs),
-    /// Give somebody back the user name that they had before they were erased.
+    /// Allow the user name of an erased user to be used again.
     Readmit(erasure::ReadmitArgs),
-    /// Show everything that is held of a person, as JSON, for that person.
+    /// Export all data held about a user as JSON, to be given to that user.
     Data(UserArgs),
-    /// Keep a person from signing in; their sessions and tokens are dead at every node.
+    /// Suspend a user. This blocks sign-in and revokes the user's sessions and tokens on every node.
     #[command(alias = "disable")]
     Suspend(UserArgs),
-    /// Let a suspended person sign in again. What they had before stays dead.
+    /// Resume a suspended user. Earlier sessions and tokens stay revoked.
     #[command(aliases = ["restore", "enable"])]
     Resume(UserArgs),
-    /// Set when an account ends; `never` clears it.
+    /// Set the end time of an account; `never` clears it.
     SetEndTime(EndTimeArgs),
-    /// List the end dates that don't count since the cluster was restored, and put them back or drop them.
+    /// List the end dates that have been on hold since the cluster was restored, and apply or drop them.
     HeldEndDates(held_end_dates::HeldArgs),
-    /// Make a person an administrator or a reader of the realm.
+    /// Grant a user the administrator or reader role of the realm.
     Grant(AuthorityArgs),
-    /// Take that from them again.
+    /// Revoke a user's administrator or reader role.
     Withdraw(AuthorityArgs),
-    /// One attribute of a person.
+    /// Manage a user's attributes.
     #[command(subcommand)]
     Attribute(AttributeCommand),
-    /// One label of a person.
+    /// Manage a user's labels.
     #[command(subcommand)]
     Label(LabelCommand),
-    /// Certificates by which a person is known.
+    /// Manage the certificates that identify a user.
     #[command(subcommand)]
     Certificate(identity::CertificateCommand),
-    /// Public SSH keys of a person.
+    /// Manage a user's public SSH keys.
     #[command(subcommand)]
     SshKey(identity::SshKeyCommand),
-    /// Accounts of a person at other providers.
+    /// Manage a user's linked accounts at other identity providers.
     #[command(subcommand)]
     LinkIdentity(identity::AccountCommand),
-    /// Set a password, from a file or a prompt; ends their sessions and tokens.
+    /// Set a user's password from a file or a prompt. This revokes the user's sessions and tokens.
     SetPassword(access::SetPasswordArgs),
-    /// Print a page's URL, good once, where the person sets their password.
+    /// Print a single-use link at which the user can set a password.
     Link(access::LinkArgs),
-    /// List a person's second factors, or remove them all for somebody who has lost them.
+    /// List a user's second factors, or remove them all if the user has lost them.
     Factors(factors::FactorArgs),
-    /// List a person's sessions, or end them.
+    /// List or terminate a user's sessions.
     Sessions(access::SessionArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum AttributeCommand {
-    /// Set one attribute; the others stay.
+    /// Set one attribute and keep the others.
     Set(SetAttributeArgs),
-    /// Take one attribute away.
+    /// Remove one attribute.
     Remove(RemoveAttributeArgs),
 }
 
 #[derive(Subcommand)]
 pub(crate) enum LabelCommand {
-    /// Set one label; the others stay.
+    /// Set one label and keep the others.
     Set(LabelArgs),
-    /// Take one label away, whatever its value.
+    /// Remove one label, regardless of its value.
     Remove(LabelArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct UserArgs {
-    /// The realm's id.
+    /// Realm ID.
     pub(crate) realm: String,
-    /// The person's id or user name.
+    /// User ID or user name.
     pub(crate) user: String,
 }
 
 impl UserArgs {
-    /// A request about this user. `rest` fills in the parts of the path that follow the user.
+    /// Builds a request about this user. `rest` fills in the path parameters that follow the user.
     fn ask<B>(&self, endpoint: &Endpoint<B>, rest: &[&str]) -> Call {
         Call::ask(endpoint, &[&[&*self.realm, &reference(&self.user)], rest].concat())
     }
 
-    /// The same with a body.
+    /// Builds a request about this user, with a body.
     fn send<B: serde::Serialize>(&self, endpoint: &Endpoint<B>, rest: &[&str], body: &B) -> Call {
         Call::send(endpoint, &[&[&*self.realm, &reference(&self.user)], rest].concat(), body)
     }
@@ -131,22 +133,22 @@ impl UserArgs {
 
 #[derive(Args)]
 pub(crate) struct CreateArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The user name.
+    /// User name.
     name: String,
-    /// The person's id, a UUID. Default: drawn.
+    /// User ID, a UUID. Default: generated.
     #[arg(long, value_name = "UUID")]
     id: Option<String>,
     #[command(flatten)]
     fields: fields::FieldArgs,
-    /// Make them suspended.
+    /// Create the user as suspended.
     #[arg(long)]
     suspended: bool,
-    /// When the account ends. A day is meant with all of it.
+    /// End time of the account. A date without a time means the end of that day.
     #[arg(long, alias = "end-time", value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
-    /// File whose first line is their password; - for standard input.
+    /// File with the password on its first line; - for standard input.
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
     #[command(flatten)]
@@ -157,7 +159,7 @@ pub(crate) struct CreateArgs {
 pub(crate) struct UpdateArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Another user name.
+    /// New user name.
     #[arg(long, value_name = "NAME")]
     user_name: Option<String>,
     #[command(flatten)]
@@ -176,8 +178,8 @@ pub(crate) struct DeleteArgs {
 pub(crate) struct EndTimeArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// When: 2027-01-31, which is meant with all of it, "2027-01-31 12:00", or `never`. Their sessions and tokens are dead
-    /// from then on.
+    /// End time: a date such as 2027-01-31 (the end of that day), "2027-01-31 12:00", or `never`. The user's sessions
+    /// and tokens are invalid from then on.
     #[arg(value_name = "MOMENT", value_parser = end_or_never)]
     end: End,
 }
@@ -186,7 +188,7 @@ pub(crate) struct EndTimeArgs {
 pub(crate) struct AuthorityArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// What.
+    /// The role to grant or revoke.
     #[arg(value_enum)]
     authority: UserAuthority,
 }
@@ -195,7 +197,7 @@ pub(crate) struct AuthorityArgs {
 pub(crate) struct SetAttributeArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// The attribute.
+    /// The attribute to set.
     #[arg(value_name = "NAME=VALUE", value_parser = attribute)]
     attribute: Attribute,
 }
@@ -204,7 +206,7 @@ pub(crate) struct SetAttributeArgs {
 pub(crate) struct RemoveAttributeArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// Its name.
+    /// Attribute name.
     name: String,
 }
 
@@ -212,7 +214,7 @@ pub(crate) struct RemoveAttributeArgs {
 pub(crate) struct LabelArgs {
     #[command(flatten)]
     user: UserArgs,
-    /// The label.
+    /// The label to set or remove.
     #[arg(value_name = "[PREFIX/]NAME[=VALUE]", value_parser = label)]
     label: Label,
 }
@@ -302,7 +304,7 @@ async fn update(operator: &Operator, args: &UpdateArgs) -> Result<(), Failure> {
 
 async fn delete(operator: &Operator, args: &DeleteArgs) -> Result<(), Failure> {
     let UserArgs { realm, user } = &args.user;
-    let question = format!("Delete {user} of realm {realm}, and with them everything they have?");
+    let question = format!("Delete {user} of realm {realm}, and everything that belongs to this user?");
     operator.confirm(&args.confirmation, args.user.ask(&SHOW, &[]), &question).await?;
     operator.delete(args.user.ask(&DELETE, &[]), "user", user.as_str()).await
 }

@@ -13,12 +13,12 @@ use crate::table::{cell, list};
 
 #[derive(Args)]
 pub(crate) struct MoveIssuerArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The authority's name up to now, as `/C=IT/CN=CA` or CN=CA,C=IT.
+    /// Current name of the certificate authority (CA), as `/C=IT/CN=CA` or CN=CA,C=IT.
     #[arg(long, value_name = "DN")]
     from: String,
-    /// Its new name.
+    /// New name of the CA.
     #[arg(long, value_name = "DN")]
     to: String,
     #[command(flatten)]
@@ -27,7 +27,7 @@ pub(crate) struct MoveIssuerArgs {
 
 pub(crate) async fn run(operator: &Operator, args: MoveIssuerArgs) -> Result<(), Failure> {
     let MoveIssuerArgs { realm, from, to, confirmation } = args;
-    let question = format!("Link everybody's certificates of {from} as those of {to}?");
+    let question = format!("Change the issuer of all users' certificates from {from} to {to}?");
     operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;
     let body = MoveIssuer { from, to };
     let (mut moved, mut kept) = (0, Vec::new());
@@ -38,14 +38,14 @@ pub(crate) async fn run(operator: &Operator, args: MoveIssuerArgs) -> Result<(),
         moved += answer.get("moved").and_then(Value::as_u64).unwrap_or_default();
         kept.extend(list(&answer, "kept").iter().cloned());
         let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
-        // A place that is told twice would be followed for ever.
+        // Stop on a repeated cursor, which would otherwise loop forever.
         if next.is_none() || next == after {
             break;
         }
         after = next;
     }
     operator.output.show(&json!({ "moved": moved, "kept": kept }), |_| {
-        let stay = |one: &Value| format!("{} stays as it was: {}\n", cell(one, "user_name"), cell(one, "why"));
+        let stay = |one: &Value| format!("{} is unchanged: {}\n", cell(one, "user_name"), cell(one, "why"));
         let kept: String = kept.iter().map(stay).collect();
         format!("{moved} certificates have the new issuer\n{kept}")
     })

@@ -1,4 +1,4 @@
-//! Who has a name or an address that somebody else was to have.
+//! Explains conflicts by finding the user who already has a requested user name or email address.
 
 use serde_json::{Map, Value};
 use woad_admin_api::user::{LIST, SHOW};
@@ -8,7 +8,7 @@ use crate::commands::Operator;
 use crate::failure::Failure;
 use crate::table::{cell, list};
 
-/// The names and addresses in a request about a person.
+/// The user name and email addresses in a request to create or update a user.
 pub(super) struct Names {
     user_name: Option<String>,
     emails: Vec<String>,
@@ -24,13 +24,13 @@ impl Names {
         }
     }
 
-    /// Names what is taken, and by whom. A name may look different: letter case does not count, and somebody's address counts as
-    /// a name.
+    /// Rewrites a conflict error to say which value is taken, and by which user. The existing name may look different:
+    /// names are case-insensitive, and an email address also counts as a user name.
     pub(super) async fn explain(self, operator: &Operator, realm: &str, failure: Failure) -> Failure {
         let (what, wanted) = if failure.is_kind("name-taken") || failure.is_kind("exists") {
             ("user name", self.user_name.into_iter().collect())
         } else if failure.is_kind("email-taken") {
-            ("e-mail address", self.emails)
+            ("email address", self.emails)
         } else {
             return failure;
         };
@@ -43,7 +43,7 @@ impl Names {
     }
 }
 
-/// The user name of who has this text as their name or as an address.
+/// Returns the user name of the user who has this value as a user name or email address.
 async fn holder(operator: &Operator, realm: &str, text: &str) -> Option<String> {
     if let Ok(user) = operator.call(Call::ask(&SHOW, &[realm, &reference(text)])).await {
         return Some(cell(&user, "user_name"));

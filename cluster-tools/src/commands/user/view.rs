@@ -1,4 +1,4 @@
-//! A person, as a table.
+//! Table rendering of users.
 
 use serde_json::{Value, json};
 use woad_attribute_certificates::Name;
@@ -15,8 +15,8 @@ const FIELDS: [(&str, &str); 23] = [
     ("authorities", "authorities"),
     ("service account", "service_account"),
     ("e-mail", "emails"),
-    ("identity manager", "identity_manager"),
-    ("from there", "managed_fields"),
+    ("identity source", "identity_manager"),
+    ("fields from source", "managed_fields"),
     ("external id", "external_id"),
     ("affiliation", "affiliation"),
     ("employment", "enterprise"),
@@ -25,14 +25,14 @@ const FIELDS: [(&str, &str); 23] = [
     ("attributes", "attributes"),
     ("labels", "labels"),
     ("certificates", "certificates"),
-    ("a certificate ends", "certificate_ends_ms"),
+    ("certificate expiry", "certificate_ends_ms"),
     ("SSH keys", "ssh_keys"),
     ("linked", "linked"),
     ("groups", "groups"),
     ("created", "created_ms"),
 ];
 
-/// The person's name for people: as it was given whole, or its parts.
+/// Returns the user's display name: the full name if one was given, otherwise the given and family names.
 pub(super) fn name(user: &Value) -> String {
     let part = |pointer: &str| user.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
     let whole = [part("/display_name"), part("/name/formatted")].into_iter().find(|whole| !whole.is_empty());
@@ -43,7 +43,7 @@ fn members(user: &Value, member: &str, name: &str) -> Vec<String> {
     list(user, member).iter().map(|object| cell(object, name)).collect()
 }
 
-/// The subjects of certificates in both forms that people meet.
+/// Formats the subjects of a user's certificates in both common DN notations.
 fn certificates(user: &Value) -> Vec<String> {
     let both = |subject: String| match Name::parse(&subject) {
         Ok(name) => format!("{subject} ({name})"),
@@ -57,7 +57,7 @@ fn linked(user: &Value) -> Vec<String> {
     list(user, "linked").iter().map(account).collect()
 }
 
-/// What the organisation knows of somebody: each field that is set, with its name.
+/// Formats the enterprise attributes that are set, each with its name.
 fn enterprise(user: &Value) -> String {
     let fields = user.get("enterprise").and_then(Value::as_object).into_iter().flatten();
     let set = fields.filter_map(|(name, value)| Some((name, value.as_str().filter(|text| !text.is_empty())?)));
@@ -73,13 +73,13 @@ fn status(user: &Value) -> String {
     }
 }
 
-/// One row of a list.
+/// Builds a user's row in a list.
 pub(super) fn row(user: &Value) -> Vec<String> {
     let first = members(user, "emails", "value").into_iter().next().unwrap_or_else(|| "-".to_owned());
     vec![cell(user, "user_name"), cell(&json!({ "name": name(user) }), "name"), status(user), first]
 }
 
-/// The same with what there is room for.
+/// Builds a user's row with the additional columns of wide output.
 pub(super) fn wide_row(user: &Value) -> Vec<String> {
     let more = ["affiliation", "end_time_ms", "created_ms", "id"].map(|name| cell(user, name));
     let authorities = authorities(user);
@@ -91,7 +91,7 @@ fn authorities(user: &Value) -> String {
     ["administrator", "reader"].into_iter().filter(|name| is(user, name)).collect::<Vec<_>>().join(" ")
 }
 
-/// All of them, a line each.
+/// Renders all fields of a user, one per line.
 pub(super) fn table(user: &Value) -> String {
     let mut shown = user.clone();
     if let Some(fields) = shown.as_object_mut() {

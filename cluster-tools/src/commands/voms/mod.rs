@@ -21,44 +21,47 @@ use crate::table::{cell, columns, list};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Make a VO. Prints the request for its certificate, unless it takes over those of an older server.
+    /// Create a VO. Prints a certificate signing request, unless the VO reuses the certificate and key of a previous
+    /// server.
     Create(CreateArgs),
     /// List the VOs of a realm.
     List(ListArgs),
-    /// Show a VO with its signer, and what is missing.
+    /// Show a VO, its signing certificate, and anything that is still missing.
     Show(VoArgs),
-    /// Change the settings that are named.
+    /// Update the specified settings of a VO.
     #[command(name = "update", alias = "set")]
     Set(SetArgs),
-    /// Delete a VO with its keys. The groups stay.
+    /// Delete a VO and its keys. Its groups are kept.
     Delete(DeleteArgs),
-    /// List who is in a VO, with the names of their certificates as grid-maps have them.
+    /// List the members of a VO, with their certificate subjects in grid-mapfile notation.
     Members(MembersArgs),
-    /// Print a certificate request, for an authority.
+    /// Print a certificate signing request to send to a certificate authority (CA).
     Request(signer::RequestArgs),
-    /// Take the authority's answer. One with another name or issuer than the present certificate's waits.
+    /// Import the certificate issued by the CA. If its subject or issuer differs from the current certificate's, it
+    /// stays pending until you switch to it.
     ImportCertificate(signer::ImportArgs),
-    /// Sign with the certificate that waits. The same command goes back.
+    /// Start signing with the pending certificate. Run the command again to switch back.
     Switch(signer::SwitchArgs),
-    /// Print the line for the vomses file of people's machines.
+    /// Print the line for the vomses file on users' machines.
     Vomses(VoArgs),
     /// Print the .lsc file for sites.
     Lsc(signer::LscArgs),
-    /// Ask a VOMS server for an attribute certificate, and verify it as sites do. Exit code 1 if something is wrong.
+    /// Request an attribute certificate from a VOMS server, and verify it as sites do. Exits with code 1 if a problem
+    /// is found.
     Check(check::CheckArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ListArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct VoArgs {
-    /// The realm's id.
+    /// Realm ID.
     realm: String,
-    /// The VO's name.
+    /// VO name.
     vo: String,
 }
 
@@ -72,15 +75,15 @@ impl VoArgs {
 pub(crate) struct CreateArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// The host name that people's machines and sites know.
+    /// Host name that clients and sites use for the VO.
     #[arg(long, value_name = "NAME")]
     host: String,
-    /// The port that they know. Every node listens there for this VO alone.
+    /// Port that clients use. Every node listens on it for this VO only.
     #[arg(long, value_name = "NUMBER")]
     port: u16,
     #[command(flatten)]
     files: signer::FileArgs,
-    /// The subject to request a certificate for. Default: the host name.
+    /// Subject of the certificate signing request. Default: the host name.
     #[arg(long, value_name = "DN", default_value = "", hide_default_value = true, conflicts_with = "certificate")]
     subject: String,
     #[command(flatten)]
@@ -93,10 +96,10 @@ pub(crate) struct CreateArgs {
 pub(crate) struct SetArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// The host name that people's machines and sites know: both then need new files.
+    /// Host name that clients and sites use for the VO. After a change, both need new configuration files.
     #[arg(long, value_name = "NAME")]
     host: Option<String>,
-    /// The port that they know.
+    /// Port that clients use.
     #[arg(long, value_name = "NUMBER")]
     port: Option<u16>,
     #[command(flatten)]
@@ -115,7 +118,7 @@ pub(crate) struct DeleteArgs {
 pub(crate) struct MembersArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// Only those of this group, or with this role.
+    /// List only members of this group, or with this role.
     #[arg(long, value_name = "FQAN")]
     fqan: Option<String>,
 }
@@ -127,7 +130,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::Show(vo) => operator.tell(Call::ask(&SHOW, &vo.parts()), shown::table).await,
         Command::Set(args) => set(operator, args).await,
         Command::Delete(args) => {
-            let question = format!("Delete VO {} with its keys? Nobody gets certificates for it any more.", args.vo.vo);
+            let question = format!("Delete VO {} and its keys? No more attribute certificates are issued for it.", args.vo.vo);
             operator.confirm(&args.confirmation, Call::ask(&SHOW, &args.vo.parts()), &question).await?;
             operator.delete(Call::ask(&DELETE, &args.vo.parts()), "VO", args.vo.vo.as_str()).await
         }
@@ -166,7 +169,7 @@ async fn members(operator: &Operator, args: &MembersArgs) -> Result<(), Failure>
     };
     let members = Pages::new(&operator.admin, "members", call).all().await?;
     operator.output.show(&serde_json::json!({ "members": members }), |shown| {
-        // A line for each certificate, because names hold spaces.
+        // One line per certificate, because subjects contain spaces.
         let lines = |one: &Value| {
             let names = list(one, "subjects").iter().filter_map(Value::as_str);
             let names: Vec<&str> = names.collect();

@@ -1,4 +1,4 @@
-//! VOs as people read them.
+//! Table rendering of VOs.
 
 use serde_json::{Value, json};
 use woad_attribute_certificates::Name;
@@ -7,32 +7,32 @@ use crate::table::{cell, columns, fields, rows};
 
 const FIELDS: [(&str, &str); 4] = [("name", "name"), ("host", "host"), ("port", "port"), ("created", "created_ms")];
 const SETTINGS: [(&str, &str); 6] = [
-    ("longest lifetime", "max_lifetime_seconds"),
+    ("maximum lifetime", "max_lifetime_seconds"),
     ("short FQANs", "short_fqans"),
-    ("label of roles", "role_label"),
-    ("label of optional groups", "optional_label"),
+    ("role label", "role_label"),
+    ("optional group label", "optional_label"),
     ("members can be listed", "member_list"),
     ("proxies can be extended", "extendable_proxies"),
 ];
 const SIGNER: [(&str, &str); 4] =
     [("certificate", "subject"), ("issuer", "issuer"), ("ends", "ends_ms"), ("signed until", "replaced_ms")];
 
-/// A VO, and last what is to be done.
+/// Renders a VO, followed by any required actions.
 pub(super) fn table(vo: &Value) -> String {
     let part = |name: &str, names: &[(&str, &str)]| vo.get(name).map(|part| fields(part, names)).unwrap_or_default();
     let mut out = format!("{}\n{}", fields(vo, &FIELDS), part("settings", &SETTINGS));
-    for (heading, name) in [("\nSIGNS\n", "signer"), ("\nCAN BE SWITCHED TO\n", "other_signer")] {
+    for (heading, name) in [("\nSIGNS\n", "signer"), ("\nALTERNATIVE SIGNER\n", "other_signer")] {
         let signer = part(name, &SIGNER);
         if !signer.is_empty() {
             out.extend([heading, &signer]);
         }
     }
     if vo.get("requested_ms").is_some() {
-        out.extend(["\na key waits for its certificate since ", &cell(vo, "requested_ms"), "\n"]);
+        out.extend(["\na key has been waiting for its certificate since ", &cell(vo, "requested_ms"), "\n"]);
     }
     if let Some(request) = vo.get("certificate_request").and_then(Value::as_str) {
         let next = format!("woadctl voms import-certificate {} --certificate FILE", cell(vo, "name"));
-        out.extend(["\nHave this signed by an authority, then: ", &next, "\n\n", request]);
+        out.extend(["\nHave this request signed by a CA, then run: ", &next, "\n\n", request]);
     }
     let warnings = vo.get("warnings").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
     let warnings: String = warnings.flat_map(|text| ["! ", text, "\n"]).collect();
@@ -44,12 +44,12 @@ pub(super) fn list(answer: &Value) -> String {
     let vos = answer.get("vos").and_then(Value::as_array).into_iter().flatten();
     let ends = vos.map(|vo| vo.get("signer").map_or_else(|| "-".to_owned(), |signer| cell(signer, "ends_ms")));
     let rows: Vec<_> = rows.into_iter().zip(ends).map(|(row, ends)| [row, vec![ends]].concat()).collect();
-    columns(&["NAME", "HOST", "PORT", "CERTIFICATE ENDS"], &rows)
+    columns(&["NAME", "HOST", "PORT", "CERTIFICATE EXPIRES"], &rows)
 }
 
-/// What certificates of each VO tell of a person.
+/// Renders what each VO's attribute certificates would contain for a user.
 pub(in crate::commands) fn explained(answer: &Value) -> String {
-    // Names of certificates hold spaces.
+    // Certificate subjects contain spaces, so they need another separator.
     let subjects = answer.get("subjects").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
     let readable = |text: &str| Name::parse(text).map_or_else(|_| text.to_owned(), |name| name.to_string());
     let subjects = subjects.map(readable).collect::<Vec<_>>().join(" · ");
@@ -62,7 +62,7 @@ pub(in crate::commands) fn explained(answer: &Value) -> String {
     vos.iter().fold(person, |out, vo| {
         let verdict = fields(vo, &[("VO", "vo"), ("verdict", "verdict"), ("why", "why"), ("FQANs", "fqans")]);
         let groups = rows(vo, "groups", &["group", "fqan", "told", "scope"]);
-        format!("{out}\n{verdict}\n{}", columns(&["GROUP", "FQAN", "TOLD", "SCOPE OF TOKENS"], &groups))
+        format!("{out}\n{verdict}\n{}", columns(&["GROUP", "FQAN", "TOLD", "TOKEN SCOPE"], &groups))
     })
 }
 

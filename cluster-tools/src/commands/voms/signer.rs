@@ -1,4 +1,4 @@
-//! Keys and certificates of a VO, and the lines that others need for them.
+//! Commands for a VO's signing keys and certificates, and for the `vomses` and `.lsc` entries derived from them.
 
 use std::path::PathBuf;
 
@@ -14,13 +14,13 @@ use crate::confirm::Confirmation;
 use crate::failure::Failure;
 use crate::input;
 
-/// The certificate and key that another server signed with.
+/// The signing certificate and key of a previous server.
 #[derive(Args)]
 pub(crate) struct FileArgs {
-    /// The certificate that an older server signed with, in PEM; - for standard input. Sites then change nothing.
+    /// Signing certificate of the previous server, in PEM format; - for standard input. Sites then need no changes.
     #[arg(long, value_name = "FILE", requires = "key")]
     pub(super) certificate: Option<PathBuf>,
-    /// Its private key in PEM, without a password.
+    /// Unencrypted private key of that certificate, in PEM format.
     #[arg(long, value_name = "FILE", requires = "certificate")]
     key: Option<PathBuf>,
 }
@@ -37,10 +37,10 @@ impl FileArgs {
 pub(crate) struct RequestArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// For a new key. Default: for the one that waits for its certificate, or else for the present one.
+    /// Generate a new key. Default: use the key that is waiting for a certificate, or else the current key.
     #[arg(long)]
     new_key: bool,
-    /// The subject. Default: that of the present certificate, or the host name.
+    /// Certificate subject. Default: the subject of the current certificate, or else the host name.
     #[arg(long, value_name = "DN", default_value = "", hide_default_value = true)]
     subject: String,
 }
@@ -49,10 +49,10 @@ pub(crate) struct RequestArgs {
 pub(crate) struct ImportArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// The certificate with those of its authorities, in PEM; - for standard input.
+    /// Certificate and its CA chain, in PEM format; - for standard input.
     #[arg(long, value_name = "FILE")]
     certificate: PathBuf,
-    /// Its private key in PEM, if it is none of the VO's.
+    /// Private key of the certificate, in PEM format, if the VO does not already have it.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
 }
@@ -69,7 +69,7 @@ pub(crate) struct SwitchArgs {
 pub(crate) struct LscArgs {
     #[command(flatten)]
     vo: VoArgs,
-    /// For the signer that the VO can be switched to.
+    /// Print the file for the alternative signer, which the VO can be switched to.
     #[arg(long)]
     other: bool,
 }
@@ -91,24 +91,24 @@ pub(super) async fn import(operator: &Operator, args: &ImportArgs) -> Result<(),
     operator
         .tell(call, |vo| {
             let waits = vo.get("other_signer").filter(|signer| signer.get("replaced_ms").is_none());
-            let lsc = waits.map(|signer| format!("\n{} for the one that waits:\n{}", file(vo), text(signer, "lsc")));
+            let lsc = waits.map(|signer| format!("\n{} for the pending certificate:\n{}", file(vo), text(signer, "lsc")));
             shown::table(vo) + &lsc.unwrap_or_default()
         })
         .await
 }
 
-/// Where sites have the `.lsc` file.
+/// Returns the path at which sites keep the `.lsc` file.
 fn file(vo: &Value) -> String {
     format!("/etc/grid-security/vomsdir/{}", text(vo, "lsc_path"))
 }
 
 pub(super) async fn switch(operator: &Operator, args: &SwitchArgs) -> Result<(), Failure> {
-    let question = format!("Sign for {} with the other certificate? Sites need its .lsc file by now.", args.vo.vo);
+    let question = format!("Sign for {} with the other certificate? Sites must already have its .lsc file.", args.vo.vo);
     operator.confirm(&args.confirmation, Call::ask(&SHOW, &args.vo.parts()), &question).await?;
     operator.tell(Call::ask(&SWITCH, &args.vo.parts()), shown::table).await
 }
 
-/// A VO has nothing to give to others yet.
+/// Builds the error for a VO that does not have the requested certificate yet.
 fn unsigned(vo: &VoArgs) -> Failure {
     Failure::Usage(format!("{} has no such certificate yet; woadctl voms show {0} says what is missing", vo.vo))
 }

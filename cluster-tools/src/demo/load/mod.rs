@@ -1,7 +1,7 @@
-//! A steady stream of tokens and durable writes.
+//! Generates a steady load of token requests and durable writes.
 //!
-//! Requests go out by the clock, whether or not earlier ones have answered (up to a bound), so that a cluster that stalls
-//! can't slow down those who measure it. The writes revoke tokens that the stream of tokens has just brought.
+//! Requests are sent at a fixed rate, whether or not earlier ones have completed (up to a limit), so that a stalled
+//! cluster cannot slow down the measurement. The writes revoke tokens that the token stream has just obtained.
 
 mod pace;
 mod reasons;
@@ -24,19 +24,19 @@ pub(super) use reasons::reasons;
 pub(super) use tally::Tally;
 use tally::{Event, collect};
 
-/// From the start of the stream to the kill.
+/// Time from the start of the load to the kill.
 pub(super) const BEFORE: Duration = Duration::from_secs(2);
-/// From the kill to the end of the stream.
+/// Time from the kill to the end of the load.
 pub(super) const AFTER: Duration = Duration::from_secs(10);
-/// The kill itself takes some milliseconds, for which the stream goes on longer.
+/// The kill itself takes a few milliseconds, so the load runs this much longer.
 const SLACK: Duration = Duration::from_millis(250);
-/// Requests per second at each node: a quarter above what both together must have got.
+/// Requests per second to each node. Together, the two nodes get a quarter more than the required minimum.
 const TOKENS_PER_SECOND: u32 = 125;
 const WRITES_PER_SECOND: u32 = 32;
-/// Tokens that wait to be revoked: one second's worth.
+/// Capacity of the queue of tokens to revoke: one second's worth.
 const WAITING: usize = 128;
 
-/// What every stream needs.
+/// The state that every request stream needs.
 #[derive(Clone)]
 struct Stream {
     site: Arc<Site>,
@@ -45,7 +45,7 @@ struct Stream {
     events: mpsc::UnboundedSender<Event>,
 }
 
-/// Streams that are under way.
+/// The running request streams.
 pub(super) struct Load {
     started: Instant,
     until: Instant,
@@ -54,7 +54,7 @@ pub(super) struct Load {
 }
 
 impl Load {
-    /// Starts both streams at each of these nodes.
+    /// Starts a token stream and a write stream for each of these nodes.
     pub(super) fn start(sites: &[Arc<Site>], credentials: &Credentials, verifier: &Verifier, report: &Report) -> Self {
         let started = Instant::now();
         let until = started + BEFORE + AFTER + SLACK;
@@ -62,7 +62,7 @@ impl Load {
         let credentials = Arc::new(credentials.clone());
         let verifier = Arc::new(verifier.clone());
         let mut streams = JoinSet::new();
-        // A token is revoked at another node than the one that issued it.
+        // Each token is revoked on a different node from the one that issued it.
         let others = sites.iter().cycle().skip(1);
         for (issues, revokes) in sites.iter().zip(others) {
             let (give, take) = mpsc::channel(WAITING);
@@ -79,7 +79,7 @@ impl Load {
         Self { started, until, streams, collected }
     }
 
-    /// Waits for the end. The tally counts from the kill.
+    /// Waits for the streams to end and returns their statistics. The recovery time is measured from the kill.
     pub(super) async fn finished(mut self, killed: Killed) -> Tally {
         while self.streams.join_next().await.is_some() {}
         let mut tally = self.collected.await.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Requests by the clock.
+//! Sends requests at a fixed rate.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -8,11 +8,12 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinSet;
 use tokio::time::{Interval, MissedTickBehavior, interval};
 
-/// Requests of one stream that may be under way: two seconds' worth, then the stream falls behind and its rate shows it. Both
-/// streams of a node, with connections that are being opened, stay below what it lets one address have.
+/// Maximum number of in-flight requests per stream: two seconds' worth. Beyond that the stream falls behind, which
+/// shows in its rate. Both streams to a node, including connections still being opened, stay below the node's
+/// connection limit per IP address.
 const IN_FLIGHT: usize = 256;
 
-/// A stream of requests, so many a second.
+/// Paces a stream of requests at a fixed rate per second.
 pub(super) struct Pace {
     clock: Interval,
     until: Instant,
@@ -20,23 +21,23 @@ pub(super) struct Pace {
     under_way: JoinSet<()>,
 }
 
-/// Leave to start one request.
+/// Permission to start one request.
 pub(super) struct Turn {
-    /// When it was due.
+    /// The time at which the request was scheduled.
     pub(super) due: Instant,
     place: OwnedSemaphorePermit,
 }
 
 impl Pace {
-    /// Begins now and ends at `until`.
+    /// Creates a pacer that starts now and stops at `until`.
     pub(super) fn new(per_second: u32, until: Instant) -> Self {
         let mut clock = interval(Duration::from_secs(1) / per_second.max(1));
-        // What fell due while the stream was held up goes out at once.
+        // Requests that became due while the stream was blocked are sent immediately.
         clock.set_missed_tick_behavior(MissedTickBehavior::Burst);
         Self { clock, until, free: Arc::new(Semaphore::new(IN_FLIGHT)), under_way: JoinSet::new() }
     }
 
-    /// Waits until the next request is due; `None` at the end.
+    /// Waits until the next request is due. Returns `None` after the deadline.
     pub(super) async fn next(&mut self) -> Option<Turn> {
         let due = self.clock.tick().await.into_std();
         let place = Arc::clone(&self.free).acquire_owned().await.ok()?;
@@ -52,7 +53,7 @@ impl Pace {
         });
     }
 
-    /// Waits for the last answer.
+    /// Waits for all in-flight requests to complete.
     pub(super) async fn finished(mut self) {
         while self.under_way.join_next().await.is_some() {}
     }

@@ -1,11 +1,11 @@
-//! Why requests failed, in few words.
+//! A short summary of the reasons why requests failed.
 
 use std::collections::BTreeMap;
 
-/// Reasons that are told; the rest are counted together.
+/// Maximum number of reasons to list. The rest are counted together.
 const TOLD: usize = 4;
 
-/// Each reason with how often it was given, the most frequent first.
+/// Lists each reason with its count, the most frequent first.
 pub(in crate::demo) fn reasons(failures: &[String]) -> String {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for failure in failures {
@@ -18,7 +18,7 @@ pub(in crate::demo) fn reasons(failures: &[String]) -> String {
         .iter()
         .take(TOLD)
         .map(|(why, count)| if *count == 1 { (*why).to_owned() } else { format!("{count} times {why}") });
-    let rest = (rest > 0).then(|| format!("{rest} times something else"));
+    let rest = (rest > 0).then(|| format!("{rest} times for other reasons"));
     told.chain(rest).collect::<Vec<_>>().join("; ")
 }
 

@@ -1,4 +1,4 @@
-//! Totals over all streams of requests.
+//! Statistics over all request streams.
 
 use std::time::{Duration, Instant};
 
@@ -7,28 +7,28 @@ use tokio::sync::mpsc;
 use crate::demo::processes::Killed;
 use crate::demo::report::Report;
 
-/// How often the story says how the streams are getting on.
+/// Interval between progress lines.
 const PROGRESS: Duration = Duration::from_secs(3);
 
-/// Something that happened in a stream.
+/// An event reported by a request stream.
 pub(super) enum Event {
-    /// A token request has ended. `took` counts from when it was due.
+    /// A token request has completed. Its duration is measured from when it was scheduled.
     Token { took: Duration, failure: Option<String> },
-    /// A token that nobody will revoke.
+    /// A token that will not be revoked.
     Kept(String),
-    /// A write goes out for the first time.
+    /// A write is sent for the first time.
     WriteSent,
-    /// It goes out again, for its outcome is not known.
+    /// A write is sent again, because its outcome is unknown.
     WriteAgain,
-    /// It is durable.
+    /// A write was acknowledged as durable.
     Acknowledged { token: String, sent: Instant, at: Instant },
-    /// It was given up.
+    /// A write was abandoned without an acknowledgement.
     Unacknowledged,
-    /// A node refused it.
+    /// A node rejected a write.
     WriteRefused(String),
 }
 
-/// Token requests.
+/// Statistics of the token requests.
 #[derive(Default)]
 pub(in crate::demo) struct Tokens {
     pub(in crate::demo) sent: usize,
@@ -37,32 +37,32 @@ pub(in crate::demo) struct Tokens {
 }
 
 impl Tokens {
-    /// The time within which this part of the requests ended, the failed ones included.
+    /// Returns the latency at the given quantile, including failed requests.
     pub(in crate::demo) fn latency(&self, part: f64) -> Duration {
         #[expect(
             clippy::cast_precision_loss,
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,
-            reason = "a place in a list of some thousands"
+            reason = "an index into a list of a few thousand entries"
         )]
         let place = ((self.took.len().saturating_sub(1)) as f64 * part).round() as usize;
         self.took.get(place).copied().unwrap_or_default()
     }
 }
 
-/// Everything that happened.
+/// Statistics of a load run.
 #[derive(Default)]
 pub(in crate::demo) struct Tally {
     pub(in crate::demo) tokens: Tokens,
     /// Tokens whose revocation was acknowledged.
     pub(in crate::demo) acknowledged: Vec<String>,
-    /// Tokens that nobody revoked.
+    /// Tokens that were not revoked.
     pub(in crate::demo) kept: Vec<String>,
     pub(in crate::demo) writes_sent: usize,
     pub(in crate::demo) writes_again: usize,
     pub(in crate::demo) unacknowledged: usize,
     pub(in crate::demo) write_failures: Vec<String>,
-    /// From the kill to the first acknowledgement of a write that was sent after it.
+    /// Time from the kill to the first acknowledgement of a write that was sent after it.
     pub(in crate::demo) resumed: Option<Duration>,
     times: Vec<(Instant, Instant)>,
     length: Duration,
@@ -88,7 +88,7 @@ impl Tally {
         }
     }
 
-    /// Works out what depends on all events.
+    /// Computes the values that depend on all events.
     pub(super) fn finish(&mut self, length: Duration, killed: Killed) {
         self.length = length;
         self.tokens.took.sort_unstable();
@@ -96,15 +96,15 @@ impl Tally {
         self.resumed = after.map(|at| at - killed.signalled);
     }
 
-    /// Requests of the streams, per second.
+    /// Converts a request count into a rate over the whole run.
     pub(in crate::demo) fn per_second(&self, requests: usize) -> f64 {
-        #[expect(clippy::cast_precision_loss, reason = "some thousands")]
+        #[expect(clippy::cast_precision_loss, reason = "the count is a few thousand")]
         let requests = requests as f64;
         requests / self.length.as_secs_f64().max(f64::EPSILON)
     }
 }
 
-/// Gathers events until the last stream has ended, and says now and then how it goes.
+/// Collects events until the last stream has ended, and prints progress periodically.
 pub(super) async fn collect(mut events: mpsc::UnboundedReceiver<Event>, started: Instant, report: Report) -> Tally {
     let mut tally = Tally::default();
     let mut next = started + PROGRESS;

@@ -1,4 +1,4 @@
-//! The stream of token requests. None is sent twice.
+//! The stream of token requests. No request is retried.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -11,10 +11,10 @@ use super::{Stream, TOKENS_PER_SECOND};
 use crate::demo::oauth;
 use crate::demo::verify::Verifier;
 
-/// One token of so many is kept and never revoked: it must be active to the end.
+/// One in this many tokens is never revoked, and must stay active until the end.
 const KEPT_ONE_OF: u64 = 50;
 
-/// Asks for tokens, verifies each, and hands them on to be revoked.
+/// Requests tokens, verifies each one, and queues them for revocation.
 pub(super) async fn run(stream: Stream, verifier: Arc<Verifier>, revoke: mpsc::Sender<String>) {
     let mut pace = Pace::new(TOKENS_PER_SECOND, stream.until);
     let mut count = 0u64;
@@ -42,7 +42,7 @@ async fn one(stream: &Stream, verifier: &Verifier, revoke: &mpsc::Sender<String>
             if number.is_multiple_of(KEPT_ONE_OF) {
                 tell(Event::Kept(token));
             } else {
-                // When enough wait already, this one is not needed.
+                // If the queue is full, this token is not needed.
                 let _ = revoke.try_send(token);
             }
         }

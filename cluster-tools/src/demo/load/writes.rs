@@ -1,4 +1,4 @@
-//! The stream of durable writes: revocations. One that is not acknowledged is sent again, with the same token.
+//! The stream of durable writes, which are revocations. An unacknowledged revocation is retried with the same token.
 
 use std::time::{Duration, Instant};
 
@@ -10,16 +10,16 @@ use super::tally::Event;
 use super::{Stream, WRITES_PER_SECOND};
 use crate::demo::oauth::{self, Revoked};
 
-/// Pause before a write is sent again.
+/// Delay before a write is retried.
 const PAUSE: Duration = Duration::from_millis(20);
-/// How long after the end of the stream a write may still be sent again.
+/// How long after the end of the stream a write may still be retried.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// Revokes tokens as they come.
+/// Revokes tokens as they arrive.
 pub(super) async fn run(stream: Stream, mut tokens: mpsc::Receiver<String>) {
     let mut pace = Pace::new(WRITES_PER_SECOND, stream.until);
     while let Some(turn) = pace.next().await {
-        // Its senders go when the tokens end.
+        // The channel closes when the token stream ends.
         let Some(token) = tokens.recv().await else { break };
         let stream = stream.clone();
         pace.start(turn, async move { one(&stream, token).await });

@@ -1,4 +1,4 @@
-//! The killed node starts again with the data it had, and catches up on what it missed.
+//! Demo step: the killed node restarts with its existing data and catches up on the writes that it missed.
 
 use std::time::{Duration, Instant};
 
@@ -14,7 +14,7 @@ use crate::demo::report::Report;
 use crate::demo::site::Site;
 use crate::demo::world::World;
 
-/// Time limit for recovery and for replicating some seconds' worth of log.
+/// Time limit for recovery and for replicating a few seconds' worth of log.
 const CATCHES_UP: Duration = Duration::from_secs(30);
 
 pub(super) async fn run(
@@ -28,11 +28,11 @@ pub(super) async fn run(
     let started = Instant::now();
     let pid = world.processes.start(back)?;
     report.waiting(&format!("node {} is ready", back.number), world.ready(back, CATCHES_UP)).await?;
-    report.event(&format!("node {} started again (pid {pid}) and is ready", back.number), started.elapsed());
+    report.event(&format!("node {} restarted (pid {pid}) and is ready", back.number), started.elapsed());
 
     let started = Instant::now();
     let sites = world.sites.clone();
-    let applied = world.until("all three have applied the same", CATCHES_UP, async || {
+    let applied = world.until("all three nodes have applied the same log index", CATCHES_UP, async || {
         let mut seen = Vec::new();
         for site in &sites {
             seen.push(applied(site).await);
@@ -42,16 +42,16 @@ pub(super) async fn run(
             _ => Err(format!("{seen:?}")),
         }
     });
-    let index = report.waiting("it catches up", applied).await?;
-    report.event(&format!("all three have applied the log up to {index}"), started.elapsed());
+    let index = report.waiting("the node catches up", applied).await?;
+    report.event(&format!("all three nodes have applied the log up to index {index}"), started.elapsed());
 
-    report.told(&format!("Node {} started with the data that it had, and has caught up.", back.number));
+    report.told(&format!("Node {} restarted with its existing data and has caught up.", back.number));
 
     // This token was revoked while the node was down.
     revoke::inactive(back, credentials, &dead.0, report).await?;
     let mut all = survived.survivors.clone();
     all.push(std::sync::Arc::clone(back));
-    report.line("           and a token that the node which came back revokes itself:");
+    report.line("           and a token that the restarted node revokes itself:");
     revoke::run(&all, credentials, report).await?;
     Ok(())
 }

@@ -1,4 +1,5 @@
-//! Somebody applies for an account at one node, confirms it by mail at another, and is approved at the third.
+//! Demo step: a user submits a registration request on one node, confirms it by email on another, and is approved on
+//! the third.
 
 use std::fmt;
 use std::time::Instant;
@@ -45,24 +46,24 @@ pub(super) async fn run(
 
     let question = mail(mailbox, report).await?;
     let secret = question.text.lines().find_map(|line| Some(line.split_once("/register/confirm/")?.1));
-    let secret = secret.ok_or_else(|| Fault::NotHeld("the mail has no link to confirm".to_owned()))?;
+    let secret = secret.ok_or_else(|| Fault::NotHeld("the email has no confirmation link".to_owned()))?;
     let request = mailbox.client.post(format!("{}/registration/verify", mailbox.url)).form(&[("token", secret)]);
     answered(mailbox, CONFIRM, request, StatusCode::SEE_OTHER, "", report).await?;
 
     let request = desk.client.post(format!("{}/registration/approve/{id}", desk.url)).bearer_auth(&loaded.admin_token);
     answered(desk, APPROVE, request, StatusCode::OK, "APPROVED", report).await?;
     report.told(&format!(
-        "Cleo applied at node {}, confirmed her address at node {}, and was approved at node {}.",
+        "Cleo registered on node {}, confirmed her email address on node {}, and was approved on node {}.",
         form.number, mailbox.number, desk.number
     ));
     let welcome = mail(desk, report).await?;
     report.told(&format!(
-        "There is no mail server here: woadctl mail list and mail show have her mails, {question} and {welcome}."
+        "The demo has no mail server: woadctl mail list and mail show display her emails, {question} and {welcome}."
     ));
     Ok(())
 }
 
-/// Sends a request, and checks its answer: the status, and how far the registration is then.
+/// Sends a request, and checks the response's HTTP status and registration status.
 async fn answered(
     site: &Site,
     what: &'static str,
@@ -85,7 +86,7 @@ async fn answered(
     Ok(answer)
 }
 
-/// What somebody reads in a mail.
+/// The subject and text of an email in the outbox.
 struct Mail {
     subject: String,
     text: String,
@@ -97,13 +98,13 @@ impl fmt::Display for Mail {
     }
 }
 
-/// The newest mail to Cleo, which waits because the demo has no mail server.
+/// Fetches the latest email to Cleo from the outbox, where it stays because the demo has no mail server.
 async fn mail(site: &Site, report: &Report) -> Result<Mail, Fault> {
     let started = Instant::now();
     let newest = site.admin(Call::ask(&outbox::LIST, &[]).with("kind", "mail")).await?;
     let hers = list(&newest, "messages").iter().find(|mail| mail.get("to").is_some_and(|to| to == ADDRESS));
     let id = hers.and_then(|mail| mail.get("id")?.as_str());
-    let id = id.ok_or_else(|| Fault::NotHeld(format!("there is no mail to {ADDRESS}")))?;
+    let id = id.ok_or_else(|| Fault::NotHeld(format!("there is no email to {ADDRESS}")))?;
     let mail = site.admin(Call::ask(&outbox::SHOW, &[id])).await?;
     let part = |name: &str| mail.pointer(name).and_then(Value::as_str).unwrap_or_default().to_owned();
     let mail = Mail { subject: part("/mail/subject"), text: part("/mail/text") };

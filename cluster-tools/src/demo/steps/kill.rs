@@ -1,4 +1,4 @@
-//! The leader is killed while both others serve.
+//! Demo step: the leader is killed while both other nodes serve requests.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,22 +15,22 @@ use crate::demo::turned_away;
 use crate::demo::verify::Verifier;
 use crate::demo::world::World;
 
-/// What the stream must have been at least, in requests per second at both survivors together.
+/// The minimum load, in requests per second over both surviving nodes.
 const MIN_TOKENS: f64 = 200.0;
 const MIN_WRITES: f64 = 50.0;
-/// Writes must be acknowledged again within this after the kill.
+/// Writes must be acknowledged again within this time after the kill.
 const RESUME: Duration = Duration::from_secs(2);
-/// Failures that are told one by one.
+/// Maximum number of failures that are listed individually.
 const SHOWN: usize = 10;
 
-/// What is left after the kill.
+/// The nodes and statistics after the kill.
 pub(super) struct Survived {
     pub(super) killed: Arc<Site>,
     pub(super) survivors: Vec<Arc<Site>>,
     pub(super) tally: Tally,
-    /// What the cluster, or the machine, did not reach; empty unless the demo is strict.
+    /// The targets that the cluster, or the machine, missed. Empty unless the demo runs with `--check`.
     pub(super) shortfalls: Vec<String>,
-    /// What there was of the processor meanwhile.
+    /// The CPU usage during the step.
     pub(super) share: Share,
 }
 
@@ -44,28 +44,29 @@ pub(super) async fn run(
     let (killed, survivors) = (roles.leader, vec![roles.first, roles.second]);
     let names: Vec<String> = survivors.iter().map(|site| site.number.to_string()).collect();
     report.line(&format!(
-        "           tokens and revocations to nodes {} from {} s before to {} s after; no token request is sent twice",
+        "           tokens and revocations to nodes {} from {} s before the kill to {} s after; no token \
+         request is retried",
         names.join(" and "),
         BEFORE.as_secs(),
         AFTER.as_secs()
     ));
     let seconds = (BEFORE + AFTER).as_secs();
     report
-        .told(&format!("Applications ask nodes {} for tokens, and revoke some, for {seconds} s.", names.join(" and ")));
+        .told(&format!("Clients request tokens from nodes {}, and revoke some, for {seconds} s.", names.join(" and ")));
     let load = Load::start(&survivors, credentials, &verifier, report);
     sleep(BEFORE).await;
     let at = world.processes.kill(killed.number).await?;
-    report.line(&format!("           SIGKILL to node {}, which leads", killed.number));
+    report.line(&format!("           SIGKILL to node {}, the leader", killed.number));
     let tally = load.finished(at).await;
     tell(&tally, report);
     report.told(&format!(
-        "Node {} is killed. Of {} requests for tokens {} failed.{}",
+        "Node {} was killed. Of {} token requests, {} failed.{}",
         killed.number,
         tally.tokens.sent,
         if tally.tokens.failures.is_empty() { "none".to_owned() } else { tally.tokens.failures.len().to_string() },
         tally
             .resumed
-            .map(|time| format!(" Changes were stored again after {:.1} s.", time.as_secs_f64()))
+            .map(|time| format!(" Writes resumed after {:.1} s.", time.as_secs_f64()))
             .unwrap_or_default(),
     ));
     let share = world.share();
@@ -85,19 +86,19 @@ fn tell(tally: &Tally, report: &Report) {
     let line = |text: String| report.line(&format!("           {text}"));
     let tokens = &tally.tokens;
     line(format!(
-        "tokens: {} requests, {:.0}/s, all verified but the failed; p50 {}, p99 {}, slowest {}",
+        "tokens: {} requests, {:.0}/s, all issued tokens verified; p50 {}, p99 {}, slowest {}",
         tokens.sent,
         tally.per_second(tokens.sent),
         took(tokens.latency(0.5)),
         took(tokens.latency(0.99)),
         took(tokens.latency(1.0)),
     ));
-    line(format!("failed tokens: {}", tokens.failures.len()));
+    line(format!("failed token requests: {}", tokens.failures.len()));
     for failure in tokens.failures.iter().take(SHOWN) {
         line(format!("  {failure}"));
     }
     line(format!(
-        "writes: {} requests, {:.0}/s, {} acknowledged, {} sent again with the same token, {} without acknowledgement",
+        "writes: {} requests, {:.0}/s, {} acknowledged, {} retried with the same token, {} unacknowledged",
         tally.writes_sent,
         tally.per_second(tally.writes_sent),
         tally.acknowledged.len(),
@@ -113,7 +114,7 @@ fn tell(tally: &Tally, report: &Report) {
     }
 }
 
-/// What the cluster, or the machine, did not reach.
+/// Lists the targets that the cluster, or the machine, missed.
 fn shortfalls(tally: &Tally) -> Vec<String> {
     let mut short = Vec::new();
     let (tokens, writes) = (&tally.tokens, &tally.write_failures);
@@ -122,11 +123,11 @@ fn shortfalls(tally: &Tally) -> Vec<String> {
         short.push(format!("{failed} of {} token requests failed: {why}", tokens.sent));
     }
     if !writes.is_empty() {
-        short.push(format!("{} of {} writes were refused: {}", writes.len(), tally.writes_sent, reasons(writes)));
+        short.push(format!("{} of {} writes were rejected: {}", writes.len(), tally.writes_sent, reasons(writes)));
     }
     for (what, sent, least) in [("tokens", tally.tokens.sent, MIN_TOKENS), ("writes", tally.writes_sent, MIN_WRITES)] {
         if tally.per_second(sent) < least {
-            short.push(format!("Fewer than {least} {what} a second were asked for"));
+            short.push(format!("Fewer than {least} {what} per second were requested"));
         }
     }
     let limit = RESUME.as_secs();
@@ -134,7 +135,7 @@ fn shortfalls(tally: &Tally) -> Vec<String> {
         None => short.push("No write was acknowledged after the kill".to_owned()),
         Some(time) if time >= RESUME => {
             let time = time.as_secs_f64();
-            short.push(format!("It took {time:.1} s, more than {limit} s, until a write was acknowledged again"));
+            short.push(format!("Writes resumed only after {time:.1} s; the limit is {limit} s"));
         }
         Some(_) => {}
     }

@@ -1,4 +1,4 @@
-//! The demo's story, one file for each step.
+//! The demo's steps, one per file.
 
 mod catch_up;
 mod form;
@@ -25,28 +25,28 @@ use crate::admin::Call;
 pub(super) use people::Loaded;
 pub(super) use provision::Credentials;
 
-/// What the story has created and the user can try afterwards.
+/// The objects that the steps created, which the user can try afterwards.
 pub(super) struct Story {
     pub(super) credentials: Credentials,
     pub(super) loaded: Loaded,
-    /// The step at which it broke off, when the cluster can be tried all the same.
+    /// The step that failed, if the cluster is still usable.
     pub(super) unfinished: Option<Box<Failed>>,
 }
 
 const FORM: &str = "Three nodes form a cluster";
-const PROVISION: &str = "An organisation gets a realm of its own";
-const PEOPLE: &str = "A thousand people are loaded at one node, and read back at another";
-const SUSPEND: &str = "Somebody signs in at one node, and is suspended at another";
-const TOKEN: &str = "A token of one node is verified with the keys of another";
-const VOMS: &str = "Somebody gets a proxy for the sites of a research grid, by VOMS";
-const KILL: &str = "The leading node is killed while the others are busy";
-const REVOKE: &str = "A token is revoked at one node, and refused at the other";
-const CATCH_UP: &str = "The killed node comes back";
-const READ_BACK: &str = "Nothing is lost that was confirmed";
-const RESTORE: &str = "All three nodes lose their data, and a backup brings it back";
-const JOIN: &str = "Somebody applies for an account, and is approved";
+const PROVISION: &str = "An organisation gets its own realm";
+const PEOPLE: &str = "A thousand users are imported on one node and read back on another";
+const SUSPEND: &str = "A user signs in on one node and is suspended on another";
+const TOKEN: &str = "A token from one node is verified with the keys from another";
+const VOMS: &str = "A user gets a VOMS proxy for the sites of a research grid";
+const KILL: &str = "The leader is killed while the other nodes are under load";
+const REVOKE: &str = "A token is revoked on one node and rejected on the other";
+const CATCH_UP: &str = "The killed node rejoins the cluster";
+const READ_BACK: &str = "No acknowledged write is lost";
+const RESTORE: &str = "All three nodes lose their data, and it is restored from a backup";
+const JOIN: &str = "A user requests an account and is approved";
 
-/// A request that creates a client with these fields.
+/// Builds a request that creates a client with these fields.
 fn create_client(realm: &str, fields: Value) -> Call {
     let fields = if let Value::Object(fields) = fields { fields } else { Map::default() };
     Call::send(&CREATE, &[realm], &CreateClient { client_id: None, template: None, client: Object(fields) })
@@ -66,15 +66,15 @@ macro_rules! step {
     }};
 }
 
-/// Runs all steps. After them, the cluster is left to the user. Without `--check` that is so even when a late step did not
-/// hold, as long as every node runs.
+/// Runs all steps, then leaves the cluster to the user. Without `--check`, it does so even if a later step failed,
+/// provided that every node is running.
 pub(super) async fn tell(world: &mut World, report: &Report) -> Result<Story, Box<Failed>> {
     step!(world, report, FORM, form::run(world, report));
     let credentials = step!(world, report, PROVISION, provision::run(world, report));
     let loaded = step!(world, report, PEOPLE, people::run(world, &credentials, report));
     let unfinished = match use_it(world, &credentials, &loaded, report).await {
         Ok(()) => None,
-        // Where a restore failed there is no data left to try anything with.
+        // After a failed restore there is no data left to try.
         Err(failed) if report.is_strict() || failed.step == RESTORE || matches!(failed.why, Fault::Ended { .. }) => {
             return Err(failed);
         }
@@ -97,10 +97,10 @@ async fn use_it(
     step!(world, report, VOMS, voms::run(world, credentials, loaded, report));
     let survived = step!(world, report, KILL, kill::run(world, credentials, verifier, report));
     let revoked = step!(world, report, REVOKE, revoke::run(&survived.survivors, credentials, report));
-    report.told("It was refused as soon as the revocation was answered.");
+    report.told("The token was rejected as soon as the revocation was acknowledged.");
     step!(world, report, CATCH_UP, catch_up::run(world, &survived, &revoked, credentials, report));
     step!(world, report, READ_BACK, read_back::run(world, &survived, credentials, report));
-    // Only now: a lost write is worse than a late answer, and is to be told where there are both.
+    // Checked only now: a lost write is worse than a slow response, so it takes precedence if both occur.
     if !survived.shortfalls.is_empty() {
         return Err(Failed::boxed(KILL, Fault::Short(survived.shortfalls.join(". ")).with(survived.share)));
     }

@@ -1,4 +1,4 @@
-//! A thousand people in fifty groups are loaded through one follower and read back at the other.
+//! Demo step: a thousand users in fifty groups are imported through one follower and read back from the other.
 
 use std::time::Instant;
 
@@ -20,12 +20,12 @@ use crate::import::records::{AT_ONCE, Import, Kind, Progress, Tally};
 /// The scopes of the administrator's token.
 pub(in crate::demo) const ADMIN_SCOPE: &str =
     "scim:read scim:write registration:read registration:write iam:admin.read iam:admin.write";
-/// The lifetime of that token in seconds: a day's work.
+/// The lifetime of that token in seconds: about a working day.
 const ADMIN_SECONDS: u64 = 6 * 3600;
 
-/// What was created in the realm. Has no `Debug`, because it holds secrets.
+/// The clients and users created in the realm. Does not implement `Debug`, because it holds secrets.
 pub(in crate::demo) struct Loaded {
-    /// The id of a public client through which people sign in.
+    /// The ID of the public client through which users sign in.
     pub(in crate::demo) application: String,
     /// The access token of a client that administers the realm.
     pub(in crate::demo) admin_token: String,
@@ -44,7 +44,7 @@ pub(super) async fn run(world: &World, credentials: &Credentials, report: &Repor
     let (to, from) = (roles.second.number, roles.first.number);
     let took = started.elapsed().as_secs_f64();
     report.told(&format!(
-        "{PEOPLE} people in {GROUPS} groups went to node {to}, and came back from node {from}: {took:.1} s."
+        "{PEOPLE} users in {GROUPS} groups were imported on node {to} and read back from node {from}: {took:.1} s."
     ));
 
     let application = json!({
@@ -57,19 +57,19 @@ pub(super) async fn run(world: &World, credentials: &Credentials, report: &Repor
         "access_token_validity_seconds": ADMIN_SECONDS,
     });
     let (client, secret) = client(&roles.second, credentials, administration, report).await?;
-    let secret = secret.ok_or_else(|| Fault::NotHeld("the client that administers has no secret".to_owned()))?;
+    let secret = secret.ok_or_else(|| Fault::NotHeld("the admin client has no secret".to_owned()))?;
     let admin = Credentials { client, secret, ..credentials.clone() };
     let token = oauth::token_of(&roles.first, &admin, ADMIN_SCOPE).await?;
     if token.value.lifetime != ADMIN_SECONDS {
-        return Err(Fault::NotHeld(format!("the administrator's token lives {} s", token.value.lifetime)));
+        return Err(Fault::NotHeld(format!("the administrator's token has a lifetime of {} s", token.value.lifetime)));
     }
-    let answer = format!("a token of {ADMIN_SCOPE}, good for {} h", ADMIN_SECONDS / 3600);
+    let answer = format!("a token for {ADMIN_SCOPE}, valid for {} h", ADMIN_SECONDS / 3600);
     report.exchange(&roles.first, "POST /token (client_credentials)", &answer, token.took);
     let counted = scim::people(&roles.leader, &token.value.token).await?;
     if counted.value != PEOPLE {
-        return Err(Fault::NotHeld(format!("by SCIM there are {} people", counted.value)));
+        return Err(Fault::NotHeld(format!("SCIM reports {} users", counted.value)));
     }
-    report.exchange(&roles.leader, scim::WHAT, &format!("{} people, by that token", counted.value), counted.took);
+    report.exchange(&roles.leader, scim::WHAT, &format!("{} users, using that token", counted.value), counted.took);
     Ok(Loaded { application, admin_token: token.value.token, administrator, alice, bob })
 }
 
@@ -94,19 +94,19 @@ async fn load(
     let failed = |failure| Fault::Admin { number: site.number, failure: Box::new(failure) };
     import.run(lines, &mut tally).await.map_err(failed)?;
     if let Some(trouble) = tally.troubles.first() {
-        return Err(Fault::NotHeld(format!("record {} is refused: {}", trouble.line, trouble.why)));
+        return Err(Fault::NotHeld(format!("record {} was rejected: {}", trouble.line, trouble.why)));
     }
     let made = [Kind::Group, Kind::User, Kind::Membership].map(|kind| tally.of(kind));
     if made != [(GROUPS, 0), (PEOPLE, 0), (PEOPLE, 0)] {
-        return Err(Fault::NotHeld(format!("not everything was made: {}", tally.to_json())));
+        return Err(Fault::NotHeld(format!("not all records were created: {}", tally.to_json())));
     }
     let took = started.elapsed();
-    #[expect(clippy::cast_precision_loss, reason = "some thousands")]
+    #[expect(clippy::cast_precision_loss, reason = "the count is a few thousand")]
     let rate = count as f64 / took.as_secs_f64();
     let (number, socket) = (site.number, site.socket_name());
     report.event(
         &format!(
-            "{PEOPLE} people, {GROUPS} groups, {PEOPLE} memberships to node {number} ({socket}): {rate:.0} writes/s"
+            "{PEOPLE} users, {GROUPS} groups, {PEOPLE} memberships to node {number} ({socket}): {rate:.0} writes/s"
         ),
         took,
     );
@@ -122,21 +122,21 @@ async fn read_back(site: &Site, credentials: &Credentials, report: &Report) -> R
         Broken::Node(failure) => Fault::Admin { number: site.number, failure: Box::new(failure) },
         Broken::Writing(error) => Fault::Machine(error),
     })?;
-    // Each person has two memberships: members of a subgroup are also members of the group above it.
+    // Each user has two memberships, because members of a subgroup are also members of its parent group.
     if (exported.groups, exported.users, exported.memberships) != (GROUPS, PEOPLE, 2 * PEOPLE) {
         return Err(Fault::NotHeld(format!("node {} has {exported:?}", site.number)));
     }
     let answer = format!(
-        "{} people, {} groups, {} memberships, {} KiB of JSON lines without a password",
+        "{} users, {} groups, {} memberships, {} KiB of JSON lines without passwords",
         exported.users,
         exported.groups,
         exported.memberships,
         bytes.len() / 1024
     );
     if bytes.windows(8).any(|window| window == b"password") {
-        return Err(Fault::NotHeld("the export speaks of passwords".to_owned()));
+        return Err(Fault::NotHeld("the export contains a password field".to_owned()));
     }
-    report.event(&format!("read back at node {}: {answer}", site.number), started.elapsed());
+    report.event(&format!("read back from node {}: {answer}", site.number), started.elapsed());
     Ok(())
 }
 

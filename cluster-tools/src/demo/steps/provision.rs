@@ -1,4 +1,4 @@
-//! A realm and a client, made through a node that does not lead.
+//! Demo step: a realm and a client are created through a follower.
 
 use std::time::Instant;
 
@@ -13,14 +13,14 @@ use crate::demo::fault::Fault;
 use crate::demo::report::Report;
 use crate::demo::world::World;
 
-/// The realm's id.
+/// The ID of the demo's realm.
 const REALM: &str = "demo";
-/// What people see above its pages.
+/// The logo shown at the top of the realm's pages.
 const LOGO: &[u8] = include_bytes!("../logo.png");
 /// The client's scopes. `wlcg` selects the profile of its tokens.
 const SCOPES: &str = "wlcg openid storage.read:/ storage.modify:/ storage.create:/";
 
-/// The client credentials with which tokens are requested. Has no `Debug`, because it holds a secret.
+/// The client credentials used to request tokens. Does not implement `Debug`, because it holds a secret.
 #[derive(Clone)]
 pub(in crate::demo) struct Credentials {
     pub(in crate::demo) realm: String,
@@ -45,7 +45,7 @@ pub(super) async fn run(world: &World, report: &Report) -> Result<Credentials, F
     };
     let realm = follower.admin(Call::send(&realm::CREATE, &[], &body)).await?;
     if realm.get("issuer").and_then(Value::as_str) != Some(&issuer) {
-        return Err(Fault::NotHeld("the realm has another issuer than it was made with".to_owned()));
+        return Err(Fault::NotHeld("the realm's issuer differs from the one it was created with".to_owned()));
     }
     let logo = UpdateRealm { logo_png: Some(STANDARD.encode(LOGO)), ..UpdateRealm::default() };
     follower.admin(Call::send(&realm::UPDATE, &[REALM], &logo)).await?;
@@ -65,7 +65,7 @@ pub(super) async fn run(world: &World, report: &Report) -> Result<Credentials, F
     report.exchange(&follower, &request, &format!("client {client} and its secret"), started.elapsed());
     let number = follower.number;
     report.told(&format!(
-        "Made at node {number}, known to all: realm {REALM}, with keys, people and applications of its own."
+        "Realm {REALM} was created on node {number} and is known to all nodes. It has its own keys, users and clients."
     ));
     Ok(Credentials { realm: REALM.to_owned(), issuer, client, secret })
 }

@@ -1,4 +1,4 @@
-//! Checks that every acknowledged write is there at every node, and that tokens are active unless they were revoked.
+//! Demo step: checks that every node has every acknowledged write, and that tokens are active unless they were revoked.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -14,7 +14,7 @@ use crate::demo::report::Report;
 use crate::demo::site::Site;
 use crate::demo::world::World;
 
-/// Questions under way at once.
+/// Maximum number of concurrent introspection requests.
 const AT_ONCE: usize = 16;
 
 pub(super) async fn run(
@@ -36,11 +36,11 @@ pub(super) async fn run(
         let started = Instant::now();
         let kept = count_active(site, credentials, &tally.kept).await?;
         report.event(
-            &format!("node {}: {kept} of {} tokens that nobody revoked are active", site.number, tally.kept.len()),
+            &format!("node {}: {kept} of {} unrevoked tokens are active", site.number, tally.kept.len()),
             started.elapsed(),
         );
         if kept != tally.kept.len() {
-            return Err(Fault::NotHeld(format!("node {} calls tokens inactive that nobody revoked", site.number)));
+            return Err(Fault::NotHeld(format!("node {} reports unrevoked tokens as inactive", site.number)));
         }
     }
     if lost > 0 {
@@ -52,11 +52,11 @@ pub(super) async fn run(
     report.line("           lost acknowledged writes: 0");
     let writes = tally.acknowledged.len();
     report
-        .told(&format!("All three nodes have every one of the {writes} changes that were confirmed around the kill."));
+        .told(&format!("All three nodes have all {writes} writes that were acknowledged around the kill."));
     Ok(())
 }
 
-/// How many of these tokens a node calls active.
+/// Counts how many of these tokens a node reports as active.
 async fn count_active(site: &Arc<Site>, credentials: &Credentials, tokens: &[String]) -> Result<usize, Fault> {
     let free = Arc::new(Semaphore::new(AT_ONCE));
     let mut asked = JoinSet::new();
@@ -64,7 +64,7 @@ async fn count_active(site: &Arc<Site>, credentials: &Credentials, tokens: &[Str
         let (site, credentials, token) = (Arc::clone(site), credentials.clone(), token.clone());
         let free = Arc::clone(&free);
         asked.spawn(async move {
-            // Never closed.
+            // The semaphore is never closed.
             let _turn = free.acquire().await;
             oauth::active(&site, &credentials, &token).await
         });

@@ -1,4 +1,5 @@
-//! All data is destroyed, and a backup brings it back: people sign in, and tokens from before go on.
+//! Demo step: all data is destroyed and restored from a backup. Users can sign in again, and earlier tokens remain
+//! valid.
 
 use std::ffi::OsStr;
 use std::fs::{self, DirBuilder};
@@ -25,10 +26,10 @@ use crate::demo::world::World;
 use crate::import::records::Progress;
 use crate::units;
 
-/// A restored node has all data when it starts.
+/// Time limit for a restored node to start. It already has all its data, so it need not catch up.
 const STARTS: Duration = Duration::from_secs(30);
 
-/// A token from before the loss.
+/// A token issued before the data loss.
 struct OldToken {
     text: String,
     issued: Instant,
@@ -49,7 +50,7 @@ pub(super) async fn run(
     let made = back_up(&roles.second, &backups, report).await?;
     let (size, took) = (units::bytes(made.backup.sealed_bytes), made.took.as_secs_f64());
     report.told(&format!(
-        "Node {} made a backup: {size}, {took:.1} s. Then all nodes are killed, and their data is deleted.",
+        "Node {} created a backup: {size}, {took:.1} s. Now all nodes are killed, and their data is deleted.",
         roles.second.number
     ));
 
@@ -61,15 +62,15 @@ pub(super) async fn run(
     let whole = began.elapsed().as_secs_f64();
     world.learn_numbers().await;
     let numbers: Vec<String> = world.sites.iter().map(|site| site.id().to_string()).collect();
-    report.told(&format!("One node serves again after {serves:.1} s, all three after {whole:.1} s."));
-    report.told(&format!("They are nodes {} of the new cluster, which uses no number again.", numbers.join(", ")));
+    report.told(&format!("One node is serving again after {serves:.1} s, all three after {whole:.1} s."));
+    report.told(&format!("They are nodes {} of the new cluster, because node IDs are never reused.", numbers.join(", ")));
 
     old_tokens_go_on(world, credentials, &old, revoked, report).await?;
     sign_in(world, loaded, report).await?;
     let site = world.roles().await?.second;
     voms::proxy(world, &site, report).await?;
     report.told(&format!(
-        "{} signs in and gets a proxy again, and a token from before the loss is still good at every node.",
+        "{} signs in and gets a proxy again, and a token from before the data loss is still valid on every node.",
         loaded.alice.name
     ));
     Ok(())
@@ -93,11 +94,11 @@ async fn destroy(world: &mut World, report: &Report) -> Result<(), Fault> {
         world.processes.kill(site.number).await?;
         fs::remove_dir_all(site.data()).map_err(|source| Fault::File { path: site.data(), source })?;
     }
-    report.event("SIGKILL to all nodes, and their data folders deleted", started.elapsed());
+    report.event("SIGKILL to all nodes; their data directories are deleted", started.elapsed());
     Ok(())
 }
 
-/// Makes the first node of a new cluster, and waits until it serves.
+/// Restores the first node of a new cluster, and waits until it is ready.
 async fn restore(world: &mut World, backups: &Path, report: &Report) -> Result<(), Fault> {
     let Some(site) = world.sites.first().cloned() else { return Ok(()) };
     let (bundle, fresh) = (world.bundle(), PathBuf::from(format!("{}.new", world.bundle().display())));
@@ -114,7 +115,7 @@ async fn restore(world: &mut World, backups: &Path, report: &Report) -> Result<(
     let told = world.processes.command(&site, "restore", &options).await?;
     report.event("woad restore, for node 1:", started.elapsed());
     told.lines().filter(|line| !line.is_empty()).for_each(|line| report.line(&format!("             {line}")));
-    // It opens the backups of both clusters.
+    // The new bundle opens the backups of both clusters.
     fs::rename(&fresh, &bundle).map_err(|source| Fault::File { path: bundle, source })?;
 
     let started = Instant::now();
@@ -135,10 +136,10 @@ async fn old_tokens_go_on(
         let keys = oauth::document(site, "/jwk").await?;
         let verifier = Verifier::new(keys.value, credentials)?;
         verifier.verify_older(site.number, &old.text, old.issued.elapsed())?;
-        report.exchange(site, "GET /jwk", "the keys with which the old token verifies", keys.took);
+        report.exchange(site, "GET /jwk", "the keys that verify the old token", keys.took);
         let active = oauth::active(site, credentials, &old.text).await?;
         if !active.value {
-            return Err(Fault::NotHeld(format!("node {} calls a token from before the loss inactive", site.number)));
+            return Err(Fault::NotHeld(format!("node {} reports a token from before the data loss as inactive", site.number)));
         }
         report.exchange(site, "POST /introspect", "active", active.took);
         revoke::inactive(site, credentials, &revoked.0, report).await?;
@@ -152,23 +153,23 @@ async fn sign_in(world: &World, loaded: &Loaded, report: &Report) -> Result<(), 
     let (client, alice) = (&loaded.application, &loaded.alice);
     let signed_in = person::sign_in(site, client, alice).await?;
     let (code, verifier, seen) = signed_in.value;
-    report.exchange(site, &seen.join(", "), &format!("{} signs in and agrees; a code", alice.name), signed_in.took);
+    report.exchange(site, &seen.join(", "), &format!("{} signs in and consents; an authorization code", alice.name), signed_in.took);
     let tokens = person::exchange(other, client, (&code, &verifier)).await?;
     report.exchange(other, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.took);
     let who = person::userinfo(site, &tokens.value.access).await?;
     let name = who.value.as_ref().and_then(|info| info.get("preferred_username")).and_then(Value::as_str);
     if name != Some(&alice.name) {
-        return Err(Fault::NotHeld(format!("node {} takes {} for somebody else", site.number, alice.name)));
+        return Err(Fault::NotHeld(format!("node {} identifies {} as a different user", site.number, alice.name)));
     }
     report.exchange(site, "GET /userinfo", &alice.name, who.took);
     let console = person::console(other, &loaded.administrator).await?;
     let opened = format!("{} opens the admin console", loaded.administrator.name);
     report.exchange(other, &console.value.join(", "), &opened, console.took);
-    // This token is from before the loss, too.
+    // This token also predates the data loss.
     let counted = scim::people(other, &loaded.admin_token).await?;
     if counted.value != PEOPLE {
-        return Err(Fault::NotHeld(format!("there are {} people after the restore", counted.value)));
+        return Err(Fault::NotHeld(format!("there are {} users after the restore", counted.value)));
     }
-    report.exchange(other, scim::WHAT, &format!("{PEOPLE} people"), counted.took);
+    report.exchange(other, scim::WHAT, &format!("{PEOPLE} users"), counted.took);
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! A person signs in at one node and is suspended at another: every node then refuses the person's tokens.
+//! Demo step: a user signs in on one node and is suspended on another. Every node then rejects the user's tokens.
 
 use std::time::Instant;
 
@@ -24,7 +24,7 @@ pub(super) async fn run(
 
     let signed_in = person::sign_in(browser, client, bob).await?;
     let (code, verifier, seen) = signed_in.value;
-    let answer = format!("{} signs in and agrees; a code", bob.name);
+    let answer = format!("{} signs in and consents; an authorization code", bob.name);
     report.exchange(browser, &seen.join(", "), &answer, signed_in.took);
     let tokens = person::exchange(exchanger, client, (&code, &verifier)).await?;
     report.exchange(exchanger, "POST /token (code, PKCE)", "access, refresh and ID token", tokens.took);
@@ -32,9 +32,9 @@ pub(super) async fn run(
 
     for site in &world.sites {
         let who = person::userinfo(site, &access).await?;
-        let info = who.value.ok_or_else(|| Fault::NotHeld(format!("node {} refuses a fresh token", site.number)))?;
+        let info = who.value.ok_or_else(|| Fault::NotHeld(format!("node {} rejects a new token", site.number)))?;
         if info.get("preferred_username").and_then(Value::as_str) != Some(&bob.name) {
-            return Err(Fault::NotHeld(format!("node {} takes {} for somebody else", site.number, bob.name)));
+            return Err(Fault::NotHeld(format!("node {} identifies {} as a different user", site.number, bob.name)));
         }
         let groups = info.get("wlcg.groups").map(Value::to_string).unwrap_or_default();
         report.exchange(site, "GET /userinfo", &format!("{}, groups {groups}", bob.name), who.took);
@@ -50,7 +50,7 @@ pub(super) async fn run(
     report.exchange(suspender, &request, "suspended", started.elapsed());
 
     for site in &world.sites {
-        let held = |what: &str| Fault::NotHeld(format!("node {}: {what}, of somebody who is suspended", site.number));
+        let held = |what: &str| Fault::NotHeld(format!("node {}: {what}, although the user is suspended", site.number));
         let active = person::active(site, credentials, &access).await?;
         if active.value {
             return Err(held("a token is active"));
@@ -58,7 +58,7 @@ pub(super) async fn run(
         report.exchange(site, "POST /introspect", "inactive", active.took);
         let who = person::userinfo(site, &access).await?;
         if who.value.is_some() {
-            return Err(held("userinfo answers to a token"));
+            return Err(held("userinfo accepts a token"));
         }
         report.exchange(site, "GET /userinfo", "401", who.took);
         let again = person::refresh(site, client, &refresh).await?;
@@ -70,7 +70,8 @@ pub(super) async fn run(
 
     let (here, there) = (browser.number, suspender.number);
     report.told(&format!(
-        "{} signed in at node {here} and was suspended at node {there}: all three refused his tokens at once.",
+        "{} signed in on node {here} and was suspended on node {there}: all three nodes rejected his tokens \
+         immediately.",
         bob.name
     ));
 

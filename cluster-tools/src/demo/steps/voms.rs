@@ -1,4 +1,4 @@
-//! A group becomes a virtual organisation of the grid, and one of its members gets a proxy at a node that does not lead.
+//! Demo step: a group becomes a virtual organisation (VO), and one of its members gets a proxy from a follower.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,9 +18,9 @@ use crate::demo::report::Report;
 use crate::demo::site::Site;
 use crate::demo::world::World;
 
-/// Nodes look twice a second whether there are new VOs.
+/// Time limit for the VO's listener to open. Nodes check for new VOs twice a second.
 const OPENS: Duration = Duration::from_secs(10);
-/// The end of FQANs that name no role. People leave it away.
+/// The suffix of FQANs without a role, which is usually omitted.
 const NO_ROLE: &str = "/Role=NULL/Capability=NULL";
 
 pub(super) async fn run(
@@ -34,15 +34,15 @@ pub(super) async fn run(
     let proxy = proxy(world, &roles.first, report).await?;
     let fqans: Vec<&str> = proxy.fqans.iter().map(|fqan| fqan.trim_end_matches(NO_ROLE)).collect();
     let (name, number) = (&loaded.alice.name, roles.first.number);
-    report.told(&format!("{name} got a proxy at node {number}, by {}: {}.", proxy.by, fqans.join(", ")));
+    report.told(&format!("{name} got a proxy from node {number}, using {}: {}.", proxy.by, fqans.join(", ")));
     Ok(())
 }
 
-/// Makes the VO with a certificate of the demo's authority, and links the person's own.
+/// Creates the VO with a certificate from the demo's CA, and links the user's certificate to the account.
 async fn make(world: &World, site: &Site, realm: &str, person: &str, report: &Report) -> Result<(), Fault> {
     let text = |answer: &Value, pointer: &str| {
         let found = answer.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-        found.ok_or_else(|| Fault::NotHeld(format!("the answer about the VO has no {pointer}")))
+        found.ok_or_else(|| Fault::NotHeld(format!("the VO response has no {pointer}")))
     };
     let started = Instant::now();
     let body = CreateVo {
@@ -73,7 +73,7 @@ async fn make(world: &World, site: &Site, realm: &str, person: &str, report: &Re
     Ok(())
 }
 
-/// A proxy from this node. Afterwards clients know all three.
+/// Gets a proxy from this node. Afterwards, the `vomses` file lists all three nodes.
 pub(super) async fn proxy(world: &mut World, site: &Arc<Site>, report: &Report) -> Result<Proxy, Fault> {
     let address = (site.https.ip(), world.grid.port);
     let open = async || TcpStream::connect(address).await.map(drop).map_err(|error| error.to_string());

@@ -1,6 +1,6 @@
-//! A database of MySQL or MariaDB, read from what `mysqldump` or `mariadb-dump` wrote with whichever options.
+//! Reads a MySQL or MariaDB database from the output of `mysqldump` or `mariadb-dump`, whichever options were used.
 //!
-//! A dump that is damaged is refused as a whole: a row that is lost may be the one that closes an account.
+//! A damaged dump is rejected as a whole, because a lost row may be the one that disables an account.
 
 mod statement;
 mod table;
@@ -21,7 +21,7 @@ use crate::output::note;
 use statement::{Statements, Token, Tokens};
 pub(super) use table::{Cells, Dump, Index, Row, Table};
 
-/// How compressed files of other kinds than gzip begin.
+/// The leading bytes of unsupported formats, each with the program or option that produces it.
 const OTHERS: [(&[u8], &str); 5] = [
     (b"\xfd7zXZ", "xz"),
     (b"BZh", "bzip2"),
@@ -32,41 +32,41 @@ const OTHERS: [(&[u8], &str); 5] = [
 
 #[derive(Args)]
 pub(crate) struct DumpArgs {
-    /// The dump of the database, plain or compressed by gzip; - for standard input.
+    /// Database dump, plain or gzip-compressed; - for standard input.
     #[arg(long, value_name = "FILE")]
     dump: PathBuf,
-    /// Which database, if the dump has several of this kind.
+    /// Database to read, if the dump has several of this kind.
     #[arg(long, value_name = "NAME")]
     database: Option<String>,
-    /// The time zone of the old server, such as Europe/Rome or UTC. Default: that of this machine.
+    /// Time zone of the old server, such as Europe/Rome or UTC. Default: this machine's time zone.
     #[arg(long, value_name = "ZONE", value_parser = zone)]
     zone: Option<TimeZone>,
 }
 
 fn zone(name: &str) -> Result<TimeZone, String> {
-    TimeZone::get(name).map_err(|_| "no time zone that this machine knows, such as Europe/Rome or UTC".to_owned())
+    TimeZone::get(name).map_err(|_| "unknown time zone; expected a name such as Europe/Rome or UTC".to_owned())
 }
 
-/// What a product's database is like.
+/// A description of a source product's database.
 pub(super) struct Schema {
-    /// What people call it.
+    /// The product's name, for messages.
     pub(super) product: &'static str,
-    /// The tables that every dump of it has, each with columns that it needs. The database is known by the first.
+    /// The tables that every dump must have, each with its required columns. The first table identifies the database.
     pub(super) needed: &'static [(&'static str, &'static [&'static str])],
-    /// Whether a row is kept. It may take cells out of it.
+    /// Decides whether to keep a row. May also modify its cells.
     pub(super) sieve: fn(&Table, &mut Cells) -> bool,
-    /// See [`Dump::has_timestamps`].
+    /// The value for [`Dump::has_timestamps`].
     pub(super) has_timestamps: fn(&str) -> bool,
 }
 
-/// What is known while a dump is read.
+/// The state of parsing a dump.
 struct Reading<'a> {
     schema: &'a Schema,
-    /// By database and table.
+    /// The tables, by database name and table name.
     tables: BTreeMap<(String, String), Table>,
     database: String,
     is_latin1: bool,
-    /// Whether it sets up its session, which `--compact` leaves out; and whether that includes the time zone.
+    /// Whether the dump sets up its session, which `--compact` omits, and whether that includes the time zone.
     has_preamble: bool,
     sets_zone: bool,
 }
@@ -81,7 +81,7 @@ fn skip(words: &mut Words<'_>, keywords: &[&str]) {
     while words.next_if(|word| keywords.iter().any(|keyword| word.is(keyword))).is_some() {}
 }
 
-/// The columns that `CREATE TABLE` declares, behind its opening bracket.
+/// Parses the columns that `CREATE TABLE` declares, starting after its opening parenthesis.
 fn declared(words: &mut Words<'_>) -> Vec<(String, Option<bool>)> {
     let no_columns =
         ["primary", "unique", "key", "index", "constraint", "foreign", "fulltext", "spatial", "check", "period"];
@@ -104,8 +104,8 @@ fn declared(words: &mut Words<'_>) -> Vec<(String, Option<bool>)> {
     columns
 }
 
-/// One value; `None`: it is none. MySQL's latin1 is Windows-1252.
-#[expect(clippy::option_option, reason = "the inner one is NULL")]
+/// Parses one value. Returns `None` if it is malformed. MySQL's latin1 is Windows-1252.
+#[expect(clippy::option_option, reason = "the inner None is SQL NULL")]
 fn value(words: &mut Words<'_>, is_latin1: bool) -> Option<Option<Box<str>>> {
     let hex = |digits: &[u8]| data_encoding::HEXLOWER_PERMISSIVE.decode(digits).ok();
     let first = words.next()?;
@@ -113,7 +113,7 @@ fn value(words: &mut Words<'_>, is_latin1: bool) -> Option<Option<Box<str>>> {
     let bytes = match (first, second) {
         (null, None) if null.is("null") => return Some(None),
         (kind, Some(Token::Text(digits))) if kind.is("x") => hex(&digits)?,
-        // Behind `_binary`, the name of a character set, or the `b` of bits.
+        // A string may be prefixed with `_binary`, a character set name, or the `b` of a bit literal.
         (Token::Word(_), Some(Token::Text(text))) | (Token::Text(text), None) => text,
         (Token::Word([b'_', ..]), None) => match words.next()? {
             Token::Word(word) => hex(word.strip_prefix(b"0x")?)?,
@@ -140,7 +140,7 @@ impl Reading<'_> {
     fn insert(&mut self, words: &mut Words<'_>) -> Result<(), String> {
         let (sieve, is_latin1) = (self.schema.sieve, self.is_latin1);
         skip(words, &["low_priority", "delayed", "high_priority", "ignore", "into"]);
-        let table = self.table(words).ok_or("an INSERT names no table")?;
+        let table = self.table(words).ok_or("an INSERT has no table name")?;
         let mut places: Vec<usize> = (0..table.columns.len()).collect();
         if takes(words, b'(') {
             places.clear();
@@ -152,7 +152,7 @@ impl Reading<'_> {
             }
         }
         if places.is_empty() {
-            return Err(format!("the columns of {} have no names: make the dump without --no-create-info", table.name));
+            return Err(format!("the column names of {} are missing: create the dump without --no-create-info", table.name));
         }
         skip(words, &["values", "value"]);
         let damaged = format!("a row of {} can't be read", table.name);
@@ -179,7 +179,7 @@ impl Reading<'_> {
             "insert" | "replace" => self.insert(words)?,
             "create" if words.next_if(|word| word.is("table")).is_some() => {
                 skip(words, &["if", "not", "exists"]);
-                let table = self.table(words).ok_or("a CREATE TABLE names no table")?;
+                let table = self.table(words).ok_or("a CREATE TABLE has no table name")?;
                 if takes(words, b'(') {
                     *table =
                         Table { name: std::mem::take(&mut table.name), columns: declared(words), ..Table::default() };
@@ -197,16 +197,16 @@ impl Reading<'_> {
         Ok(())
     }
 
-    /// The tables of the database that is meant.
+    /// Selects the requested database, checks it against the schema, and returns its tables.
     fn database(self, named: Option<&str>) -> Result<BTreeMap<String, Table>, String> {
         let (product, first) = (self.schema.product, self.schema.needed.first().map_or("", |(name, _)| name));
         let all: Vec<&str> =
             self.tables.keys().filter(|(_, table)| table == first).map(|(database, _)| database.as_str()).collect();
         let meant = match (all.as_slice(), named.map(str::to_lowercase)) {
-            ([], _) => return Err(format!("is no dump of the database of {product}: it has no table {first}")),
+            ([], _) => return Err(format!("not a database dump of {product}: it has no table {first}")),
             ([only], None) | ([only @ ""], _) => (*only).to_owned(),
             (_, Some(named)) if all.contains(&named.as_str()) => named,
-            _ => return Err(format!("has the databases {}: choose one by --database", all.join(", "))),
+            _ => return Err(format!("contains the databases {}: choose one with --database", all.join(", "))),
         };
         let tables: BTreeMap<_, _> = self
             .tables
@@ -215,10 +215,10 @@ impl Reading<'_> {
             .map(|((_, name), table)| (name, table))
             .collect();
         for (name, columns) in self.schema.needed {
-            let table = tables.get(*name).ok_or_else(|| format!("lacks the table {name}: dump the whole database"))?;
+            let table = tables.get(*name).ok_or_else(|| format!("the table {name} is missing: dump the whole database"))?;
             if let Some(missing) = columns.iter().find(|column| table.column(column).is_none()) {
                 return Err(format!(
-                    "is of a version of {product} that is not known here: {name} has no column {missing}"
+                    "unsupported version of {product}: {name} has no column {missing}"
                 ));
             }
         }
@@ -226,7 +226,7 @@ impl Reading<'_> {
     }
 }
 
-/// Reads a dump that is not compressed.
+/// Parses an uncompressed dump.
 pub(super) fn parse(
     from: impl BufRead,
     schema: &Schema,
@@ -248,7 +248,7 @@ pub(super) fn parse(
 }
 
 impl DumpArgs {
-    /// Reads the dump.
+    /// Opens, decompresses and parses the dump.
     pub(super) fn read(&self, schema: &Schema) -> Result<Dump, Failure> {
         let failed = |source| Failure::File { path: self.dump.clone(), source };
         let raw: Box<dyn Read> = if self.dump.as_os_str() == "-" {
@@ -260,17 +260,17 @@ impl DumpArgs {
         let start = raw.fill_buf().map_err(failed)?;
         if let Some((_, kind)) = OTHERS.iter().find(|(magic, _)| start.starts_with(magic)) {
             return Err(failed(io::Error::other(format!(
-                "was made by {kind}: SQL is read, plain or compressed by gzip"
+                "was created with {kind}: only SQL is supported, plain or gzip-compressed"
             ))));
         }
         let plain: Box<dyn Read> =
             if start.starts_with(b"\x1f\x8b") { Box::new(MultiGzDecoder::new(raw)) } else { Box::new(raw) };
         let zone = self.zone.clone().unwrap_or_else(TimeZone::system);
         note(&format!(
-            "times without a zone are taken as {}; --zone names another",
-            zone.iana_name().unwrap_or("this machine's")
+            "times without a zone are interpreted as {}; use --zone to change this",
+            zone.iana_name().unwrap_or("this machine's local time")
         ));
-        // PowerShell saves what a program prints as UTF-16.
+        // PowerShell saves a program's output as UTF-16.
         let text = BufReader::with_capacity(1 << 16, woad_text_file::Utf8::new(plain));
         parse(text, schema, self.database.as_deref(), zone).map_err(|why| failed(io::Error::other(why)))
     }

@@ -1,19 +1,19 @@
-//! The statements of an SQL dump, and their words. A dump is no text: bits and blobs stand in it as raw bytes.
+//! Splits an SQL dump into statements and tokens. A dump is not text: it contains bit and blob values as raw bytes.
 
 use std::io::{BufRead, Read as _};
 
-/// Bytes of a statement: more than dump programs write unless told to.
+/// Maximum statement size in bytes. Dump programs stay below it unless configured otherwise.
 const MAX_STATEMENT: usize = 1 << 30;
 
 /// Reads statements one by one.
 pub(super) struct Statements<R> {
     from: R,
-    /// The line that is being read, and how much of it was.
+    /// The current line, and the offset up to which it has been consumed.
     line: Vec<u8>,
     read: usize,
-    /// Its number.
+    /// The number of the current line.
     pub(super) number: usize,
-    /// Whether a dump program has left its first comment, and its last.
+    /// Whether the dump program's opening comment has been seen, and whether its closing comment has.
     pub(super) begun: bool,
     pub(super) completed: bool,
 }
@@ -27,32 +27,32 @@ impl<R: BufRead> Statements<R> {
         self.line.clear();
         (self.read, self.number) = (0, self.number + 1);
         let read = self.from.by_ref().take(MAX_STATEMENT as u64).read_until(b'\n', &mut self.line);
-        Ok(read.map_err(|error| format!("can't be read to its end: {error}"))? != 0)
+        Ok(read.map_err(|error| format!("can't be read completely: {error}"))? != 0)
     }
 
-    /// Passes over a line that is no part of a statement, if this is one.
+    /// Skips the current line if it is not part of a statement. Returns whether it did.
     fn skip_remark(&mut self) -> Result<bool, String> {
         let line = self.line.trim_ascii();
         self.begun |= line.starts_with(b"-- MySQL dump") || line.starts_with(b"-- MariaDB dump");
         self.completed |= line.starts_with(b"-- Dump completed");
-        // Triggers and routines have statements within them.
+        // Triggers and routines contain nested statements.
         if line.starts_with(b"DELIMITER ") {
             while self.line.trim_ascii() != b"DELIMITER ;" && self.next_line()? {}
             return Ok(true);
         }
-        // What a dump program says on its standard error often ends up in the file.
+        // A dump program's standard error output often ends up in the file.
         let starts = ["--", "#", "/*M!999999", "/*!999999", "mysqldump: ", "Warning: ", "Enter password:"];
         Ok(starts.iter().any(|start| line.starts_with(start.as_bytes())))
     }
 
-    /// The next statement, without its semicolon; `None`: there is no more.
+    /// Reads the next statement, without its semicolon. Returns `None` at the end of the dump.
     pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, String> {
         let (mut statement, mut quote, mut escaped) = (Vec::new(), None, false);
         loop {
             while self.read >= self.line.len() {
                 if !self.next_line()? {
                     let is_whole = statement.trim_ascii().is_empty();
-                    return if is_whole { Ok(None) } else { Err("ends within a statement: it was cut off".to_owned()) };
+                    return if is_whole { Ok(None) } else { Err("ends in the middle of a statement: it was cut off".to_owned()) };
                 }
                 if quote.is_none() && self.skip_remark()? {
                     self.read = self.line.len();
@@ -81,14 +81,14 @@ impl<R: BufRead> Statements<R> {
     }
 }
 
-/// A piece of a statement.
+/// A token of an SQL statement.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Token<'a> {
-    /// A keyword, a number, or a name without quotes.
+    /// A keyword, a number, or an unquoted identifier.
     Word(&'a [u8]),
-    /// A name in quotes.
+    /// A quoted identifier.
     Name(&'a [u8]),
-    /// A string.
+    /// A string literal.
     Text(Vec<u8>),
     Mark(u8),
 }
@@ -98,14 +98,14 @@ impl Token<'_> {
         matches!(self, Self::Word(word) if word.eq_ignore_ascii_case(keyword.as_bytes()))
     }
 
-    /// As a name, in small letters.
+    /// Returns the token as a lowercase identifier, if it is one.
     pub(super) fn name(&self) -> Option<String> {
         let (Self::Word(name) | Self::Name(name)) = self else { return None };
         Some(String::from_utf8_lossy(name).to_lowercase())
     }
 }
 
-/// Reads the tokens of a statement. What stands in `/*!40101 … */` counts as if the comment were not there.
+/// Reads the tokens of a statement. The content of `/*!40101 … */` is treated as if it were not in a comment.
 pub(super) struct Tokens<'a>(pub(super) &'a [u8]);
 
 impl<'a> Tokens<'a> {

@@ -1,27 +1,27 @@
-//! The tables of a dump. Cells are found by the names of their columns, in small letters.
+//! The tables of a dump. Cells are looked up by lowercase column name.
 
 use std::collections::{BTreeMap, HashMap};
 
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
-/// The cells of a row; `None`: NULL.
+/// The cells of a row. `None` is SQL NULL.
 pub(crate) type Cells = Box<[Option<Box<str>>]>;
 
-/// A table.
+/// A table of a dump.
 #[derive(Default)]
 pub(crate) struct Table {
     pub(super) name: String,
-    /// Each with whether it is a `TIMESTAMP`; `None`: the dump does not say.
+    /// The column names, each with whether it is a `TIMESTAMP`, or `None` if the dump does not declare its type.
     pub(super) columns: Vec<(String, Option<bool>)>,
-    /// Those that were kept.
+    /// The rows that passed the filter.
     pub(super) rows: Vec<Cells>,
-    /// How many there were.
+    /// The number of rows in the dump, before filtering.
     pub(crate) count: usize,
 }
 
 impl Table {
-    /// The place of a column.
+    /// Returns the index of a column.
     pub(crate) fn column(&self, name: &str) -> Option<usize> {
         self.columns.iter().position(|(known, _)| known == name)
     }
@@ -31,18 +31,18 @@ impl Table {
     }
 }
 
-/// A database.
+/// The tables of one database in a dump.
 pub(crate) struct Dump {
     pub(crate) tables: BTreeMap<String, Table>,
-    /// That of `DATETIME` columns: the server's own.
+    /// The time zone of `DATETIME` columns, which is the old server's.
     pub(super) zone: TimeZone,
-    /// That of `TIMESTAMP` columns: UTC, unless the dump was made with `--skip-tz-utc`.
+    /// The time zone of `TIMESTAMP` columns: UTC, unless the dump was created with `--skip-tz-utc`.
     pub(super) timestamp_zone: TimeZone,
-    /// Whether a table's times are of type `TIMESTAMP`, where the dump has no `CREATE TABLE`.
+    /// Decides whether a table's times are of type `TIMESTAMP`, for dumps without `CREATE TABLE`.
     pub(super) has_timestamps: fn(&str) -> bool,
 }
 
-/// A row.
+/// A reference to a row of a dump.
 #[derive(Clone, Copy)]
 pub(crate) struct Row<'a> {
     dump: &'a Dump,
@@ -50,11 +50,11 @@ pub(crate) struct Row<'a> {
     cells: &'a Cells,
 }
 
-/// Rows by the value in one of their columns.
+/// Rows indexed by the value of one column.
 pub(crate) struct Index<'a>(HashMap<&'a str, Vec<Row<'a>>>);
 
 impl Dump {
-    /// None, if there is no such table.
+    /// Returns the rows of a table, or no rows if the table does not exist.
     pub(crate) fn rows(&self, table: &str) -> impl Iterator<Item = Row<'_>> + use<'_> {
         self.tables
             .get(table)
@@ -84,19 +84,19 @@ impl<'a> Index<'a> {
         self.all(value).first().copied()
     }
 
-    /// One column of the rows with this value.
+    /// Returns the non-empty values of one column in the rows with this index value.
     pub(crate) fn texts(&self, value: &str, column: &str) -> Vec<&'a str> {
         self.all(value).iter().map(|row| row.text(column)).filter(|text| !text.is_empty()).collect()
     }
 }
 
 impl<'a> Row<'a> {
-    /// Empty for NULL, and where the table has no such column.
+    /// Returns a cell's text. It is empty for NULL, and if the table has no such column.
     pub(crate) fn text(self, column: &str) -> &'a str {
         self.table.column(column).and_then(|place| self.cells.get(place)?.as_deref()).unwrap_or_default()
     }
 
-    /// A `tinyint` or a `bit`; `None`: NULL.
+    /// Reads a `tinyint` or a `bit` as a boolean. Returns `None` for NULL.
     pub(crate) fn flag(self, column: &str) -> Option<bool> {
         Some(self.text(column)).filter(|text| !text.is_empty()).map(|text| !["0", "\0", "false"].contains(&text))
     }
@@ -109,7 +109,8 @@ impl<'a> Row<'a> {
         self.text(column).parse().ok()
     }
 
-    /// In ms since 1970; zero: NULL. What is before 1970, or no time at all, is 1: as an end it has passed.
+    /// Returns a time in ms since 1970, or zero for NULL. Times before 1970 and invalid times become 1, so that as an
+    /// expiry they have passed.
     pub(crate) fn time(self, column: &str) -> u64 {
         let text = self.text(column);
         if text.is_empty() || text.starts_with("0000-00-00") {
@@ -123,7 +124,7 @@ impl<'a> Row<'a> {
         at.ok().and_then(|at| u64::try_from(at.as_millisecond()).ok()).unwrap_or(1).max(1)
     }
 
-    /// For the report: the table, and the row's id in this column.
+    /// Formats the row's location for the report: the table name, and the row's ID from this column.
     pub(crate) fn place(self, id: &str) -> String {
         format!("{} {}", self.table.name, self.text(id)).trim_end().to_owned()
     }

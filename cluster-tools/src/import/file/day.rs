@@ -1,18 +1,19 @@
-//! Days as spreadsheets write them.
+//! Parses dates as spreadsheets write them.
 
-/// What comes first where the year is last.
+/// The order of day and month in dates that end with the year.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(super) enum Order {
-    /// The day: 31/12/2027.
+    /// Day first: 31/12/2027.
     Dmy,
-    /// The month: 12/31/2027.
+    /// Month first: 12/31/2027.
     Mdy,
 }
 
-/// The same text with its day as `2027-12-31`, and whatever time follows it. Text that begins with no day stays as it is.
+/// Rewrites a leading date as `2027-12-31`, keeping any time that follows it. Text that does not start with a date is
+/// returned unchanged.
 ///
 /// # Errors
-/// When it can be read in two ways, or its year has two digits.
+/// When the date is ambiguous, or its year has two digits.
 pub(super) fn normal(text: &str, order: Option<Order>) -> Result<String, String> {
     let (day, time) = text.split_at(text.find([' ', 'T']).unwrap_or(text.len()));
     let parts: Vec<&str> = day.split(['.', '/', '-']).collect();
@@ -27,7 +28,7 @@ pub(super) fn normal(text: &str, order: Option<Order>) -> Result<String, String>
         Some(Order::Dmy) => (third, second, first),
         None if day.contains('.') || first > 12 || first == second => (third, second, first),
         None if second > 12 => (third, first, second),
-        None => return Err(format!("{day} can be read in two ways: say --dates dmy or --dates mdy")),
+        None => return Err(format!("{day} is ambiguous: pass --dates dmy or --dates mdy")),
     };
     Ok(format!("{year:04}-{month:02}-{day:02}{time}"))
 }

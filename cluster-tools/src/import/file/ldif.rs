@@ -1,4 +1,5 @@
-//! LDIF (RFC 2849), as `slapcat`, `ldapsearch` and `ldifde` write it: people with their password hashes, and groups.
+//! Imports users with their password hashes, and groups, from LDIF (RFC 2849) as written by `slapcat`, `ldapsearch` and
+//! `ldifde`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,10 +15,10 @@ use super::super::plan::{Named, is_uuid, secret};
 const PEOPLE: [&str; 4] = ["person", "inetorgperson", "posixaccount", "user"];
 const GROUPS: [&str; 4] = ["groupofnames", "groupofuniquenames", "posixgroup", "group"];
 const DAY_MS: u64 = 86_400_000;
-/// From 1601, where Active Directory counts from, to 1970, in ms.
+/// Milliseconds from 1601, the epoch of Active Directory, to 1970.
 const WINDOWS_EPOCH_MS: u64 = 11_644_473_600_000;
 
-/// An entry: its values by the names of their attributes in small letters.
+/// An LDIF entry, with its values by lowercase attribute name.
 #[derive(Default)]
 struct Entry {
     line: usize,
@@ -30,7 +31,7 @@ impl Entry {
         self.values.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Of the first of these attributes that it has.
+    /// Returns the first value of the first of these attributes that the entry has.
     fn one(&self, names: &[&str]) -> &str {
         names.iter().find_map(|name| self.all(name).first()).map_or("", String::as_str)
     }
@@ -61,18 +62,18 @@ impl Entry {
             Some(Ok(bytes)) => String::from_utf8_lossy(&bytes).into_owned(),
             None if !value.starts_with('<') => value.trim_start().to_owned(),
             _ => {
-                self.fault = Some("one of its values is broken base64, or stands in another file");
+                self.fault = Some("one of its values is invalid base64, or refers to another file");
                 return;
             }
         };
         if name.to_lowercase().contains(";range=") || (name == "changetype" && value != "add") {
-            self.fault = Some("it is a change, or only a part of an entry");
+            self.fault = Some("it is a change record, or only part of an entry");
         }
         self.values.entry(name.to_lowercase()).or_default().push(value);
     }
 }
 
-/// Whether a text begins as LDIF does.
+/// Returns whether a text starts like LDIF.
 pub(super) fn is_one(text: &str) -> bool {
     let first = text
         .lines()
@@ -83,7 +84,7 @@ pub(super) fn is_one(text: &str) -> bool {
 }
 
 fn entries(text: &str) -> Vec<Entry> {
-    // A line that begins with a blank goes on from the one before.
+    // A line that starts with a space continues the previous line.
     let mut lines: Vec<(usize, String)> = Vec::new();
     for (number, line) in (1..).zip(text.lines()) {
         match (line.strip_prefix(' '), lines.last_mut().filter(|(_, last)| !last.is_empty())) {
@@ -143,12 +144,12 @@ fn person(plan: &mut Plan, named: Named<'_>, entry: &Entry) {
     }
 }
 
-/// A DN as it is compared: letter case and blanks around its parts don't count.
+/// Normalises a DN for comparison, ignoring letter case and spaces around its components.
 fn plain(dn: &str) -> String {
     dn.split(',').map(|part| part.trim().to_lowercase()).collect::<Vec<_>>().join(",")
 }
 
-/// Adds a group with its members, and those of the groups within it.
+/// Adds a group with its members, including the members of nested groups.
 fn group(plan: &mut Plan, (place, name): Named<'_>, entry: &Entry, known: &BTreeMap<String, &Entry>) {
     let key = format!("group:name:{}", name.to_lowercase());
     let group = FormerGroup {
@@ -180,7 +181,7 @@ pub(super) fn add(plan: &mut Plan, text: &str) {
     let mut known = BTreeMap::new();
     for entry in &all {
         known.insert(plain(entry.one(&["dn"])), entry);
-        // `memberUid` names people so.
+        // `memberUid` refers to users by user name.
         known.entry(plain(entry.user_name())).or_insert(entry);
     }
     let mut others = 0;
@@ -196,5 +197,5 @@ pub(super) fn add(plan: &mut Plan, text: &str) {
             None => others += 1,
         }
     }
-    plan.leave("entries", others, "neither people nor groups");
+    plan.leave("entries", others, "neither users nor groups");
 }

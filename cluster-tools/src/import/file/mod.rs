@@ -1,4 +1,5 @@
-//! Lists of people: CSV, workbooks, LDIF and JSON lines. A file is known by what is in it, not by its name.
+//! Imports user lists from CSV, workbooks, LDIF and JSON lines. The format is detected from the content, not from the
+//! file name.
 
 mod day;
 mod ldif;
@@ -19,28 +20,28 @@ use crate::input;
 use crate::output::note;
 use day::Order;
 
-/// Bytes of a file: some ten million people.
+/// Maximum file size in bytes, enough for about ten million users.
 const MAX_FILE: u64 = 4 << 30;
 
 #[derive(Args)]
 pub(crate) struct FileArgs {
-    /// CSV, XLSX, ODS, LDIF, or JSON lines as export writes them; - for standard input.
+    /// File in CSV, XLSX, ODS or LDIF format, or JSON lines as written by export; - for standard input.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Which sheet of a workbook, if several are filled.
+    /// Workbook sheet to read, if several have content.
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
-    /// The encoding of a text that is not Unicode, such as windows-1250. Default: windows-1252.
+    /// Encoding of a text file that is not Unicode, such as windows-1250. Default: windows-1252.
     #[arg(long, value_name = "NAME", value_parser = encoding)]
     encoding: Option<&'static Encoding>,
-    /// What comes first in days such as 01/02/2027.
+    /// Order of day and month in dates such as 01/02/2027.
     #[arg(long, value_name = "ORDER", value_enum)]
     dates: Option<Order>,
 }
 
 fn encoding(label: &str) -> Result<&'static Encoding, String> {
     Encoding::for_label(label.as_bytes())
-        .ok_or_else(|| "no encoding that is known, such as windows-1252 or iso-8859-2".to_owned())
+        .ok_or_else(|| "unknown encoding; expected a name such as windows-1252 or iso-8859-2".to_owned())
 }
 
 fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> io::Result<Zeroizing<String>> {
@@ -49,21 +50,21 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> io::Result<Zeroizi
     if let Ok(text) = str::from_utf8(&unicode) {
         return Ok(text.to_owned().into());
     }
-    // Read in another encoding, every name that is right in UTF-8 would be wrong.
+    // Decoding with another encoding would corrupt every name that is valid UTF-8.
     if named.is_none() && unicode.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
         return Err(io::Error::other(
-            "is partly UTF-8 and partly not: save it as UTF-8, or name its encoding by --encoding",
+            "is only partly UTF-8: save it as UTF-8, or specify its encoding with --encoding",
         ));
     }
     let encoding = named.unwrap_or(WINDOWS_1252);
-    note(&format!("the file is not UTF-8, and is read as {}; --encoding names another", encoding.name()));
+    note(&format!("the file is not UTF-8 and is read as {}; use --encoding to change this", encoding.name()));
     Ok(encoding.decode_without_bom_handling(&unicode).0.into_owned().into())
 }
 
-/// Reads all.
+/// Reads the file and builds the import plan.
 ///
 /// # Errors
-/// When the file can't be read, or has none of these forms.
+/// When the file can't be read, or is in none of the supported formats.
 pub(crate) fn plan(args: &FileArgs) -> Result<Plan, Failure> {
     let failed = |source| Failure::File { path: args.file.clone(), source };
     let bytes = Zeroizing::new(input::bytes(&args.file, MAX_FILE)?);

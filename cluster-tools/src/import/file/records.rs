@@ -1,4 +1,5 @@
-//! The records of JSON lines and sheets. They name people and groups by name or id, also those that only the realm has.
+//! Imports records from JSON lines and spreadsheets. Records refer to users and groups by name or ID, including those
+//! that exist only in the realm.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +13,7 @@ use super::day::{self, Order};
 use crate::import::records::{Kind, Line};
 use crate::moment::{self, Moment};
 
-/// The keys of the file's own people and groups, by their ids and names in small letters.
+/// The plan keys of the users and groups defined in the file, by lowercase ID and name.
 #[derive(Default)]
 struct Keys(BTreeMap<(Kind, String), String>);
 
@@ -34,7 +35,7 @@ impl Keys {
     }
 }
 
-/// Takes a moment out of a record, under its name or that name with `_ms`; zero: there is none.
+/// Removes a timestamp from a record, under its name or that name with `_ms`. Returns zero if there is none.
 fn take_moment(record: &mut Map<String, Value>, name: &str, order: Option<Order>) -> Result<u64, String> {
     let read = if name == "starts" { moment::start } else { moment::end };
     match record.shift_remove(name).or_else(|| record.shift_remove(&format!("{name}_ms"))) {
@@ -46,7 +47,7 @@ fn take_moment(record: &mut Map<String, Value>, name: &str, order: Option<Order>
         Some(other) => other
             .as_u64()
             .filter(|ms| *ms != 0)
-            .ok_or_else(|| format!("{name}: a day, a moment or milliseconds are needed")),
+            .ok_or_else(|| format!("{name}: expected a date, a timestamp or milliseconds")),
     }
 }
 

@@ -1,4 +1,4 @@
-//! Workbooks of Excel and LibreOffice. A sheet is turned into CSV, row for line, and read as that is.
+//! Reads Excel and LibreOffice workbooks. A sheet is converted to CSV, one line per row, and then read like a CSV file.
 
 use std::collections::BTreeMap;
 use std::io::{self, Cursor};
@@ -6,13 +6,13 @@ use std::io::{self, Cursor};
 use calamine::{Data, Reader as _, SheetVisible, Sheets};
 use zeroize::Zeroizing;
 
-/// No sheet of people is wider; a stray cell far out would make every row that long.
+/// No user list is wider than this. A stray cell far to the right would otherwise make every row that long.
 const MAX_COLUMNS: u32 = 256;
 
-/// Cells that are not empty, by row and column from zero.
+/// The non-empty cells, by zero-based row and column.
 type Cells = BTreeMap<(u32, u32), Data>;
 
-/// Whether these are the bytes of one: a ZIP file, or the older format of Excel.
+/// Returns whether the bytes look like a workbook: a ZIP file, or the older Excel format.
 pub(super) fn is_one(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
@@ -20,7 +20,7 @@ pub(super) fn is_one(bytes: &[u8]) -> bool {
 fn cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<Cells, calamine::Error> {
     let mut all = Cells::new();
     if let Sheets::Xlsx(book) = book {
-        // Cell by cell: a range has room for all between its corners.
+        // Read cell by cell, because a range allocates every cell between its corners.
         let mut reader = book.worksheet_cells_reader(name)?;
         while let Some(cell) = reader.next_cell()? {
             all.insert(cell.get_position(), cell.get_value().clone().into());
@@ -49,9 +49,9 @@ fn text(cell: &Data) -> String {
     }
 }
 
-/// The sheet of this name, or the only one that is filled and not hidden.
+/// Converts the sheet with this name, or else the only visible sheet with content, to CSV.
 pub(super) fn as_csv(bytes: &[u8], named: Option<&str>) -> io::Result<Zeroizing<String>> {
-    let broken = |_| io::Error::other("can't be read as a workbook; is it damaged, or has it a password?");
+    let broken = |_| io::Error::other("can't be read as a workbook; is it damaged or password-protected?");
     let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(broken)?;
     let mut filled = Vec::new();
     for sheet in book.sheets_metadata().to_vec() {
@@ -60,7 +60,7 @@ pub(super) fn as_csv(bytes: &[u8], named: Option<&str>) -> io::Result<Zeroizing<
         }
     }
     let several =
-        || io::Error::other(format!("has the sheets {}: name a filled one by --sheet", book.sheet_names().join(", ")));
+        || io::Error::other(format!("has the sheets {}: choose one that has content with --sheet", book.sheet_names().join(", ")));
     let cells = filled.pop().filter(|_| filled.is_empty()).ok_or_else(several)?;
     // A table may begin in any column.
     let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Clients, with their secrets, registration access tokens and owners.
+//! Imports clients with their secrets, registration access tokens and owners.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,14 +12,15 @@ use super::{Site, digest, person_key};
 
 /// Marks the rows of `access_token` that are registration access tokens.
 pub(super) const REGISTRATION_SCOPE: &str = "registration-token";
-/// The client that every installation begins with, and the secret that it has in INDIGO IAM's source.
+/// The ID of the client that every installation starts with, and its secret, which is published in INDIGO IAM's source
+/// code.
 const FIRST_CLIENT: (&str, &str) = ("client", "secret");
-/// The longest that refresh tokens last here, in seconds: 400 days.
+/// The maximum lifetime of refresh tokens in Woad, in seconds: 400 days.
 const LONGEST: u64 = 34_560_000;
-/// Columns by which a client asks for what there is not here.
+/// Columns with which a client requests encryption, which Woad does not support.
 const ENCRYPTION: [&str; 2] = ["id_token_encrypted_response_alg", "user_info_encrypted_response_alg"];
 
-/// The lists of clients, by their numbers.
+/// The list-valued settings of clients, indexed by the client's row ID.
 struct Lists<'a> {
     redirects: Index<'a>,
     logouts: Index<'a>,
@@ -29,7 +30,7 @@ struct Lists<'a> {
     responses: Index<'a>,
 }
 
-/// The host whose clients know people by the same pairwise subjects.
+/// Returns the host of a URI, which is the sector whose clients share the same pairwise subjects.
 pub(super) fn host(uri: &str) -> Option<String> {
     reqwest::Url::parse(uri).ok()?.host_str().map(str::to_owned)
 }
@@ -42,12 +43,12 @@ fn fields(row: Row<'_>, lists: &Lists<'_>) -> Result<Value, &'static str> {
         "SECRET_JWT" => "client_secret_jwt",
         "PRIVATE_KEY" => "private_key_jwt",
         "NONE" => "none",
-        _ => return Err("its authentication method is not known here"),
+        _ => return Err("its authentication method is not supported"),
     };
     let redirects = lists.redirects.texts(id, "redirect_uri");
     let sector = || [row.text("sector_identifier_uri")].iter().chain(&redirects).find_map(|uri| host(uri));
     let sector = (row.text("subject_type") == "PAIRWISE")
-        .then(|| sector().ok_or("it has pairwise subjects, and no host for them"));
+        .then(|| sector().ok_or("it uses pairwise subjects, but has no host to use as the sector"));
     let seconds = |column| row.number(column).filter(|seconds| *seconds != 0).map(|seconds| seconds.min(LONGEST));
     let alg = |column| Some(row.text(column)).filter(|alg| *alg != "none");
     let mut responses = lists.responses.texts(id, "response_type");
@@ -69,12 +70,13 @@ fn fields(row: Row<'_>, lists: &Lists<'_>) -> Result<Value, &'static str> {
         "device_code_validity_seconds": seconds("device_code_validity_seconds"), "default_max_age": seconds("default_max_age"),
         "require_auth_time": row.is("require_auth_time"), "reuse_refresh_token": row.is("reuse_refresh_tokens"),
         "clear_access_tokens_on_refresh": row.is("clear_access_tokens_on_refresh"), "allow_introspection": row.is("allow_introspection"),
-        // Versions without the column let every client.
+        // Versions without this column allow it for every client.
         "up_scoping_enabled": row.flag("upscopingenabled").unwrap_or(true),
     }))
 }
 
-/// The SHA-256 of the registration access tokens that still count, by the number of their client, the newest first.
+/// Collects the SHA-256 hashes of the registration access tokens that are still valid, by the client's row ID, newest
+/// first.
 fn registration_tokens<'a>(plan: &mut Plan, site: &Site<'a>) -> BTreeMap<&'a str, Vec<String>> {
     let of_hex = |text: &str| {
         data_encoding::HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok().filter(|bytes| bytes.len() == 32).map(base64)
@@ -91,7 +93,7 @@ fn registration_tokens<'a>(plan: &mut Plan, site: &Site<'a>) -> BTreeMap<&'a str
     rows.sort_by_key(|row| std::cmp::Reverse(row.number("id")));
     let mut all: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for row in rows.into_iter().filter(|row| !(1..=site.now_ms).contains(&row.time("expiration"))) {
-        // The text was replaced by its hash when it was read. Later versions keep only the hash.
+        // The token value was replaced by its hash while parsing. Later versions store only the hash.
         let hash = Some(row.text("token_value").to_owned())
             .filter(|hash| !hash.is_empty())
             .or_else(|| of_hex(row.text("token_value_hash")));
@@ -100,7 +102,7 @@ fn registration_tokens<'a>(plan: &mut Plan, site: &Site<'a>) -> BTreeMap<&'a str
     all
 }
 
-/// The ids of the clients that are approved for everybody, with all their scopes.
+/// Returns the IDs of the clients that are pre-approved for all users, for all of the client's scopes.
 fn approved<'a>(plan: &mut Plan, site: &Site<'a>, lists: &Lists<'_>) -> BTreeSet<&'a str> {
     let (scopes, clients) =
         (site.dump.by("whitelisted_site_scope", "owner_id"), site.dump.by("client_details", "client_id"));
@@ -112,7 +114,8 @@ fn approved<'a>(plan: &mut Plan, site: &Site<'a>, lists: &Lists<'_>) -> BTreeSet
             Some(_) => {
                 plan.refuse(
                     named,
-                    "it is for some of the client's scopes, and would be for all here: people are asked",
+                    "it covers only some of the client's scopes, but would cover all of them in Woad: users \
+                     are asked for consent",
                 );
             }
             None => plan.refuse(named, "its client is not in the dump"),
@@ -145,7 +148,7 @@ pub(super) fn add(plan: &mut Plan, site: &Site<'_>) {
         grants: list("client_grant_type"),
         responses: list("client_response_type"),
     };
-    // A secret can look like a hash: only the migration tells.
+    // A secret can look like a hash, so only the schema migration shows whether secrets are hashed.
     let are_hashed = site
         .dump
         .rows("schema_version")
@@ -174,7 +177,7 @@ pub(super) fn add(plan: &mut Plan, site: &Site<'_>) {
             plan.say(
                 Verdict::Urgent,
                 named,
-                "is disabled, and without secret: it still has the first one, which everybody knows",
+                "is disabled and has no secret: it still had the publicly known default secret",
             );
         }
         let is_federated = federated.one(number).is_some();
@@ -182,11 +185,11 @@ pub(super) fn add(plan: &mut Plan, site: &Site<'_>) {
             plan.say(
                 Verdict::Altered,
                 named,
-                "is disabled: its registration by OpenID Federation has an end, which nothing would enforce",
+                "is disabled: its OpenID Federation registration has an expiry that Woad would not enforce",
             );
         }
         if ENCRYPTION.iter().any(|column| !["", "none"].contains(&row.text(column))) {
-            plan.say(Verdict::Altered, named, "gets ID tokens and userinfo that are not encrypted");
+            plan.say(Verdict::Altered, named, "receives ID tokens and userinfo unencrypted");
         }
         let stored = secret(row.text("client_secret")).filter(|_| !is_known);
         let client = FormerClient {

@@ -1,5 +1,5 @@
-//! Refresh tokens, remembered approvals and pairwise subjects. The first two know their person only by a user name, which may be
-//! somebody else's by now.
+//! Imports refresh tokens, remembered consents and pairwise subjects. The first two identify their user only by user
+//! name, which may belong to a different user by now.
 
 use std::collections::BTreeMap;
 
@@ -9,16 +9,16 @@ use super::super::dump::{Index, Row};
 use super::super::{Plan, Verdict};
 use super::{Site, digest, person_key};
 
-/// The parameters of a request that count for its refresh token; the last three name audiences.
+/// The request parameters that matter for a refresh token. The last three specify audiences.
 pub(super) const PARAMETERS: [&str; 4] = ["grant_type", "aud", "audience", "resource"];
 const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
-/// Times are stored to the second, in ms.
+/// Tolerance in ms for comparing times, which are stored to the second.
 const ROUNDING: u64 = 2_000;
 
-/// Accounts by their user name, in any letter case, as the database compares them.
+/// Accounts by lowercase user name, because the database compares names case-insensitively.
 type Names<'a> = BTreeMap<String, Row<'a>>;
 
-/// What tells whose a token is, by the number of its holder.
+/// The tables that link a token to its user and request, indexed by the ID of its authentication holder.
 struct Holders<'a> {
     rows: Index<'a>,
     people: Index<'a>,
@@ -27,11 +27,11 @@ struct Holders<'a> {
     extensions: Index<'a>,
 }
 
-/// The account of this name, if it was there at that time; zero: the time is not known.
+/// Returns the account with this user name, if it already existed at `at_ms`. Zero means that the time is unknown.
 fn owner<'a>(names: &Names<'a>, name: &str, at_ms: u64) -> Result<Row<'a>, &'static str> {
-    let account = *names.get(&name.to_lowercase()).ok_or("nobody has this user name any more")?;
+    let account = *names.get(&name.to_lowercase()).ok_or("no user has this user name any more")?;
     let is_older = at_ms != 0 && at_ms + ROUNDING < account.time("creationtime");
-    if is_older { Err("it is older than the account that has this user name now") } else { Ok(account) }
+    if is_older { Err("it is older than the account that now has this user name") } else { Ok(account) }
 }
 
 impl<'a> Holders<'a> {
@@ -42,10 +42,10 @@ impl<'a> Holders<'a> {
     fn grant(&self, site: &Site<'_>, names: &Names<'_>, token: Row<'_>) -> Result<FormerGrant, &'static str> {
         let (text, holder) = (token.text("token_value"), token.text("auth_holder_id"));
         if !(text.starts_with("eyJ") && text.ends_with('.')) {
-            return Err("it is no JWT without a signature, as those of the versions that are known here");
+            return Err("it is not an unsigned JWT, as the refresh tokens of the supported versions are");
         }
         let client = site.clients.one(token.text("client_id")).ok_or("its client is not in the dump")?;
-        let name = self.name(token).ok_or("it is about no person: its client has to ask anew")?;
+        let name = self.name(token).ok_or("it has no user: its client must request a new token")?;
         let said = |all: &Index<'a>, column, names: &[&str]| {
             all.all(holder)
                 .iter()
@@ -56,7 +56,7 @@ impl<'a> Holders<'a> {
         let expires_ms = token.time("expiration");
         let life_ms = client.number("refresh_token_validity_seconds").unwrap_or_default().saturating_mul(1000);
         let by_expiry = (expires_ms != 0 && life_ms != 0).then(|| expires_ms.saturating_sub(life_ms).max(1));
-        // When its person signed in, where that was noted, says more: the client's lifetime may have been changed since.
+        // Prefer the recorded sign-in time, because the client's token lifetime may have changed since.
         let signed_in = said(&self.extensions, "extension", &["AUTH_TIMESTAMP"]).first().and_then(|ms| ms.parse().ok());
         let issued_ms = signed_in.or(by_expiry).unwrap_or_default();
         let account = owner(names, name, issued_ms)?;
@@ -110,13 +110,13 @@ fn refresh_tokens(plan: &mut Plan, site: &Site<'_>, names: &Names<'_>) {
             }
             Ok(_) => plan.refuse(
                 (&place, &what),
-                format!("a person keeps their newest {} with one client, and {} in all", MOST_TOKENS.0, MOST_TOKENS.1),
+                format!("only a user's newest {} refresh tokens per client, and {} in total, are kept", MOST_TOKENS.0, MOST_TOKENS.1),
             ),
             Err(why) => plan.refuse((&place, &what), why),
         }
     }
     if endless != 0 {
-        plan.say(Verdict::Altered, ("refresh_token", &format!("{endless} without an end")), "they end in 400 days");
+        plan.say(Verdict::Altered, ("refresh_token", &format!("{endless} without an expiry")), "they expire in 400 days");
     }
 }
 

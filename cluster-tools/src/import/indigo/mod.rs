@@ -1,4 +1,4 @@
-//! The database of INDIGO IAM. The columns that a dump has count, not its version.
+//! Imports the database of INDIGO IAM. The importer goes by the columns in the dump, not by a version number.
 
 mod clients;
 mod grants;
@@ -19,19 +19,19 @@ use crate::failure::Failure;
 pub(crate) struct IndigoArgs {
     #[command(flatten)]
     dump: DumpArgs,
-    /// The file that `IAM_KEY_STORE_LOCATION` names, with the keys that services know.
+    /// Keystore with the signing keys that services already trust: the file set in `IAM_KEY_STORE_LOCATION`.
     #[arg(long, value_name = "FILE")]
     keystore: Option<PathBuf>,
-    /// Which of its keys signs: `IAM_JWK_DEFAULT_KEY_ID`.
+    /// ID of the active signing key in the keystore: the value of `IAM_JWK_DEFAULT_KEY_ID`.
     #[arg(long, value_name = "KID", default_value = "rsa1", requires = "keystore")]
     signs: String,
-    /// A file with the value of `IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT`, if people have second factors; a former one
-    /// may stand in a second line.
+    /// File with the value of `IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT`; needed if users have second factors. A
+    /// previous password may follow on a second line.
     #[arg(long, value_name = "FILE")]
     totp_password_file: Option<PathBuf>,
 }
 
-/// Tables that are carried, or tell how others are.
+/// Tables that are imported, or that are needed to interpret others.
 const READ: &str = "access_token approved_site approved_site_scope authentication_holder authentication_holder_extension \
     authentication_holder_request_parameter authentication_holder_scope client_contact client_details client_grant_type client_last_used \
     client_post_logout_redirect_uri client_redirect_uri client_relying_party client_response_type client_scope iam_account \
@@ -41,14 +41,15 @@ const READ: &str = "access_token approved_site approved_site_scope authenticatio
     iam_scope_policy_scope iam_ssh_key iam_totp_mfa iam_user_info iam_x509_cert pairwise_identifier refresh_token saved_user_auth \
     schema_version system_scope token_scope whitelisted_site whitelisted_site_scope";
 
-/// Tables whose rows are of no use here, and why. Any other that has rows is a loss.
+/// Tables whose rows Woad has no use for, with the reason. Rows in any other table that is not imported are reported as
+/// lost.
 const LEFT: [(&str, &str); 6] = [
     (
-        "sign-ins that were under way",
+        "sign-ins that were in progress",
         "authorization_code device_code device_code_scope device_code_request_parameter spring_session spring_session_attributes",
     ),
-    ("mails are not sent again", "iam_email_notification iam_notification_receiver"),
-    ("proxy certificates with their private keys are not kept here", "iam_x509_proxy"),
+    ("emails are not sent again", "iam_email_notification iam_notification_receiver"),
+    ("Woad does not store proxy certificates and their private keys", "iam_x509_proxy"),
     (
         "the old server's own bookkeeping",
         "shedlock iam_totp_admin_key iam_totp_recovery_code iam_account_login_lockout iam_ext_authn iam_ext_authn_attr \
@@ -56,7 +57,7 @@ const LEFT: [(&str, &str); 6] = [
          authentication_holder_response_type",
     ),
     (
-        "settings of clients that have no meaning here",
+        "client settings that have no equivalent in Woad",
         "client_authority client_claims_redirect_uri client_default_acr_value client_request_uri client_resource",
     ),
     (
@@ -71,7 +72,7 @@ fn is_among(names: &str, name: &str) -> bool {
     names.split(' ').any(|known| known == name)
 }
 
-/// Keeps of the large tables only what is needed: a site has millions of access tokens.
+/// Keeps only what is needed of the large tables, because an installation has millions of access tokens.
 fn sieve(table: &Table, cells: &mut Cells) -> bool {
     let text = |column: &str| table.column(column).and_then(|place| cells.get(place)?.as_deref()).unwrap_or_default();
     match table.name() {
@@ -88,7 +89,7 @@ fn sieve(table: &Table, cells: &mut Cells) -> bool {
     }
 }
 
-/// The SHA-256 of a text, in base64.
+/// Returns the SHA-256 of a text, in base64.
 fn digest(text: &str) -> String {
     base64(aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes()))
 }
@@ -105,7 +106,7 @@ const SCHEMA: Schema = Schema {
     has_timestamps: |table| !table.starts_with("iam_") || table.ends_with("_request"),
 };
 
-/// The tables that others refer to.
+/// The dump, with indexes of the tables that others refer to.
 struct Site<'a> {
     dump: &'a Dump,
     accounts: Index<'a>,
@@ -122,16 +123,16 @@ fn group_key(group: Row<'_>) -> String {
     format!("group:{}", group.text("uuid"))
 }
 
-/// Reads all.
+/// Reads the dump and the keystore, and builds the import plan.
 ///
 /// # Errors
-/// When a file can't be read, the dump is none of INDIGO IAM, or the password for second factors is missing or wrong.
+/// When a file can't be read, the dump is not from INDIGO IAM, or the password for second factors is missing or wrong.
 pub(crate) fn plan(args: &IndigoArgs, now_ms: u64) -> Result<Plan, Failure> {
     let mut plan = Plan::default();
     secrets::keys(&mut plan, args.keystore.as_deref(), &args.signs)?;
     let dump = &args.dump.read(&SCHEMA)?;
     if dump.count("iam_account") == 0 {
-        return Err(Failure::Stopped("the dump has no people: was it made with --no-data?".to_owned()));
+        return Err(Failure::Stopped("the dump has no users: was it created with --no-data?".to_owned()));
     }
     let (accounts, groups, clients) =
         (dump.by("iam_account", "id"), dump.by("iam_group", "id"), dump.by("client_details", "id"));
@@ -147,7 +148,7 @@ pub(crate) fn plan(args: &IndigoArgs, now_ms: u64) -> Result<Plan, Failure> {
             None => plan.say(
                 Verdict::NotCarried,
                 (name, &format!("all {} of its rows", table.count)),
-                "this table is not known here",
+                "unknown table",
             ),
         }
     }

@@ -1,4 +1,4 @@
-//! Scopes, rules of use, groups and policies.
+//! Imports scopes, the acceptable use policy (AUP), groups and policies.
 
 use serde_json::{Value, json};
 use woad_admin_api::exchange::{ExchangePolicy, ScopeRule};
@@ -12,10 +12,11 @@ use super::super::plan::typed;
 use super::super::{Plan, Verdict};
 use super::{Site, group_key, person_key};
 
-/// The first migration and the first account are minutes apart at most, in ms.
+/// The maximum time between the first schema migration and the creation of the first account, in ms.
 const SAME_MOMENT: u64 = 20 * 60_000;
 
-/// The labels of a person, group or application. To INDIGO IAM no prefix and an empty one differ; here they don't.
+/// Maps the labels of a user, group or registration request. INDIGO IAM distinguishes a missing prefix from an empty
+/// one; Woad does not.
 pub(super) fn labels(all: &Index<'_>, owner: &str) -> Value {
     let label =
         |row: &Row<'_>| json!({ "prefix": row.text("prefix"), "name": row.text("name"), "value": row.text("val") });
@@ -26,7 +27,8 @@ pub(super) fn attributes(all: &Index<'_>, owner: &str) -> Value {
     all.all(owner).iter().map(|row| json!({ "name": row.text("name"), "value": row.text("val") })).collect()
 }
 
-/// Each installation has one moment in both kinds of columns, which tells whether the zone is the right one.
+/// Warns if the time zone looks wrong. Every installation records its setup time in both a `TIMESTAMP` and a `DATETIME`
+/// column, and the two must agree.
 fn check_zone(plan: &mut Plan, site: &Site<'_>) {
     let migration = site.dump.rows("schema_version").find(|row| row.text("version") == "3");
     let first = site.dump.rows("iam_account").find(|row| row.text("uuid") == super::people::FIRST_ADMINISTRATOR);
@@ -34,7 +36,7 @@ fn check_zone(plan: &mut Plan, site: &Site<'_>) {
     let apart = migration.time("installed_on").abs_diff(first.time("creationtime"));
     if (SAME_MOMENT..=15 * 3_600_000).contains(&apart) {
         let why = format!(
-            "times are {} minutes off where two tables have the same moment: is it the old server's zone?",
+            "two tables that record the same event differ by {} minutes: is this the old server's time zone?",
             (apart + 30_000) / 60_000
         );
         plan.say(Verdict::Urgent, ("--zone", ""), why);
@@ -58,7 +60,7 @@ fn groups(plan: &mut Plan, site: &Site<'_>) {
                 let before = group.labels.len();
                 group.labels.dedup_by_key(|label| (label.0.prefix.clone(), label.0.name.clone()));
                 if group.labels.len() != before {
-                    plan.say(Verdict::Altered, (&place, name), "of two labels with one name the first is carried");
+                    plan.say(Verdict::Altered, (&place, name), "only the first of two labels with the same name is imported");
                 }
                 let depth = std::iter::successors(parent, |above| site.groups.one(above.text("parent_group_id")))
                     .take(64)
@@ -71,7 +73,7 @@ fn groups(plan: &mut Plan, site: &Site<'_>) {
             plan.say(
                 Verdict::Altered,
                 (&place, name),
-                "new people join it only if woadctl realm update --default-groups names it",
+                "new users join it only if it is listed in woadctl realm update --default-groups",
             );
         }
     }
@@ -90,7 +92,7 @@ fn rules(plan: &mut Plan, site: &Site<'_>) {
             ..SetRules::default()
         };
         plan.add(
-            (&row.place("id"), "the rules of use"),
+            (&row.place("id"), "the acceptable use policy"),
             "rules".to_owned(),
             Thing::Rules { rules, since_ms: row.time("last_update_time") },
         );
@@ -119,7 +121,7 @@ fn scope_policies(plan: &mut Plan, site: &Site<'_>) {
         };
         permits_all |=
             policy.rule == "PERMIT" && policy.user.is_none() && policy.group.is_none() && policy.scopes.is_none();
-        // By what it says: one that is changed at the source is a new one.
+        // The key is derived from the content, so a policy that is changed at the source becomes a new policy.
         let key =
             format!("scope-policy:{}", json!([policy.rule, policy.matching, policy.user, policy.group, policy.scopes]));
         plan.add(
@@ -141,7 +143,7 @@ fn exchange_policies(plan: &mut Plan, site: &Site<'_>) {
             .iter()
             .any(|column| !["ANY", "BY_ID", "BY_SCOPE"].contains(&row.text(column)))
         {
-            plan.refuse((&place, &what), "it names clients in a way that is not known here");
+            plan.refuse((&place, &what), "it matches clients in an unsupported way");
             continue;
         }
         let side = |side: &str, kind| {
@@ -159,7 +161,7 @@ fn exchange_policies(plan: &mut Plan, site: &Site<'_>) {
             from_scope: side("origin", "BY_SCOPE"),
             to: side("dest", "BY_ID"),
             to_scope: side("dest", "BY_SCOPE"),
-            // One that denies denies all.
+            // A policy that denies applies to all scopes.
             scopes: scopes.all(row.text("id")).iter().filter(|_| row.text("rule") == "PERMIT").map(rule).collect(),
         };
         plan.add((&place, &what), format!("exchange-policy:{}", json!(policy)), Thing::ExchangePolicy(policy));

@@ -1,4 +1,5 @@
-//! What INDIGO IAM keeps outside its database: signing keys, and the password by which the seeds of second factors are encrypted.
+//! Imports the secrets that INDIGO IAM keeps outside its database: the signing keys, and the password that encrypts
+//! TOTP seeds.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -21,7 +22,7 @@ use crate::import::records::Progress;
 use crate::input;
 use crate::output::note;
 
-/// How the public halves (`n` or `x`) of the keys begin whose private halves are in INDIGO IAM's source.
+/// Prefixes of the public parts (`n` or `x`) of the keys whose private parts are published in INDIGO IAM's source code.
 const PUBLISHED: [&str; 7] = [
     "4GRvJuFantVV3JdjwQOAkf",
     "bLXFVEMeuFm7P9baCgUXb0",
@@ -32,9 +33,9 @@ const PUBLISHED: [&str; 7] = [
     "o9ucbfnu4syo0nYULMSvZx",
 ];
 const ROUNDS: NonZeroU32 = NonZeroU32::MIN.saturating_add(65_535);
-/// Bytes of salt, nonce and tag.
+/// The combined size of salt, nonce and tag in bytes.
 const AROUND_SEED: usize = 16 + 12 + 16;
-/// If so many seeds can't be opened, and none could, the password is wrong.
+/// If this many seeds fail to decrypt before any succeeds, the password is wrong.
 const TRIES: usize = 20;
 
 /// Adds each key of the keystore.
@@ -43,7 +44,7 @@ pub(super) fn keys(plan: &mut Plan, keystore: Option<&Path>, signs: &str) -> Res
         plan.say(
             Verdict::LeftBehind,
             ("--keystore", ""),
-            "none was named: services learn the realm's own keys within a day",
+            "not specified: services pick up the realm's own keys within a day",
         );
         return Ok(());
     };
@@ -53,7 +54,7 @@ pub(super) fn keys(plan: &mut Plan, keystore: Option<&Path>, signs: &str) -> Res
     if !all.iter().any(|key| text(key, "kid") == signs) {
         let kids: Vec<String> = all.iter().map(|key| text(key, "kid")).collect();
         return Err(Failure::Usage(format!(
-            "{} has no key {signs}, but [{}]: name one by --signs",
+            "{} has no key {signs}, only [{}]: choose one with --signs",
             path.display(),
             kids.join(", ")
         )));
@@ -61,7 +62,8 @@ pub(super) fn keys(plan: &mut Plan, keystore: Option<&Path>, signs: &str) -> Res
     for key in all {
         let (kid, public) = (text(key, "kid"), text(key, "n") + &text(key, "x"));
         if PUBLISHED.iter().any(|start| public.starts_with(start)) {
-            let why = "is not carried: its private half is in INDIGO IAM's source, so that anybody can forge the old server's tokens";
+            let why = "is not imported: its private key is published in INDIGO IAM's source code, so anyone can \
+                forge the old server's tokens";
             plan.say(Verdict::Urgent, ("keystore", &kid), why);
             continue;
         }
@@ -74,7 +76,7 @@ pub(super) fn keys(plan: &mut Plan, keystore: Option<&Path>, signs: &str) -> Res
     Ok(())
 }
 
-/// Salt, nonce, and the seed in base32 under AES-128-GCM.
+/// Decrypts a stored seed: salt, nonce, and the base32 seed encrypted with AES-128-GCM.
 fn open(stored: &str, password: &str) -> Option<Secret> {
     let mut bytes = Zeroizing::new(BASE64_STANDARD.decode(stored).ok()?);
     let (salt, rest) = bytes.split_first_chunk_mut::<16>()?;
@@ -89,12 +91,13 @@ fn open(stored: &str, password: &str) -> Option<Secret> {
     secret(&base64(seed.as_slice()))
 }
 
-/// The seeds of all apps that are in use, by the number of their account; `None`: it can't be opened.
+/// Decrypts the seeds of all active authenticator apps, by the account's row ID. The value is `None` if a seed cannot
+/// be decrypted.
 pub(super) fn seeds<'a>(
     dump: &'a Dump,
     password_file: Option<&Path>,
 ) -> Result<BTreeMap<&'a str, Option<Secret>>, Failure> {
-    // What no password opens says nothing about the password.
+    // A malformed seed fails with any password, so it must not count against this one.
     let is_sealed =
         |row: &Row<'_>| BASE64_STANDARD.decode(row.text("secret")).is_ok_and(|bytes| bytes.len() > AROUND_SEED);
     let (used, broken): (Vec<_>, Vec<_>) =
@@ -104,7 +107,7 @@ pub(super) fn seeds<'a>(
         return Ok(seeds);
     }
     let needed =
-        || Failure::Usage(format!("{} people have a second factor: --totp-password-file is needed", used.len()));
+        || Failure::Usage(format!("{} users have a second factor: --totp-password-file is required", used.len()));
     let password = input::text(password_file.ok_or_else(needed)?)?;
     let (progress, mut any) = (Progress::new(note), false);
     progress.begin("second factors", Some(used.len() as u64));
@@ -122,7 +125,7 @@ pub(super) fn seeds<'a>(
         Ok(seeds)
     } else {
         Err(Failure::Stopped(
-            "the password in --totp-password-file opens no second factor; nothing was written".to_owned(),
+            "the password in --totp-password-file decrypts no second factor; nothing was written".to_owned(),
         ))
     }
 }

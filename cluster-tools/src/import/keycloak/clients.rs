@@ -1,4 +1,4 @@
-//! Clients.
+//! Imports Keycloak's clients.
 
 use serde_json::{Value, json};
 use woad_admin_api::import::{FormerClient, Thing, client_key};
@@ -7,12 +7,12 @@ use super::super::plan::prune;
 use super::super::{Plan, Verdict};
 use super::{flag, is, list, part, text, texts, unmasked};
 
-/// Keycloak's own.
+/// Keycloak's built-in clients.
 pub(super) const OWN: [&str; 6] =
     ["account", "account-console", "admin-cli", "broker", "realm-management", "security-admin-console"];
-/// How scopes begin that give power here. At Keycloak they were names like any other.
+/// Prefixes of the scopes that grant privileges in Woad. In Keycloak they were ordinary names.
 const POWERS: [&str; 5] = ["iam:", "scim", "registration", "voms:", "proxy:"];
-/// Mappers that Keycloak gives every client with an account of its own.
+/// Mappers that Keycloak adds to every client with a service account.
 const USUAL_MAPPERS: [&str; 3] = ["Client ID", "Client Host", "Client IP Address"];
 
 fn fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'static str> {
@@ -22,10 +22,10 @@ fn fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'sta
         "" | "client-secret" => "client_secret_basic",
         "client-secret-jwt" => "client_secret_jwt",
         "client-jwt" => "private_key_jwt",
-        _ => return Err("its way to authenticate can't be taken over: woadctl client create makes it anew"),
+        _ => return Err("its authentication method can't be imported: create it again with woadctl client create"),
     };
     if list(client, "protocolMappers").iter().any(|mapper| text(mapper, "protocolMapper").contains("pairwise")) {
-        return Err("its people would have other subjects here");
+        return Err("its users would get different pairwise subjects in Woad");
     }
     let acts = !is(client, "bearerOnly");
     let grants = [
@@ -68,12 +68,12 @@ fn fields(client: &Value, realm: &Value, scopes: &[&str]) -> Result<Value, &'sta
 pub(super) fn add(plan: &mut Plan, realm: &Value) {
     let (own, all): (Vec<_>, Vec<_>) =
         list(realm, "clients").iter().partition(|client| OWN.contains(&text(client, "clientId")));
-    plan.leave("clients", own.len(), "Keycloak's own");
+    plan.leave("clients", own.len(), "Keycloak's built-in clients");
     for client in all {
         let (id, usual) = (text(client, "clientId"), ["profile", "email", "address", "phone", "offline_access"]);
         let named = ("clients", id);
         if text(client, "protocol") == "saml" {
-            plan.refuse(named, "it speaks SAML");
+            plan.refuse(named, "it is a SAML client");
             continue;
         }
         let chosen = [texts(client, "defaultClientScopes"), texts(client, "optionalClientScopes")].concat();
@@ -92,7 +92,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) {
             .map(|mapper| text(mapper, "name"))
             .filter(|name| !USUAL_MAPPERS.contains(name));
         let mut without: Vec<String> = mappers.map(|name| format!("the claims of its mapper {name}")).collect();
-        without.extend(powers.iter().map(|scope| format!("the scope {scope}, which gives power here")));
+        without.extend(powers.iter().map(|scope| format!("the scope {scope}, which grants privileges in Woad")));
         without.extend(client.get("authorizationSettings").map(|_| "its authorization policies".to_owned()));
         without.extend(is(client, "implicitFlowEnabled").then(|| "the implicit flow".to_owned()));
         for one in without {

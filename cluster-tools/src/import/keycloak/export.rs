@@ -1,4 +1,5 @@
-//! The files of an export. Keycloak writes people into files of their own, and a realm's file alone looks complete.
+//! Reads the files of a Keycloak export. Keycloak writes users to separate files, and the realm file looks complete
+//! without them.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -10,21 +11,22 @@ use serde_json::Value;
 use super::{KeycloakArgs, list, text};
 use crate::failure::Failure;
 
-/// A realm, with its people in whichever file.
+/// A realm with its users, from whichever files they are in.
 pub(super) struct Export {
     pub(super) realm: Value,
-    /// Each with the name of its file.
+    /// The users, grouped by the name of their file.
     pub(super) users: Vec<(String, Vec<Value>)>,
-    /// How many people Keycloak keeps something of who live in a directory.
+    /// The number of federated users: users who are stored in a directory, and for whom Keycloak keeps only additional
+    /// data.
     pub(super) federated: usize,
 }
 
 fn read(path: &Path) -> Result<Value, Failure> {
     let failed = |source| Failure::File { path: path.to_owned(), source };
     let file = BufReader::new(woad_text_file::Utf8::new(File::open(path).map_err(failed)?));
-    // The error would quote what stands there.
+    // The parser's error would quote the file's content.
     let broken = |error: serde_json::Error| {
-        failed(std::io::Error::other(format!("is no JSON (line {}, column {})", error.line(), error.column())))
+        failed(std::io::Error::other(format!("is not valid JSON (line {}, column {})", error.line(), error.column())))
     };
     serde_json::from_reader(file).map_err(broken)
 }
@@ -33,7 +35,7 @@ fn name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
-/// The realm that is meant. Keycloak's own, `master`, is only when it is named or alone.
+/// Selects the realm to import. Keycloak's `master` realm is selected only if it is requested or is the only realm.
 fn choose(mut all: Vec<Value>, named: Option<&str>) -> Result<Value, Failure> {
     all.retain(|realm| !text(realm, "realm").is_empty());
     let names = all.iter().map(|realm| text(realm, "realm")).collect::<Vec<_>>().join(", ");
@@ -43,8 +45,8 @@ fn choose(mut all: Vec<Value>, named: Option<&str>) -> Result<Value, Failure> {
     });
     match all.pop().filter(|_| all.is_empty()) {
         Some(realm) => Ok(realm),
-        None if names.is_empty() => Err(Failure::Stopped("there is no realm of Keycloak in this export".to_owned())),
-        None => Err(Failure::Usage(format!("the export has the realms {names}: choose one by --keycloak-realm"))),
+        None if names.is_empty() => Err(Failure::Stopped("this export contains no Keycloak realm".to_owned())),
+        None => Err(Failure::Usage(format!("the export has the realms {names}: choose one with --keycloak-realm"))),
     }
 }
 
@@ -55,10 +57,10 @@ fn take(from: &mut Value, name: &str) -> Vec<Value> {
     }
 }
 
-/// Reads all files.
+/// Reads all files of the export.
 ///
 /// # Errors
-/// When one can't be read or is missing, or there are no people.
+/// When a file can't be read or is missing, or there are no users.
 pub(super) fn open(args: &KeycloakArgs) -> Result<Export, Failure> {
     let path = &args.export;
     let folder = if path.is_dir() {
@@ -95,7 +97,8 @@ pub(super) fn open(args: &KeycloakArgs) -> Result<Export, Failure> {
     let missing = (0..parts.len()).find(|number| !parts.contains_key(number)).or((!has_people).then_some(parts.len()));
     if let Some(number) = missing.filter(|_| !args.incomplete) {
         return Err(Failure::Stopped(format!(
-            "people are missing: {id}-users-{number}.json is not there. Nothing was written; --incomplete goes on without them"
+            "users are missing: {id}-users-{number}.json does not exist. Nothing was written; pass \
+             --incomplete to continue without them"
         )));
     }
     let mut federated = list(&realm, "federatedUsers").len();

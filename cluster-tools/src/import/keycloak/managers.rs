@@ -1,4 +1,4 @@
-//! Identity providers and directories, which become identity managers.
+//! Imports Keycloak's identity providers and LDAP directories as identity sources.
 
 use std::collections::BTreeMap;
 
@@ -11,15 +11,15 @@ use super::super::plan::{Named, secret};
 use super::super::{Plan, Verdict};
 use super::{components, flag, is, list, part, text, unmasked};
 
-/// Characters of an identity manager's id.
+/// Maximum length of an identity source ID, in characters.
 const MAX_ID: usize = 32;
 
-/// What people's records refer to.
+/// The imported identity sources, which user records refer to.
 #[derive(Default)]
 pub(super) struct Managers {
-    /// Of providers, by their alias.
+    /// The issuers of identity providers, by Keycloak alias.
     pub(super) issuers: BTreeMap<String, String>,
-    /// Our ids of directories, by Keycloak's.
+    /// The identity source IDs of directories, by Keycloak's component ID.
     pub(super) directories: BTreeMap<String, String>,
 }
 
@@ -30,7 +30,7 @@ fn id_of(name: &str) -> String {
     id.chars().take(MAX_ID).collect::<String>().trim_end_matches('-').to_owned()
 }
 
-/// Adds one with those of these settings that are not empty; answers with its id.
+/// Adds an identity source with those of the settings that are not empty. Returns its ID.
 fn manager(plan: &mut Plan, named: Named<'_>, preset: &str, values: &[(&str, &str)]) -> String {
     let settings: Settings =
         values.iter().filter_map(|(name, value)| Some(((*name).to_owned(), Some(secret(value)?)))).collect();
@@ -47,7 +47,7 @@ fn switch(is_on: bool) -> &'static str {
     if is_on { "true" } else { "false" }
 }
 
-/// Answers with its issuer.
+/// Adds an identity provider. Returns its issuer.
 fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
     let (named, config) = (("identity providers", text(provider, "alias")), part(provider, "config"));
     let preset = match text(provider, "providerId") {
@@ -57,7 +57,8 @@ fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
             plan.refuse(
                 named,
                 format!(
-                    "providers of the kind {other} don't come along: woadctl idm create makes those that there are"
+                    "providers of type {other} are not imported: create one of a supported type with woadctl \
+                     idm create"
                 ),
             );
             return None;
@@ -75,7 +76,7 @@ fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
         .map(|one| regex::escape(one.trim()))
         .collect();
     let require = if domains.is_empty() { String::new() } else { format!("matches(hd, \"{}\")", domains.join("|")) };
-    // Whatever else decides there who gets an account is not known here.
+    // Any other Keycloak configuration that decides who gets an account cannot be reproduced.
     let is_plain =
         !is(provider, "linkOnly") && ["", "first broker login"].contains(&text(provider, "firstBrokerLoginFlowAlias"));
     let values = [
@@ -91,7 +92,7 @@ fn provider(plan: &mut Plan, provider: &Value) -> Option<String> {
         ("newcomers", if is_plain && !is(config, "filteredByClaim") { "create" } else { "refuse" }),
     ];
     let id = manager(plan, named, preset, &values);
-    plan.say(Verdict::Altered, named, format!("answers at /login/with/{id}/back here: register that address there"));
+    plan.say(Verdict::Altered, named, format!("its redirect URI in Woad is /login/with/{id}/back: register it with the provider"));
     Some(issuer.to_owned())
 }
 
@@ -112,7 +113,7 @@ fn directory(plan: &mut Plan, component: &Value) -> String {
         ("login_attributes", name),
         ("user_name_from", name),
         ("id_from", text(config, "uuidLDAPAttribute")),
-        // Not before its people are here with their old ids.
+        // Do not synchronise until the directory's users have been imported with their old IDs.
         ("sync_every", "0"),
         ("changes_every", "0"),
     ];
@@ -121,7 +122,7 @@ fn directory(plan: &mut Plan, component: &Value) -> String {
     plan.say(
         Verdict::Altered,
         named,
-        format!("without its mappers, and not synchronised: woadctl idm test {id}, then set --sync-every"),
+        format!("without its mappers, and not synchronised: run woadctl idm test {id}, then set --sync-every"),
     );
     id
 }
@@ -135,7 +136,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) -> Managers {
         if text(one, "providerId") == "ldap" {
             all.directories.insert(text(one, "id").to_owned(), directory(plan, one));
         } else {
-            plan.refuse(("user federation", text(one, "name")), "only LDAP directories come along");
+            plan.refuse(("user federation", text(one, "name")), "only LDAP directories are imported");
         }
     }
     all

@@ -1,4 +1,4 @@
-//! A realm that Keycloak has exported.
+//! Imports a realm export from Keycloak.
 
 mod clients;
 mod export;
@@ -25,18 +25,19 @@ use crate::table::list;
 
 #[derive(Args)]
 pub(crate) struct KeycloakArgs {
-    /// The folder that `kc.sh export --dir` has written, or the file of --file.
+    /// Directory written by `kc.sh export --dir`, or the file written with --file.
     #[arg(long, value_name = "PATH")]
     export: PathBuf,
-    /// Which of its realms, if it has several.
+    /// Keycloak realm to import, if the export has several.
     #[arg(long, value_name = "NAME")]
     keycloak_realm: Option<String>,
-    /// Go on although there are no people, or a file of them is missing.
+    /// Continue even if the export has no users, or a users file is missing.
     #[arg(long)]
     incomplete: bool,
 }
 
-/// Empty if it is not there. Of a list, as settings of components are, the first.
+/// Returns a string field, or an empty string if it is missing. For a list, as component settings are, returns the
+/// first element.
 fn text<'a>(of: &'a Value, name: &str) -> &'a str {
     let value = of.get(name).map(|value| value.get(0).unwrap_or(value));
     value.and_then(Value::as_str).unwrap_or_default()
@@ -46,7 +47,7 @@ fn texts<'a>(of: &'a Value, name: &str) -> Vec<&'a str> {
     list(of, name).iter().filter_map(Value::as_str).collect()
 }
 
-/// As a boolean, or as text.
+/// Reads a boolean field, which may also be written as a string.
 fn flag(of: &Value, name: &str) -> Option<bool> {
     of.get(name).and_then(Value::as_bool).or_else(|| text(of, name).parse().ok())
 }
@@ -59,7 +60,8 @@ fn part<'a>(of: &'a Value, name: &str) -> &'a Value {
     of.get(name).unwrap_or(&Value::Null)
 }
 
-/// The console writes stars in place of each secret, and a vault's secret is only named.
+/// Returns a secret unless it is masked. Keycloak's console exports asterisks instead of secrets, and a vault secret is
+/// only a reference.
 fn unmasked(secret: &str) -> Option<Secret> {
     let is_masked = secret.bytes().all(|byte| byte == b'*') || secret.starts_with("${vault.");
     (!is_masked).then(|| Secret(secret.to_owned().into()))
@@ -69,14 +71,14 @@ fn components<'a>(realm: &'a Value, kind: &str) -> &'a [Value] {
     list(part(realm, "components"), kind)
 }
 
-/// Keycloak calls a key by the SHA-256 of its public half.
+/// Derives a key ID as Keycloak does: the SHA-256 of the public key.
 fn kid(private: &str) -> Option<String> {
     let der = Zeroizing::new(BASE64_STANDARD.decode(private).ok()?);
     let pair = RsaKeyPair::from_der(&der).or_else(|_| RsaKeyPair::from_pkcs8(&der)).ok()?;
     Some(BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, pair.public_key().as_der().ok()?.as_ref())))
 }
 
-/// The RSA keys that sign. The active one of the highest priority goes on to.
+/// Adds the RSA signing keys. The active key with the highest priority continues to sign.
 fn keys(plan: &mut Plan, realm: &Value) {
     let providers = components(realm, "org.keycloak.keys.KeyProvider")
         .iter()
@@ -86,16 +88,16 @@ fn keys(plan: &mut Plan, realm: &Value) {
     });
     others.retain(|one| ["ec", "ed", "java"].iter().any(|kind| text(one, "providerId").starts_with(kind)));
     for other in others {
-        plan.refuse(("keys", text(other, "name")), "only RSA keys come along: applications learn the realm's own");
+        plan.refuse(("keys", text(other, "name")), "only RSA keys are imported: clients pick up the realm's own keys");
     }
     all.sort_by_key(|one| std::cmp::Reverse(text(part(one, "config"), "priority").parse::<i64>().unwrap_or_default()));
     let mut signs = true;
-    // Very old exports have one key, at the top.
+    // Very old exports have a single key at the top level.
     let top = Some(("privateKey", realm)).filter(|_| !text(realm, "privateKey").is_empty());
     for (name, config) in all.into_iter().map(|one| (text(one, "name"), part(one, "config"))).chain(top) {
         let der: String = text(config, "privateKey").lines().filter(|line| !line.starts_with("-----")).collect();
         let Some(derived) = kid(&der) else {
-            plan.refuse(("keys", name), "the export does not have its private half, or it has fewer than 2048 bits");
+            plan.refuse(("keys", name), "the export does not have its private key, or the key has fewer than 2048 bits");
             continue;
         };
         let kid = Some(text(config, "kid")).filter(|kid| !kid.is_empty()).unwrap_or(&derived).to_owned();
@@ -105,7 +107,7 @@ fn keys(plan: &mut Plan, realm: &Value) {
     }
 }
 
-/// Reads all. `issuer` is that of the realm here.
+/// Reads the export and builds the import plan. `issuer` is the issuer of the target realm.
 ///
 /// # Errors
 /// When a file can't be read or is missing.
@@ -117,11 +119,11 @@ pub(crate) fn plan(args: &KeycloakArgs, issuer: &str) -> Result<Plan, Failure> {
         plan.say(
             Verdict::Urgent,
             ("issuer", issuer),
-            format!("does not end with {path}: applications need new settings"),
+            format!("does not end with {path}: clients must be reconfigured"),
         );
     }
     if flag(realm, "enabled") == Some(false) {
-        plan.say(Verdict::Urgent, ("realm", text(realm, "realm")), "is disabled there, which a realm can't be here");
+        plan.say(Verdict::Urgent, ("realm", text(realm, "realm")), "is disabled in Keycloak, but realms can't be disabled in Woad");
     }
     keys(&mut plan, realm);
     roles::add(&mut plan, realm);
@@ -130,10 +132,10 @@ pub(crate) fn plan(args: &KeycloakArgs, issuer: &str) -> Result<Plan, Failure> {
     people::add(&mut plan, &export, &managers, &host);
     clients::add(&mut plan, realm);
     if export.federated != 0 {
-        let what = format!("{} people", export.federated);
+        let what = format!("{} users", export.federated);
         plan.refuse(
             ("federated users", &what),
-            "Keycloak has no account of theirs: they get one from their directory, with another id",
+            "Keycloak has no account for them: they get one from their directory, with a different id",
         );
     }
     Ok(plan)

@@ -1,4 +1,4 @@
-//! People with their passwords and second factors, and groups.
+//! Imports groups, and users with their passwords and second factors.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ use super::export::Export;
 use super::managers::Managers;
 use super::{flag, is, list, part, roles, text, texts};
 
-/// What Keycloak notes of people who live in a directory.
+/// Attributes that Keycloak stores for users from a directory.
 const OF_DIRECTORY: [&str; 5] =
     ["LDAP_ID", "LDAP_ENTRY_DN", "KERBEROS_PRINCIPAL", "createTimestamp", "modifyTimestamp"];
 
-/// An attribute has one value here: several stand between commas.
+/// Maps attributes. In Woad an attribute has one value, so multiple values are joined with commas.
 fn attributes(of: &Value) -> Vec<Value> {
     let all = part(of, "attributes");
     let names =
@@ -26,7 +26,7 @@ fn attributes(of: &Value) -> Vec<Value> {
     names.map(|name| json!({ "name": name, "value": texts(all, name).join(",") })).collect()
 }
 
-/// Adds groups with all below them, and notes their keys by their paths.
+/// Adds groups with all their subgroups, and records their plan keys by path.
 fn groups(plan: &mut Plan, all: &[Value], (above, parent): (&str, Option<&str>), keys: &mut BTreeMap<String, String>) {
     for group in all {
         let (path, id) = (format!("{above}/{}", text(group, "name")), text(group, "id"));
@@ -44,18 +44,19 @@ fn groups(plan: &mut Plan, all: &[Value], (above, parent): (&str, Option<&str>),
     }
 }
 
-/// Either alphabet, with or without padding, as we write it.
+/// Decodes base64 in either alphabet, with or without padding.
 fn normal(text: &str) -> Option<Vec<u8>> {
     BASE64_STANDARD_NO_PAD.decode(text.trim_end_matches('=').replace('-', "+").replace('_', "/")).ok()
 }
 
-/// The two members of a credential that hold JSON as text. Old exports have all side by side.
+/// Parses the two fields of a credential that hold JSON as a string. In old exports, the values are directly in the
+/// credential.
 fn data(credential: &Value) -> (Value, Value) {
     let inner = |name| serde_json::from_str(text(credential, name)).unwrap_or_else(|_| credential.clone());
     (inner("secretData"), inner("credentialData"))
 }
 
-/// A password's hash in the PHC string format.
+/// Converts a password hash to the PHC string format.
 fn hash(credential: &Value) -> Option<String> {
     let (secret, data) = data(credential);
     let value = Some(text(&secret, "hashedSaltedValue"))
@@ -77,7 +78,7 @@ fn hash(credential: &Value) -> Option<String> {
     })
 }
 
-/// The seed of an app that makes codes as ours are checked.
+/// Returns the seed of an authenticator app, if its TOTP parameters are the ones that Woad supports.
 fn seed(credential: &Value) -> Option<Vec<u8>> {
     let (secret, data) = data(credential);
     let number = |name| data.get(name).and_then(Value::as_u64);
@@ -106,7 +107,7 @@ fn passkey(credential: &Value, rp_id: &str) -> Option<FormerPasskey> {
     })
 }
 
-/// Fills in what they sign in with; answers with a password that stands there in the clear.
+/// Fills in a user's credentials. Returns the password if the export has it in plaintext.
 fn credentials<'a>(
     plan: &mut Plan,
     named: Named<'_>,
@@ -142,7 +143,7 @@ fn credentials<'a>(
             plan.say(
                 Verdict::Altered,
                 named,
-                format!("without a credential of the type {kind}: it can't be used here"),
+                format!("without its credential of type {kind}, which Woad can't use"),
             );
         }
     }
@@ -183,7 +184,7 @@ pub(super) fn add(plan: &mut Plan, export: &Export, managers: &Managers, host: &
         plan.leave(
             file,
             services.len(),
-            "clients' own accounts: their tokens have the client's id as their subject here",
+            "service accounts of clients: in Woad, the subject of their tokens is the client ID",
         );
         for account in services {
             roles::leave(plan, (file, text(account, "username")), account);
@@ -205,13 +206,13 @@ pub(super) fn add(plan: &mut Plan, export: &Export, managers: &Managers, host: &
                         &key,
                         LinkedAccount { kind: Provider::Oidc, issuer: issuer.clone(), subject },
                     ),
-                    None => plan.refuse(named, "its provider was not carried"),
+                    None => plan.refuse(named, "its identity provider was not imported"),
                 }
             }
             if !texts(part(user, "clientRoles"), "realm-management").is_empty() {
                 plan.refuse(
                     (file, name),
-                    "their rights over the realm: woadctl role grant gives those that there are here",
+                    "the user's realm management permissions: assign one of Woad's roles with woadctl role grant",
                 );
             }
         }

@@ -1,4 +1,4 @@
-//! Roles of the realm and of its clients, and who has them. Keycloak's own stay behind.
+//! Imports realm roles, client roles and their assignments. Keycloak's built-in roles are skipped.
 
 use std::collections::BTreeMap;
 
@@ -10,30 +10,30 @@ use super::super::{Plan, Verdict};
 use super::clients::OWN;
 use super::{list, part, text, texts};
 
-/// What Keycloak gives everybody for its own ends.
+/// Roles that Keycloak assigns to every user for its own purposes.
 const BUILT_IN: [&str; 3] = ["offline_access", "uma_authorization", "uma_protection"];
-/// How the role begins that everybody has.
+/// The name prefix of the default role, which every user has.
 const DEFAULT: &str = "default-roles-";
-/// How deep roles are followed into each other.
+/// The maximum depth to which composite roles are followed.
 const MAX_DEPTH: usize = 32;
 
-/// A role's name here; `None`: it is Keycloak's own.
+/// Returns a role's name in Woad, or `None` for a built-in Keycloak role.
 fn name(client: &str, role: &str) -> Option<String> {
     let is_own = BUILT_IN.contains(&role) || OWN.contains(&client);
     (!is_own).then(|| if client.is_empty() { role.to_owned() } else { format!("{client}/{role}") })
 }
 
-/// The roles that something names in a list for the realm and in one for each client.
+/// Collects the roles that an object references in its list of realm roles and its lists of client roles.
 fn named(of: &Value, realm: &str, clients: &str) -> Vec<String> {
     let by_client = part(of, clients);
     let ids = by_client.as_object().into_iter().flat_map(|all| all.keys());
     let all = ids.flat_map(|client| texts(by_client, client).into_iter().map(move |role| (client.as_str(), role)));
-    // A slash would make it the role of another client.
+    // A slash in the name would make it look like another client's role.
     let all = texts(of, realm).into_iter().map(|role| ("", role)).chain(all).filter(|(_, role)| !role.contains('/'));
     all.filter_map(|(client, role)| name(client, role)).collect()
 }
 
-/// How many roles lie below one, at the deepest. Those come first.
+/// Returns the maximum nesting depth of the roles that a role includes. Included roles must be imported first.
 fn depth(
     role: &str,
     all: &BTreeMap<String, (&str, Vec<String>)>,
@@ -59,7 +59,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) {
         let Some(name) = name(client, text(role, "name")) else { continue };
         let mut includes = named(part(role, "composites"), "realm", "client");
         if text(role, "name").contains('/') {
-            plan.refuse(("roles", &name), "a role's name has no slash here");
+            plan.refuse(("roles", &name), "role names can't contain a slash in Woad");
             continue;
         }
         let is_foreign =
@@ -68,7 +68,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) {
             plan.say(
                 Verdict::Altered,
                 ("roles", &name),
-                format!("without {other}: only a role of the realm includes those of others"),
+                format!("without {other}: only a realm role can include roles of the realm or of other clients"),
             );
         }
         if name.starts_with(DEFAULT) && includes.is_empty() {
@@ -78,7 +78,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) {
             plan.say(
                 Verdict::Altered,
                 ("roles", &name),
-                "new people don't get it: give it to one of the realm's default groups",
+                "new users don't get it: assign it to one of the realm's default groups",
             );
         }
         all.insert(name, (text(role, "description"), includes));
@@ -91,7 +91,7 @@ pub(super) fn add(plan: &mut Plan, realm: &Value) {
     }
 }
 
-/// Adds the roles of a person or a group with this key.
+/// Adds the role assignments of the user or group with this key.
 pub(super) fn give(plan: &mut Plan, (place, whom): Named<'_>, holder: &Value, key: &str) {
     for role in named(holder, "realmRoles", "clientRoles") {
         if !role.starts_with(DEFAULT) || plan.has(&format!("role:{role}")) {
@@ -105,9 +105,9 @@ pub(super) fn give(plan: &mut Plan, (place, whom): Named<'_>, holder: &Value, ke
     }
 }
 
-/// Names the roles of a client's own account.
+/// Reports the roles of a client's service account as not imported.
 pub(super) fn leave(plan: &mut Plan, named_as: Named<'_>, account: &Value) {
     for role in named(account, "realmRoles", "clientRoles").into_iter().filter(|role| !role.starts_with(DEFAULT)) {
-        plan.refuse(named_as, format!("the role {role}: clients have scopes here, and no roles"));
+        plan.refuse(named_as, format!("the role {role}: in Woad, clients have scopes but no roles"));
     }
 }

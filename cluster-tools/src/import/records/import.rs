@@ -1,7 +1,7 @@
-//! Creates people and groups from records.
+//! Creates users and groups from records.
 //!
-//! An import can be interrupted at any point and run again: people and groups that exist are counted as such and left
-//! as they are.
+//! An import can be interrupted at any point and run again: existing users and groups are counted as such and left
+//! unchanged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -20,33 +20,34 @@ use super::tally::{Made, Tally};
 use crate::admin::{Admin, Call, reference};
 use crate::failure::Failure;
 
-/// Concurrent requests. The node writes many of them with one flush to disk.
+/// The default number of concurrent requests. The node writes many of them with one flush to disk.
 pub(crate) const AT_ONCE: usize = 16;
-/// How long an import waits until somebody who was deleted is gone, so that their id is free. Most often it takes a second.
+/// How long an import waits for a deleted user to be removed completely, so that the ID is free. This usually takes a
+/// second.
 const REMOVAL: Duration = Duration::from_secs(30);
-/// The pause before it asks again.
+/// The delay before the request is retried.
 const PAUSE: Duration = Duration::from_millis(300);
-/// What is said of somebody who was erased. It names nobody.
-const ERASED: &str = "erased, not created; woadctl user readmit lets them return";
-/// The two names that a record may use for the end of an account; the second is the node's.
+/// The message for a user who was erased. It does not identify the user.
+const ERASED: &str = "erased, not created; use woadctl user readmit to allow this user again";
+/// The two field names that a record may use for an account's end time. The second is the one that the node accepts.
 const END: (&str, &str) = ("end_time", "end_time_ms");
 
-/// An import into a realm.
+/// Imports records into a realm.
 pub(crate) struct Import<'a> {
     pub(crate) admin: &'a Admin,
     pub(crate) realm: &'a str,
     pub(crate) at_once: usize,
     pub(crate) progress: &'a Progress,
-    /// User names in small letters, and ids, of those who were not made because they had been erased.
+    /// The lowercase user names and IDs of the users who were not created because they had been erased.
     pub(crate) erased: Mutex<BTreeSet<String>>,
 }
 
 impl Import<'_> {
-    /// Creates everything: groups from the top of the tree down, then people, then memberships and managers.
+    /// Creates all records: groups from the top of the tree down, then users, then memberships and managers.
     ///
     /// # Errors
-    /// When the node can't be reached, its answers can't be read, or it refuses the caller or the realm, since every
-    /// other record would then fail too. The reason why a single record is refused is in the tally.
+    /// When the node can't be reached, its responses can't be parsed, or it rejects the caller or the realm, since
+    /// every other record would then fail too. The reasons for rejecting single records are in the totals.
     pub(crate) async fn run(&self, lines: Vec<Line>, tally: &mut Tally) -> Result<(), Failure> {
         let mut parts: BTreeMap<(Kind, usize), Vec<Line>> = BTreeMap::new();
         for line in lines {
@@ -93,7 +94,7 @@ impl Import<'_> {
         Ok(())
     }
 
-    /// Creates what the records of a batch describe, and says what became of each.
+    /// Imports the records of a batch, and returns the outcome of each.
     async fn make_all(&self, lines: Vec<Line>) -> Vec<(usize, Kind, Result<Made, Failure>)> {
         let several = match lines.as_slice() {
             [first, _, ..] => match self.make_at_once(&lines).await {
@@ -109,7 +110,7 @@ impl Import<'_> {
             let made = match outcome {
                 Some("created") => Ok(Made::Now),
                 Some("exists") => Ok(Made::Before),
-                // Sent again by itself, a record that is refused gets a reason.
+                // Send a rejected record again by itself, to get the reason.
                 _ => self.make(line).await,
             };
             out.push((number, kind, made));
@@ -117,11 +118,11 @@ impl Import<'_> {
         out
     }
 
-    /// Creates several users by one request. `None`: the node refuses them together, or is of a version that can't do
-    /// it; then each is sent by itself.
+    /// Creates several users with one request. Returns `None` if the node rejects the batch or its version does not
+    /// support batches; each user is then sent individually.
     ///
     /// # Errors
-    /// When no user would be taken by itself either.
+    /// When no user would be accepted individually either.
     async fn make_at_once(&self, lines: &[Line]) -> Result<Option<Vec<String>>, Failure> {
         let users: Result<Vec<Map<String, Value>>, String> = lines.iter().map(user).collect();
         let Ok(users) = users else { return Ok(None) };
@@ -138,7 +139,7 @@ impl Import<'_> {
         Ok((outcomes.len() == lines.len()).then_some(outcomes))
     }
 
-    /// Creates what one record describes.
+    /// Imports one record.
     async fn make(&self, line: Line) -> Result<Made, Failure> {
         match line.kind {
             Kind::Group => self.create(&group::CREATE, line.record()).await,
@@ -156,8 +157,8 @@ impl Import<'_> {
     }
 
     async fn create<B>(&self, endpoint: &Endpoint<B>, record: Map<String, Value>) -> Result<Made, Failure> {
-        // All tries have the same idempotency key. Otherwise, if the answer to the first were lost, the second would
-        // find the object and count it as one that existed before.
+        // All attempts use the same idempotency key. Otherwise, if the first response were lost, the second attempt
+        // would find the object and count it as already existing.
         let key = Uuid::new_v4().to_string();
         let call = || Call::send_fields(endpoint, &[self.realm], record.clone()).with_key(key.clone());
         let begun = Instant::now();
@@ -190,12 +191,12 @@ impl Import<'_> {
     }
 }
 
-/// Whether a refusal does not depend on the record, so that every other record would be refused too.
+/// Returns whether a rejection does not depend on the record, so that every other record would be rejected too.
 fn dooms_all(failure: &Failure) -> bool {
     matches!(failure, Failure::Refused { status: 401 | 403, .. }) || failure.is_kind("no-such-realm")
 }
 
-/// A person as the node takes them.
+/// Converts a user record to the request body that the node accepts.
 fn user(line: &Line) -> Result<Map<String, Value>, String> {
     let mut record = line.record();
     let end = moments(&mut record, &[END])?;
@@ -204,7 +205,8 @@ fn user(line: &Line) -> Result<Map<String, Value>, String> {
     Ok(record)
 }
 
-/// People without passwords in batches, everything else one by one: hashing a password takes longer than the rest.
+/// Groups users without passwords into batches. All other records are sent individually, since hashing a password takes
+/// longer than the rest.
 fn batches(lines: Vec<Line>) -> Vec<Vec<Line>> {
     let alone = |line: &Line| line.kind != Kind::User || line.record().contains_key("password");
     let (alone, together): (Vec<Line>, Vec<Line>) = lines.into_iter().partition(alone);
@@ -216,16 +218,16 @@ fn batches(lines: Vec<Line>) -> Vec<Vec<Line>> {
     all
 }
 
-/// How deep in the tree a record's group is. Records of higher groups are sent first: a group needs the group above it,
-/// and a membership is also created in the groups above, with the same start and end, unless the person is a member
-/// there already.
+/// Returns the depth of a record's group in the tree. Records of parent groups are sent first: a group needs its
+/// parent, and a membership is also created in the ancestor groups, with the same start and end, unless the user is
+/// already a member there.
 fn depth(line: &Line) -> usize {
     let name = match line.kind {
         Kind::Group => line.text("full_name"),
         Kind::Membership => line.text("group"),
         Kind::User | Kind::Manager => return 0,
     };
-    // An id doesn't tell how deep its group is, so it comes after all names.
+    // An ID does not reveal its group's depth, so it comes after all names.
     if Uuid::parse_str(&name).is_ok() { usize::MAX } else { name.trim_start_matches('/').matches('/').count() }
 }
 

@@ -1,4 +1,4 @@
-//! Lines that are read.
+//! Reads records from JSON lines.
 
 use std::io::{self, BufRead, BufReader, Read};
 
@@ -7,14 +7,14 @@ use woad_text_file::BYTE_ORDER_MARK;
 
 use super::strict::Strict;
 
-/// Bytes of a line: the node takes no larger request.
+/// Maximum line length in bytes. The node accepts no larger request.
 const MAX_LINE: u64 = 1024 * 1024;
 
-/// Why a whole file is refused.
-const NO_RECORDS: &str = "holds no records. One a line is wanted, each a JSON object with its kind (docs/people.md, \"Many at \
-    once\"); `jq -c .` writes indented JSON so, and `jq -c '.[]'` an array";
+/// The message for a file that is rejected as a whole.
+const NO_RECORDS: &str = "contains no records. Expected one JSON object per line, each with its kind \
+    (docs/people.md, \"Many at once\"); convert indented JSON with `jq -c .`, and an array with `jq -c '.[]'`";
 
-/// The kind of a record. They are imported in this order, since each depends on those before it.
+/// The kind of a record. Kinds are imported in this order, since each depends on those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
     Group,
@@ -35,7 +35,7 @@ impl Kind {
         }
     }
 
-    /// For people.
+    /// Returns the plural name for progress output.
     pub(crate) const fn plural(self) -> &'static str {
         match self {
             Self::Group => "groups",
@@ -50,47 +50,48 @@ impl Kind {
     }
 }
 
-/// A record, and where it stands. Kept as text, which takes a tenth of the memory. Has no `Debug`: it may hold a password.
+/// A record with its line number. Stored as JSON text, which takes a tenth of the memory. Does not implement `Debug`,
+/// because it may hold a password.
 pub(crate) struct Line {
     pub(crate) number: usize,
     pub(crate) kind: Kind,
-    /// Without its kind.
+    /// The record as JSON text, without its `kind` field.
     text: Box<str>,
 }
 
 impl Line {
-    /// A record without its kind.
+    /// Creates a line from a record that has no `kind` field.
     pub(crate) fn new(number: usize, kind: Kind, record: Map<String, Value>) -> Self {
         Self { number, kind, text: Value::Object(record).to_string().into() }
     }
 
-    /// The record.
+    /// Parses the record's fields.
     pub(crate) fn record(&self) -> Map<String, Value> {
-        // It was written from one.
+        // The text was serialized from an object, so parsing cannot fail.
         serde_json::from_str(&self.text).unwrap_or_default()
     }
 
-    /// A text of the record; empty where there is none.
+    /// Returns a string field of the record, or an empty string if it is missing.
     pub(crate) fn text(&self, name: &str) -> String {
         self.record().get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
     }
 }
 
-/// A line that is no record. Never quotes it: it may hold a password.
+/// A line that is not a valid record. The reason never quotes the line, because it may hold a password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BadLine {
     pub(crate) number: usize,
     pub(crate) why: String,
 }
 
-/// Reads lines until the end. Empty ones count and are passed over.
+/// Reads all lines. Empty lines are skipped, but count towards the line numbers.
 ///
 /// # Errors
-/// When the file can't be read, or has another form: telling that once says more than telling it of each line.
+/// When the file can't be read, or is in another format. One error for the file is more helpful than one for each line.
 pub(crate) fn read(from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)> {
     let mut from = BufReader::new(from);
     let (mut lines, mut bad) = (Vec::new(), Vec::new());
-    // Whether no line was an object yet.
+    // Whether no line has been a JSON object so far.
     let mut formless = true;
     for number in 1.. {
         let mut bytes = Vec::new();
@@ -103,7 +104,7 @@ pub(crate) fn read(from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)> {
             skip_line(&mut from)?;
             continue;
         }
-        // Files that were put together have a mark where each began.
+        // Concatenated files have a byte order mark at the start of each part.
         let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&bytes).trim_ascii();
         if bytes.is_empty() {
             continue;
@@ -155,7 +156,7 @@ fn kind_of(mut record: Map<String, Value>) -> Result<(Kind, Map<String, Value>),
     let kind = record.shift_remove("kind");
     let kind = kind.as_ref().and_then(Value::as_str).and_then(Kind::by_name);
     let names = Kind::ALL.map(Kind::name).join(", ");
-    Ok((kind.ok_or_else(|| format!("its kind is none of {names}"))?, record))
+    Ok((kind.ok_or_else(|| format!("its kind must be one of {names}"))?, record))
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
-//! People and groups as JSON lines: one record a line, its `kind` first.
+//! Users and groups as JSON lines: one record per line, with its `kind` first.
 //!
-//! A record is what the administration API takes, under ids or names: a `group` by its full name, a `user`, a
-//! `membership` and a `manager` by both their names. Passwords are never written, and taken where they stand.
+//! A record has the fields that the admin API accepts, and refers to objects by ID or name: a `group` by its full name,
+//! a `user`, and a `membership` or `manager` by the names of the user and the group. Passwords are never exported, but
+//! are imported if present.
 
 mod import;
 mod line;

@@ -1,30 +1,30 @@
-//! A person and a group, and for how long: what a membership or a manager's record says.
+//! Parses membership and manager records: a user, a group and, for a membership, its period.
 
 use serde_json::{Map, Value};
 
 use super::line::Kind;
 use crate::moment::{Moment, moment};
 
-/// Characters of a name that are repeated.
+/// The maximum number of characters of a field name that an error quotes.
 const SHOWN: usize = 64;
-/// How a moment may be called, and how the node calls it.
+/// The two accepted names of each timestamp field. The second is the one that the node accepts.
 const SPAN: [(&str, &str); 2] = [("starts", "starts_ms"), ("ends", "ends_ms")];
 
-/// What such a record says.
+/// The content of a membership or manager record.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Pair {
     pub(super) user: String,
     pub(super) group: String,
-    /// When a membership begins and ends, in the node's names; empty where it says nothing.
+    /// The start and end of a membership, under the node's field names. Empty if the record has neither.
     pub(super) span: Map<String, Value>,
 }
 
 impl Pair {
-    /// Understands a record. What it says beyond that would be lost, so that it is refused.
+    /// Parses a record. Unknown fields are rejected, because they would otherwise be lost.
     pub(super) fn read(kind: Kind, mut record: Map<String, Value>) -> Result<Self, String> {
         let mut name = |field: &str| match record.shift_remove(field) {
             Some(Value::String(text)) if !text.is_empty() => Ok(text),
-            _ => Err("user and group are needed, each by name or id".to_owned()),
+            _ => Err("user and group are required, each as a name or id".to_owned()),
         };
         let (user, group) = (name("user")?, name("group")?);
         let span = if kind == Kind::Membership { moments(&mut record, &SPAN)? } else { Map::new() };
@@ -35,15 +35,15 @@ impl Pair {
     }
 }
 
-/// Takes moments out of a record, each under either of its names: as RFC 3339 has them, or in milliseconds where the name
-/// says so.
+/// Removes timestamps from a record, each under either of its two names. A value is an RFC 3339 string or, under the
+/// name that ends in `_ms`, a number of milliseconds.
 pub(super) fn moments(record: &mut Map<String, Value>, names: &[(&str, &str)]) -> Result<Map<String, Value>, String> {
     let mut found = Map::new();
     for (plain, in_ms) in names {
         let (one, other) = (record.shift_remove(*plain), record.shift_remove(*in_ms));
         let value = match (one, other) {
             (None, None) => continue,
-            (Some(_), Some(_)) => return Err(format!("{plain} and {in_ms} are the same")),
+            (Some(_), Some(_)) => return Err(format!("{plain} and {in_ms} are the same field; give only one")),
             (None, Some(value @ Value::Number(_))) => value,
             (Some(Value::String(text)), None) | (None, Some(Value::String(text))) => {
                 let Moment(millis) = moment(&text).map_err(|why| format!("{plain}: {why}"))?;
@@ -51,7 +51,7 @@ pub(super) fn moments(record: &mut Map<String, Value>, names: &[(&str, &str)]) -
             }
             _ => {
                 return Err(format!(
-                    "{plain}: a moment such as 2027-01-31T12:00:00Z is needed, or milliseconds as {in_ms}"
+                    "{plain}: expected a timestamp such as 2027-01-31T12:00:00Z, or milliseconds in {in_ms}"
                 ));
             }
         };

@@ -1,4 +1,4 @@
-//! How far it has got: a bar on a terminal, a line now and then elsewhere.
+//! Progress output: a bar on a terminal, and an occasional line otherwise.
 
 use std::fmt;
 use std::io::{self, IsTerminal as _};
@@ -7,38 +7,38 @@ use std::time::{Duration, Instant};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 use parking_lot::Mutex;
 
-/// How often a line is written where there is no terminal.
+/// The interval between lines if there is no terminal.
 const LINE: Duration = Duration::from_secs(2);
-/// How often a bar is drawn.
+/// Redraws of the bar per second.
 const HERTZ: u8 = 10;
-/// What is known of the end beforehand.
+/// The template for a stage whose total is known.
 const BAR: &str = "{msg:12} {bar:32} {pos}/{len} {rate} {eta}";
-/// And where nothing is.
+/// The template for a stage whose total is unknown.
 const COUNTER: &str = "{msg:12} {spinner} {pos} {rate}";
 
-/// Where progress is shown.
+/// The destination of progress output.
 pub(crate) enum Progress {
-    /// People at a terminal.
+    /// A progress bar on a terminal.
     Bar(Mutex<ProgressBar>),
-    /// A log.
+    /// Occasional lines, for a log.
     Lines(Mutex<Lines>),
-    /// Nobody.
+    /// No output.
     Hidden,
 }
 
-/// What a log has been told.
+/// The state of progress output to a log.
 pub(crate) struct Lines {
     tell: Box<dyn Fn(&str) + Send>,
     what: &'static str,
     done: u64,
     of: Option<u64>,
-    /// Whether `of` may be too low or too high.
+    /// Whether the total may be too low or too high.
     is_estimate: bool,
     last: Instant,
 }
 
 impl Progress {
-    /// A bar if standard error is a terminal; else lines, by `tell`.
+    /// Creates a bar if standard error is a terminal. Otherwise, progress lines are passed to `tell`.
     pub(crate) fn new(tell: impl Fn(&str) + Send + 'static) -> Self {
         if !io::stderr().is_terminal() {
             let lines =
@@ -48,7 +48,7 @@ impl Progress {
         Self::Bar(Mutex::new(ProgressBar::hidden()))
     }
 
-    /// A part begins, of so many records if that is known.
+    /// Starts a stage, with its number of records if that is known.
     pub(crate) fn begin(&self, what: &'static str, of: Option<u64>) {
         match self {
             Self::Bar(bar) => {
@@ -64,7 +64,8 @@ impl Progress {
         }
     }
 
-    /// A part of about so many records begins. The count is never shown against a total that it has passed.
+    /// Starts a stage with an estimated number of records. The count is never shown against a total that it has
+    /// exceeded.
     pub(crate) fn begin_estimated(&self, what: &'static str, about: u64) {
         self.begin(what, Some(about));
         if let Self::Lines(lines) = self {
@@ -72,7 +73,7 @@ impl Progress {
         }
     }
 
-    /// Some more are done.
+    /// Adds to the number of completed records.
     pub(crate) fn advance(&self, by: u64) {
         match self {
             Self::Bar(bar) => {
@@ -94,7 +95,7 @@ impl Progress {
         }
     }
 
-    /// The part is done.
+    /// Ends the current stage.
     pub(crate) fn end(&self) {
         match self {
             Self::Bar(bar) => bar.lock().finish_and_clear(),
@@ -113,7 +114,7 @@ impl Progress {
 fn style(of: Option<u64>) -> ProgressStyle {
     let style = ProgressStyle::with_template(if of.is_some() { BAR } else { COUNTER });
     let rate = |state: &ProgressState, out: &mut dyn fmt::Write| {
-        // A rate that can't be written is no loss.
+        // Failing to write the rate is harmless.
         let _ = write!(out, "{:.0}/s", state.per_sec());
     };
     style.unwrap_or_else(|_| ProgressStyle::default_bar()).with_key("rate", rate)

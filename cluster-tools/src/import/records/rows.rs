@@ -1,8 +1,8 @@
-//! Rows of CSV (RFC 4180) as people type them: a blank may stand before a quotation mark, and a mark that stands where it
-//! means nothing is told. A reader that took it for text would split the cell, and a password could get into the column
-//! before its own.
+//! Reads CSV (RFC 4180) as it is typed by hand: a space may precede a quotation mark, and a stray quotation mark is
+//! reported. A reader that treated it as text would split the cell, and a password could end up in the wrong column.
 
-/// A row: the line on which it begins, and its cells or why it can't be read. That never quotes a cell.
+/// The line number at which a row starts, and its cells or the reason why it can't be read. The reason never quotes a
+/// cell.
 pub(super) type Row = (usize, Result<Vec<String>, String>);
 
 /// Reads rows one by one.
@@ -13,7 +13,7 @@ pub(super) struct Rows<'a> {
     line: usize,
 }
 
-/// What stands behind a cell.
+/// The separator that follows a cell.
 #[derive(PartialEq, Eq)]
 enum End {
     Cell,
@@ -25,7 +25,7 @@ impl<'a> Rows<'a> {
         Self { rest: text, delimiter, line: 1 }
     }
 
-    /// Reads a cell, without the blanks around it. `None`: a quotation mark in it means nothing.
+    /// Reads a cell without its surrounding spaces. Returns `None` if it has a stray quotation mark.
     fn cell(&mut self) -> Option<(String, End)> {
         let delimiter = self.delimiter;
         let ends = |letter: char| letter == '\n' || letter == delimiter;
@@ -35,7 +35,7 @@ impl<'a> Rows<'a> {
             loop {
                 let (some, after) = quoted.split_once('"')?;
                 text.push_str(some);
-                // Two marks stand for one.
+                // Two quotation marks are an escaped quotation mark.
                 match after.strip_prefix('"') {
                     Some(more) => quoted = more,
                     None => break after,
@@ -74,11 +74,11 @@ impl Iterator for Rows<'_> {
         let mut cells = Vec::new();
         let cells = loop {
             let Some((cell, end)) = self.cell() else {
-                // Where the cell was to end is not known, so the next line is a row of its own.
+                // The end of the cell is unknown, so the next line starts a new row.
                 self.rest = whole.split_once('\n').map_or("", |(_, rest)| rest);
                 break Err(format!(
-                    "has a quotation mark inside its cell {}; put the whole cell in quotation marks, and write one that \
-                     belongs to it twice",
+                    "has a stray quotation mark in cell {}; put the whole cell in quotation marks, and double \
+                     any that are part of the value",
                     cells.len() + 1
                 ));
             };

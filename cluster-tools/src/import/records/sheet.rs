@@ -1,4 +1,4 @@
-//! People from a spreadsheet: CSV with a line that names the columns.
+//! Reads users from a spreadsheet: CSV with a header row.
 
 use std::io::{self, Read};
 
@@ -8,10 +8,10 @@ use zeroize::Zeroizing;
 use super::line::{BadLine, Kind, Line};
 use super::rows::Rows;
 
-/// What separates cells, most common first: a spreadsheet takes that of the country it is in.
+/// The cell delimiters, most common first. Spreadsheet programs choose one by locale.
 const DELIMITERS: [char; 3] = [',', ';', '\t'];
 
-/// Columns: what they may be called, and the field that they fill.
+/// The accepted headings of each column, and the field that it fills.
 const COLUMNS: [(&[&str], Column); 17] = [
     (&["user_name", "username", "login", "account"], Column::Text("user_name")),
     (&["given", "given_name", "first_name"], Column::Name("given")),
@@ -32,61 +32,62 @@ const COLUMNS: [(&[&str], Column); 17] = [
     (&["active"], Column::Active),
 ];
 
-/// The column that no sheet lacks.
+/// The only required column.
 const USER_NAME: Column = Column::Text("user_name");
-/// The one that no list of people has which was downloaded.
+/// The password column. Downloaded user lists never have it, so its cells are never unescaped.
 const PASSWORD: Column = Column::Text("password");
 
-/// How texts begin before which an apostrophe stands in lists that were downloaded: spreadsheets take them for formulas, or begin with
-/// one themselves.
+/// The leading characters that downloaded lists escape with an apostrophe: those that spreadsheets treat as the start
+/// of a formula, and the apostrophe itself.
 const MARKED: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
 
-/// What a column's cells are.
+/// The meaning of a column's cells.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Column {
-    /// A field of the person.
+    /// A text field of the user.
     Text(&'static str),
-    /// A part of their name.
+    /// A part of the user's name.
     Name(&'static str),
-    /// Their addresses, separated as groups are; the first counts.
+    /// The user's email addresses, separated like groups. The first is the primary address.
     Email,
-    /// Full names of groups that they come into, separated by commas or semicolons.
+    /// The full names of the groups that the user joins, separated by commas or semicolons.
     Groups,
-    /// Their last day in these groups.
+    /// The user's last day in these groups.
     GroupEnds,
-    /// Whether they may sign in.
+    /// Whether the user can sign in.
     Active,
 }
 
-/// What is said of text in another encoding.
+/// The message for text in another encoding.
 const NOT_UTF8: &str = "is not UTF-8; save the file as UTF-8";
 
-/// Rows that may stand above the one that names the columns: a title, remarks, blank ones.
+/// The number of rows to search for the header, which may follow a title, comments or blank rows.
 const ABOVE: usize = 10;
 
-/// How lines begin that are for people: remarks, and the fences of text that was copied from a page.
+/// The prefixes of lines to ignore: comments, and the code fences of text copied from a web page.
 const REMARKS: [&str; 3] = ["#", "//", "```"];
 
-/// Whether a file that has this line is a sheet. `None`: the line doesn't tell, but the next may.
+/// Returns whether a file with this line is a sheet, or `None` if the line is inconclusive and the next one should be
+/// checked.
 pub(crate) fn is_sheet(line: &[u8]) -> Option<bool> {
     let line = line.trim_ascii();
     let is_remark = REMARKS.iter().any(|start| line.starts_with(start.as_bytes()));
     (!line.is_empty() && !is_remark).then(|| !line.starts_with(b"{") && !line.starts_with(b"["))
 }
 
-/// Reads a sheet.
+/// Reads a sheet. Returns its records and its invalid lines.
 ///
 /// # Errors
-/// When it can't be read, or has a column that can't be imported: none is left out in silence.
+/// When it can't be read, or has a column that can't be imported. No column is ignored silently.
 pub(crate) fn read(mut from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)> {
     let mut bytes = Zeroizing::new(Vec::new());
     from.read_to_end(&mut bytes)?;
     if bytes.starts_with(b"PK\x03\x04") {
-        return Err(invalid("is a workbook; woadctl import file reads it, or save its sheet of people as CSV (UTF-8)"));
+        return Err(invalid("is a workbook; use woadctl import file, or save its sheet of users as CSV (UTF-8)"));
     }
     let mut text = Zeroizing::new(String::from_utf8_lossy(&bytes).into_owned());
     if !text.contains('\n') {
-        // What older programs on a Mac write.
+        // Older Mac programs end lines with a carriage return only.
         *text = text.replace('\r', "\n");
     }
     let (columns, rows) = headed(&text)?;
@@ -94,7 +95,7 @@ pub(crate) fn read(mut from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)>
     for (number, cells) in rows {
         let people = match cells {
             Ok(cells) if cells.iter().all(String::is_empty) => continue,
-            // The end of text that was copied from a page.
+            // The closing code fence of text copied from a web page.
             Ok(cells) if cells == ["```"] => continue,
             Ok(cells) => person(number, &columns, &cells),
             Err(why) => Err(why),
@@ -111,7 +112,7 @@ fn invalid(error: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, error.to_string())
 }
 
-/// Finds the row that names the columns, and what separates cells. The rows that are left are people.
+/// Finds the header row and the delimiter. Returns the columns and the remaining rows, which are users.
 fn headed(text: &str) -> io::Result<(Vec<Column>, Rows<'_>)> {
     let (mut widest, mut fault) = (Vec::new(), None);
     for delimiter in DELIMITERS {
@@ -125,12 +126,12 @@ fn headed(text: &str) -> io::Result<(Vec<Column>, Rows<'_>)> {
                 }
             };
             let filled = cells.iter().filter(|cell| !cell.is_empty()).count();
-            // `sep=;` is for Excel.
+            // `sep=;` is a directive for Excel.
             let says = |start: &&str| cells.first().is_some_and(|cell| cell.starts_with(*start));
             if filled == 0 || REMARKS.iter().chain(&["sep="]).any(says) {
                 continue;
             }
-            // Below a title, one name alone may be that of a person.
+            // Below a title, a row with a single cell may be a user name instead of a header.
             if cells.iter().any(|cell| column(cell) == Some(USER_NAME)) && (filled > 1 || !titles) {
                 return Ok((columns(&cells)?, rows));
             }
@@ -149,61 +150,62 @@ fn headed(text: &str) -> io::Result<(Vec<Column>, Rows<'_>)> {
         return Err(invalid(format!("its first line {why}")));
     }
     columns(&widest)?;
-    Err(invalid("has no column user_name, which a sheet of people needs"))
+    Err(invalid("has no column user_name, which is required"))
 }
 
-/// Whether letters were lost, because the text is in another encoding.
+/// Returns whether characters were lost because the text is in another encoding.
 fn is_damaged(cell: &str) -> bool {
     cell.contains(char::REPLACEMENT_CHARACTER)
 }
 
-/// A cell without that apostrophe.
+/// Removes the apostrophe that escapes a cell in a downloaded list.
 fn unmarked(cell: &str) -> &str {
     cell.strip_prefix('\'').filter(|text| text.starts_with(MARKED)).unwrap_or(cell)
 }
 
-/// What a column of this name holds.
+/// Returns the column that a heading refers to.
 fn column(heading: &str) -> Option<Column> {
     let name = heading.to_lowercase().replace([' ', '-'], "_");
     COLUMNS.iter().find(|(names, _)| names.contains(&name.as_str())).map(|(_, column)| *column)
 }
 
 fn columns(headings: &[String]) -> io::Result<Vec<Column>> {
-    // Spreadsheets save empty columns behind those that are filled.
+    // Spreadsheets save trailing empty columns.
     let named = headings.iter().rposition(|heading| !heading.is_empty()).map_or(0, |last| last + 1);
     let headings = headings.get(..named).unwrap_or_default();
     if headings.iter().any(|heading| is_damaged(heading)) {
         return Err(invalid(NOT_UTF8));
     }
     let all = || COLUMNS.iter().filter_map(|(names, _)| names.first().copied()).collect::<Vec<_>>().join(", ");
-    // What names no column at all may be somebody's password.
+    // A row without any known heading may contain a password, so do not quote it.
     if headings.iter().all(|heading| column(heading).is_none()) {
         return Err(invalid(format!(
-            "does not begin with the names of its columns; a sheet of people has some of {}",
+            "does not begin with the names of its columns; the supported columns are {}",
             all()
         )));
     }
     let of = |heading: &String| {
-        let unknown = || format!("can't take the column {heading:?}; a sheet of people has some of {}", all());
+        let unknown = || format!("has the unknown column {heading:?}; the supported columns are {}", all());
         column(heading).ok_or_else(|| invalid(unknown()))
     };
     let columns: Vec<Column> = headings.iter().map(of).collect::<Result<_, _>>()?;
     for (place, column) in columns.iter().enumerate() {
         if columns.iter().take(place).any(|before| before == column) {
             let heading = headings.get(place).map(String::as_str).unwrap_or_default();
-            return Err(invalid(format!("has two columns for the same; the second is {heading:?}")));
+            return Err(invalid(format!("has two columns for the same field; the second is {heading:?}")));
         }
     }
     Ok(columns)
 }
 
-/// The person of a row, and a membership for each of their groups. No error quotes a cell: it may hold a password.
+/// Converts a row to a user record, and a membership record for each group. No error quotes a cell, because it may hold
+/// a password.
 fn person(number: usize, columns: &[Column], row: &[String]) -> Result<Vec<Line>, String> {
     if row.iter().any(|cell| is_damaged(cell)) {
         return Err(NOT_UTF8.to_owned());
     }
     if row.iter().skip(columns.len()).any(|cell| !cell.is_empty()) {
-        return Err(format!("has more cells than the {} columns that are named", columns.len()));
+        return Err(format!("has more cells than the {} columns of the header", columns.len()));
     }
     let (mut fields, mut name, mut groups, mut ends) = (Map::new(), Map::new(), Vec::new(), None);
     for (column, cell) in columns.iter().zip(row).filter(|(_, cell)| !cell.is_empty()) {
@@ -222,7 +224,7 @@ fn person(number: usize, columns: &[Column], row: &[String]) -> Result<Vec<Line>
                 let active = match cell.to_lowercase().as_str() {
                     "true" | "yes" | "1" | "active" => true,
                     "false" | "no" | "0" | "suspended" => false,
-                    _ => return Err("its cell active is neither true nor false".to_owned()),
+                    _ => return Err("its active cell must be true or false".to_owned()),
                 };
                 fields.insert("active".to_owned(), active.into());
             }
@@ -231,7 +233,7 @@ fn person(number: usize, columns: &[Column], row: &[String]) -> Result<Vec<Line>
     if !name.is_empty() {
         fields.insert("name".to_owned(), name.into());
     }
-    let Some(user) = fields.get("user_name").cloned() else { return Err("its cell user_name is empty".to_owned()) };
+    let Some(user) = fields.get("user_name").cloned() else { return Err("its user_name cell is empty".to_owned()) };
     let membership = |group: &str| {
         let mut pair = Map::new();
         pair.insert("user".to_owned(), user.clone());
@@ -286,7 +288,7 @@ mod tests {
         assert!(lines.is_empty() && bad[0].why.contains("quotation mark") && !bad[0].why.contains("s3cret"), "{bad:?}");
     }
 
-    /// A list of people as the console writes it, with texts that a spreadsheet would take for formulas.
+    /// A user list as the console exports it, with values that a spreadsheet would treat as formulas.
     #[test]
     fn a_list_that_was_downloaded_comes_back_as_it_was() {
         let text = "user_name,given,family,display_name,email,affiliation,end_time,active\r\n\
@@ -327,7 +329,7 @@ mod tests {
             ("login,\"title\na,b\n", "quotation mark inside its cell 2"),
             ("PK\u{3}\u{4}", "save its sheet of people as CSV"),
             ("alice,s3cret\n", "does not begin with the names of its columns"),
-            // The third person has a name that a column could have.
+            // The third user's name is also a valid column heading.
             ("alice\nbob\nlogin\n", "does not begin with the names of its columns"),
         ] {
             let error = read(text.as_bytes()).map(|_| ()).unwrap_err().to_string();

@@ -4,25 +4,25 @@ use serde_json::{Map, Value, json};
 
 use super::line::{BadLine, Kind};
 
-/// The result for one record.
+/// The outcome of importing one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Made {
-    /// It was made now.
+    /// The object was created.
     Now,
-    /// It was there.
+    /// The object already existed.
     Before,
-    /// It belongs to somebody who was erased, and is passed over without a word: the line of the person says enough.
+    /// The record belongs to an erased user and is skipped silently, because the user's own line is already reported.
     Erased,
 }
 
-/// A record that was not made.
+/// A record that was not imported, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Trouble {
-    /// Its line.
+    /// The record's line number.
     pub(crate) line: usize,
-    /// What it is, if it is anything.
+    /// The record's kind, or `None` if the line is not a valid record.
     pub(crate) kind: Option<Kind>,
-    /// In the node's words.
+    /// The error message, usually from the node.
     pub(crate) why: String,
 }
 
@@ -38,7 +38,7 @@ struct Count {
     existed: usize,
 }
 
-/// Everything that happened.
+/// The counts and errors of an import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Tally {
     counts: [Count; Kind::ALL.len()],
@@ -46,7 +46,7 @@ pub(crate) struct Tally {
 }
 
 impl Tally {
-    /// Nothing yet, but for lines that are no records.
+    /// Creates totals that contain only the errors of the invalid lines.
     pub(crate) fn new(bad: Vec<BadLine>) -> Self {
         Self { troubles: bad.into_iter().map(Trouble::from).collect(), ..Self::default() }
     }
@@ -61,12 +61,12 @@ impl Tally {
         }
     }
 
-    /// How many records of a kind were made now, and how many were there.
+    /// Returns how many records of a kind were created, and how many already existed.
     pub(crate) fn of(&self, kind: Kind) -> (usize, usize) {
         self.counts.get(kind as usize).map_or((0, 0), |count| (count.created, count.existed))
     }
 
-    /// For programs.
+    /// Converts the totals to JSON.
     pub(crate) fn to_json(&self) -> Value {
         let kinds = Kind::ALL.into_iter().map(|kind| {
             let (created, existed) = self.of(kind);

@@ -1,6 +1,6 @@
-//! Object ids between their text and their encoding.
+//! Converts OIDs between dotted-decimal text and DER.
 
-/// The content of an OBJECT IDENTIFIER; `None` if the text is no object id.
+/// Encodes a dotted-decimal OID as the content of an OBJECT IDENTIFIER. Returns `None` if the text is not an OID.
 pub(crate) fn encoded(text: &str) -> Option<Vec<u8>> {
     let numbers: Vec<u64> = text.split('.').map(str::parse).collect::<Result<_, _>>().ok()?;
     let [first, second, rest @ ..] = numbers.as_slice() else { return None };
@@ -18,7 +18,7 @@ pub(crate) fn encoded(text: &str) -> Option<Vec<u8>> {
     Some(out)
 }
 
-/// The text of an object id; `None` if the bytes are none, or it has numbers above 2^64.
+/// Decodes an OID to dotted-decimal text. Returns `None` if the bytes are not an OID or an arc exceeds 2^64.
 pub(crate) fn dotted(content: &[u8]) -> Option<String> {
     let mut numbers = Vec::new();
     let mut number = 0_u64;

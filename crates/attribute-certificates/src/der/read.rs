@@ -1,11 +1,11 @@
-//! Reading DER (X.690), as strictly as it is written: one spelling of each length, nothing behind the end.
+//! A strict DER (X.690) reader: lengths must be in canonical form, and trailing data is rejected.
 
-/// Bytes that are not the DER that was expected.
+/// The input is not the expected DER structure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("not the DER that belongs here")]
+#[error("malformed or unexpected DER encoding")]
 pub struct Malformed;
 
-/// Elements that stand one after the other.
+/// Reads a series of consecutive DER elements.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reader<'a>(&'a [u8]);
 
@@ -14,32 +14,32 @@ impl<'a> Reader<'a> {
         Self(bytes)
     }
 
-    /// The tag of the next element, if there is one.
+    /// Returns the tag of the next element, if there is one.
     pub(crate) fn next_tag(&self) -> Option<u8> {
         self.0.first().copied()
     }
 
-    /// The next element, which must have this tag: what is in it.
+    /// Reads the next element, which must have the given tag, and returns its content.
     pub(crate) fn take(&mut self, tag: u8) -> Result<&'a [u8], Malformed> {
         self.both(tag).map(|(_, content)| content)
     }
 
-    /// The next element, which must have this tag: all of it.
+    /// Reads the next element, which must have the given tag, and returns it including its tag and length.
     pub(crate) fn whole(&mut self, tag: u8) -> Result<&'a [u8], Malformed> {
         self.both(tag).map(|(whole, _)| whole)
     }
 
-    /// The next element, which must have this tag and hold others.
+    /// Reads the next element, which must be constructed and have the given tag, and returns a reader for its children.
     pub(crate) fn enter(&mut self, tag: u8) -> Result<Self, Malformed> {
         self.take(tag).map(Self)
     }
 
-    /// The next element, if it has this tag.
+    /// Reads the next element if it has the given tag, and returns its content.
     pub(crate) fn optional(&mut self, tag: u8) -> Result<Option<&'a [u8]>, Malformed> {
         if self.next_tag() == Some(tag) { self.take(tag).map(Some) } else { Ok(None) }
     }
 
-    /// Fails unless everything was read.
+    /// Fails unless all input has been consumed.
     pub(crate) const fn end(&self) -> Result<(), Malformed> {
         if self.0.is_empty() { Ok(()) } else { Err(Malformed) }
     }
@@ -51,7 +51,7 @@ impl<'a> Reader<'a> {
         }
         let (length, content) = match *first {
             short @ 0..=0x7f => (usize::from(short), after),
-            // One to four bytes of length. Indefinite lengths are not DER.
+            // Long form, with one to four length bytes. DER does not allow indefinite lengths.
             long @ 0x81..=0x84 => {
                 let (length, content) = after.split_at_checked(usize::from(long & 0x7f)).ok_or(Malformed)?;
                 let number = length.iter().fold(0_usize, |number, byte| number << 8 | usize::from(*byte));

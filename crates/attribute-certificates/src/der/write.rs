@@ -1,6 +1,6 @@
-//! Writing DER (X.690): elements are made from the inside out.
+//! A DER (X.690) writer. Elements are built from the inside out.
 
-/// An element with this tag around the parts, one after the other.
+/// Encodes an element with the given tag, whose content is the concatenation of `parts`.
 pub(crate) fn element(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
     let length = parts.iter().map(|part| part.len()).sum::<usize>();
     let mut out = Vec::with_capacity(length + 6);
@@ -21,37 +21,37 @@ pub(crate) fn element(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
     out
 }
 
-/// SEQUENCE, and SEQUENCE OF.
+/// Encodes a SEQUENCE or SEQUENCE OF.
 pub(crate) fn sequence(parts: &[&[u8]]) -> Vec<u8> {
     element(super::SEQUENCE, parts)
 }
 
-/// SEQUENCE OF elements that are made one by one.
+/// Encodes a SEQUENCE OF from an iterator of encoded elements.
 pub(crate) fn sequence_of(parts: impl IntoIterator<Item = Vec<u8>>) -> Vec<u8> {
     element(super::SEQUENCE, &[&parts.into_iter().flatten().collect::<Vec<u8>>()])
 }
 
-/// OCTET STRING.
+/// Encodes an OCTET STRING.
 pub(crate) fn octets(bytes: &[u8]) -> Vec<u8> {
     element(super::OCTET_STRING, &[bytes])
 }
 
-/// BIT STRING of whole bytes.
+/// Encodes a BIT STRING of whole bytes.
 pub(crate) fn bits(bytes: &[u8]) -> Vec<u8> {
     element(super::BIT_STRING, &[&[0], bytes])
 }
 
-/// OBJECT IDENTIFIER, from its encoded content.
+/// Encodes an OBJECT IDENTIFIER from its encoded content.
 pub(crate) fn object_id(content: &[u8]) -> Vec<u8> {
     element(super::OBJECT_ID, &[content])
 }
 
-/// `YYYYMMDDHHMMSSZ`, from seconds since the Unix epoch; `None` outside of the years 0 to 9999.
+/// Encodes seconds since the Unix epoch as `YYYYMMDDHHMMSSZ`. Returns `None` outside the years 0 to 9999.
 pub(crate) fn generalized_time(at: i64) -> Option<Vec<u8>> {
     Some(element(super::GENERALIZED_TIME, &[digits(at)?.as_bytes()]))
 }
 
-/// The time in an X.509 certificate: with two digits of the year up to 2049 (RFC 5280 §4.1.2.5).
+/// Encodes a time for an X.509 certificate, with a two-digit year up to 2049 (RFC 5280 §4.1.2.5).
 pub(crate) fn certificate_time(at: i64) -> Option<Vec<u8>> {
     let digits = digits(at)?;
     match digits.split_at_checked(2) {

@@ -1,11 +1,11 @@
-//! `CN=Mira,O=Lab,C=IT`: RFC 2253.
+//! The RFC 2253 format of distinguished names: `CN=Mira,O=Lab,C=IT`.
 
 use std::fmt::Write as _;
 
 use super::{Attribute, BMP, InvalidName, T61, keywords};
 use crate::der::{Reader, element};
 
-/// The keywords that RFC 2253 has; what else there is, it writes with object id and DER.
+/// The keywords that RFC 2253 defines. Other attributes are written as an OID and a DER value.
 const KEYWORDS: [&str; 9] = ["CN", "L", "ST", "O", "OU", "C", "street", "DC", "UID"];
 
 pub(super) fn write(name: &[Vec<Attribute>]) -> String {
@@ -28,7 +28,7 @@ pub(super) fn write(name: &[Vec<Attribute>]) -> String {
                     out.push_str(&known.map_or_else(|| one.kind.clone(), str::to_ascii_uppercase));
                     out.push_str("=#");
                     for byte in element(one.tag, &[&one.value]) {
-                        // Nothing can fail in a string.
+                        // Writing to a `String` cannot fail.
                         let _ = write!(out, "{byte:02x}");
                     }
                 }
@@ -38,7 +38,7 @@ pub(super) fn write(name: &[Vec<Attribute>]) -> String {
     out
 }
 
-/// A value as text, in whichever of the kinds of strings it is.
+/// Decodes an attribute value to text according to its ASN.1 string type.
 fn text(one: &Attribute) -> Option<String> {
     match one.tag {
         super::UTF8 | super::PRINTABLE | super::IA5 => String::from_utf8(one.value.clone()).ok(),
@@ -46,7 +46,7 @@ fn text(one: &Attribute) -> Option<String> {
             let units = one.value.chunks_exact(2).filter_map(|pair| <[u8; 2]>::try_from(pair).ok());
             String::from_utf16(&units.map(u16::from_be_bytes).collect::<Vec<_>>()).ok()
         }
-        // Authorities use it for Latin-1, whose bytes are the code points of the same numbers.
+        // CAs use this type for Latin-1, where each byte equals its code point.
         T61 => Some(one.value.iter().map(|byte| char::from(*byte)).collect()),
         _ => None,
     }
@@ -57,7 +57,7 @@ fn escape(text: &str, out: &mut String) {
     for (place, c) in text.chars().enumerate() {
         if c.is_control() {
             for byte in c.encode_utf8(&mut [0; 4]).bytes() {
-                // Nothing can fail in a string.
+                // Writing to a `String` cannot fail.
                 let _ = write!(out, "\\{byte:02x}");
             }
             continue;
@@ -91,7 +91,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Vec<Attribute>>, InvalidName> {
     Ok(name)
 }
 
-/// Where the first separator is that is neither escaped nor quoted; the length if there is none.
+/// Returns the position of the first separator that is neither escaped nor quoted, or the length of the text if there
+/// is none.
 fn end_of_value(text: &str) -> Result<usize, InvalidName> {
     let (mut escaped, mut quoted) = (false, false);
     for (place, c) in text.char_indices() {
@@ -123,7 +124,7 @@ fn attribute(kind: String, value: &str) -> Result<Attribute, InvalidName> {
 
 fn unescaped(text: &str, quoted: bool) -> Result<Vec<u8>, InvalidName> {
     let mut out = Vec::new();
-    // Up to where spaces at the end belong to the value.
+    // The length of the value without its insignificant trailing spaces.
     let mut kept = 0;
     let mut rest = text.chars();
     while let Some(c) = rest.next() {

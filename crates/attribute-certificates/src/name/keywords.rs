@@ -26,7 +26,7 @@ const KEYWORDS: [(&str, &str); 36] = [
     ("pseudonym", "2.5.4.65"),
     ("role", "2.5.4.72"),
     ("organizationIdentifier", "2.5.4.97"),
-    // Before `uid`, which differs in case alone and which people never mean.
+    // Listed before `uid`, which differs only in case and is never what users mean.
     ("UID", "0.9.2342.19200300.100.1.1"),
     ("mail", "0.9.2342.19200300.100.1.3"),
     ("host", "0.9.2342.19200300.100.1.9"),
@@ -40,7 +40,7 @@ const KEYWORDS: [(&str, &str); 36] = [
     ("jurisdictionC", "1.3.6.1.4.1.311.60.2.1.3"),
 ];
 
-/// Other keywords that programs write for the same attributes.
+/// Alternative keywords that other software uses for the same attributes.
 const OTHERS: [(&str, &str); 8] = [
     ("E", "1.2.840.113549.1.9.1"),
     ("Email", "1.2.840.113549.1.9.1"),
@@ -52,12 +52,12 @@ const OTHERS: [(&str, &str); 8] = [
     ("streetAddress", "2.5.4.9"),
 ];
 
-/// The keyword of an object id.
+/// Returns the keyword for an OID.
 pub(super) fn of(id: &str) -> Option<&'static str> {
     KEYWORDS.iter().find(|(_, known)| *known == id).map(|(keyword, _)| *keyword)
 }
 
-/// The object id that a keyword stands for, whatever its case, or that it is.
+/// Returns the OID for a keyword, ignoring case. A keyword that is itself an OID is returned in canonical form.
 pub(super) fn id(keyword: &str) -> Option<String> {
     let known = || KEYWORDS.iter().chain(&OTHERS);
     let exact = known().find(|(known, _)| *known == keyword);

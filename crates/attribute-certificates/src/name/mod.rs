@@ -1,5 +1,5 @@
-//! Distinguished names, between DER and the two forms in which people and files have them:
-//! `/C=IT/O=Lab/CN=Mira` (OpenSSL, grid-maps, `.lsc` files) and `CN=Mira,O=Lab,C=IT` (RFC 2253).
+//! Converts distinguished names between DER and their two text formats: `/C=IT/O=Lab/CN=Mira` (OpenSSL, grid-map files,
+//! `.lsc` files) and `CN=Mira,O=Lab,C=IT` (RFC 2253).
 
 mod comma;
 mod keywords;
@@ -13,30 +13,30 @@ const T61: u8 = 0x14;
 const IA5: u8 = 0x16;
 const BMP: u8 = 0x1e;
 
-/// A distinguished name. Its parts are in the order of the certificate, from the country to the person.
+/// A distinguished name. Its RDNs are in certificate order, from the country to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Name(Vec<Vec<Attribute>>);
 
-/// `CN=Mira`.
+/// One attribute of an RDN, such as `CN=Mira`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Attribute {
-    /// Its object id, as text.
+    /// The attribute type, as a dotted-decimal OID.
     kind: String,
-    /// The tag of the value.
+    /// The DER tag of the value.
     tag: u8,
     value: Vec<u8>,
 }
 
-/// Text that is no distinguished name.
+/// The text is not a distinguished name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a distinguished name, such as /C=IT/O=Lab/CN=Mira or CN=Mira,O=Lab,C=IT")]
 pub struct InvalidName;
 
 impl Name {
-    /// Reads the name of a subject or issuer.
+    /// Parses a DER-encoded subject or issuer name.
     ///
     /// # Errors
-    /// When it is no DER, or something follows.
+    /// When the input is not valid DER or has trailing data.
     pub fn from_der(der: &[u8]) -> Result<Self, Malformed> {
         let mut outer = Reader::new(der);
         let mut sets = outer.enter(SEQUENCE)?;
@@ -57,18 +57,19 @@ impl Name {
         Ok(Self(name))
     }
 
-    /// Reads either form, with keywords in any case. A slash inside a value may be written as it is or as `\/`.
+    /// Parses either text format. Keywords are case-insensitive. A slash inside a value may be written literally or as
+    /// `\/`.
     ///
     /// # Errors
     /// [`InvalidName`].
     pub fn parse(text: &str) -> Result<Self, InvalidName> {
         let text = text.trim_matches(['\r', '\n', '\t']).trim_start_matches(' ');
-        // Spaces at the end of the other form may be escaped.
+        // In RFC 2253 format trailing spaces may be escaped, so they are trimmed only in the slash format.
         let name = if text.starts_with('/') { slash::parse(text.trim_end_matches(' ')) } else { comma::parse(text) }?;
         if name.is_empty() { Err(InvalidName) } else { Ok(Self(name.into_iter().map(in_order).collect())) }
     }
 
-    /// The name as DER.
+    /// Encodes the name as DER.
     #[must_use]
     pub fn to_der(&self) -> Vec<u8> {
         let set = |attributes: &Vec<Attribute>| {
@@ -79,38 +80,38 @@ impl Name {
         crate::der::sequence_of(self.0.iter().map(set))
     }
 
-    /// `/C=IT/O=Lab/CN=Mira`, as OpenSSL 3 writes it: a slash or plus sign inside a value has a backslash before it,
-    /// and bytes that are no ASCII are written as `\xC3`.
+    /// Formats the name as OpenSSL 3 does, for example `/C=IT/O=Lab/CN=Mira`. A slash or plus sign inside a value is
+    /// escaped with a backslash, and non-ASCII bytes are written as `\xC3`.
     #[must_use]
     pub fn slash(&self) -> String {
         slash::write(&self.0, slash::Spelling::OpenSsl3)
     }
 
-    /// The same as OpenSSL 1 and Java programs write it: without backslashes. It differs from [`Self::slash`] only when
-    /// a value has a slash or plus sign, or a part has two attributes.
+    /// Formats the name as OpenSSL 1 and Java software do, without escaping slashes and plus signs. The result differs
+    /// from [`Self::slash`] only if a value contains one of those, or an RDN has several attributes.
     #[must_use]
     pub fn slash_before_3(&self) -> String {
         slash::write(&self.0, slash::Spelling::Earlier)
     }
 
-    /// `CN=Mira,O=Lab,C=IT`: RFC 2253, without spaces around separators.
+    /// Formats the name according to RFC 2253, without spaces around separators: `CN=Mira,O=Lab,C=IT`.
     #[must_use]
     pub fn comma(&self) -> String {
         comma::write(&self.0)
     }
 
-    /// The same with one more part behind it, as proxies have it.
+    /// Appends a common name RDN, as in the subject of a proxy.
     pub(crate) fn with_common_name(mut self, text: &str) -> Self {
         self.0.push(vec![Attribute::of_text("2.5.4.3".to_owned(), text.as_bytes().to_vec())]);
         self
     }
 
-    /// A name without parts.
+    /// Returns a name without RDNs.
     pub(crate) const fn none() -> Self {
         Self(Vec::new())
     }
 
-    /// Whether it has no parts.
+    /// Returns whether the name has no RDNs.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
@@ -118,14 +119,14 @@ impl Name {
 }
 
 impl std::fmt::Display for Name {
-    /// As [`Name::slash`], but with letters of all scripts, for people. [`Name::parse`] reads it back.
+    /// Formats like [`Name::slash`], but leaves non-ASCII characters readable. [`Name::parse`] accepts the result.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&slash::write(&self.0, slash::Spelling::Readable))
     }
 }
 
 impl Attribute {
-    /// With the kind of string that authorities use for it.
+    /// Creates an attribute with the ASN.1 string type that CAs use for this attribute type.
     fn of_text(kind: String, text: Vec<u8>) -> Self {
         let tag = match kind.as_str() {
             "2.5.4.5" | "2.5.4.6" | "2.5.4.46" => PRINTABLE,
@@ -140,13 +141,13 @@ impl Attribute {
     }
 }
 
-/// A part's attributes as DER orders them, whoever wrote them in which order: `O=Lab+CN=Mira` is `CN=Mira+O=Lab`.
+/// Sorts the attributes of an RDN into DER order, so that `O=Lab+CN=Mira` equals `CN=Mira+O=Lab`.
 fn in_order(mut attributes: Vec<Attribute>) -> Vec<Attribute> {
     attributes.sort_by_cached_key(Attribute::to_der);
     attributes
 }
 
-/// The byte that two hexadecimal digits are.
+/// Parses two hexadecimal digits as a byte.
 fn hex(digits: &str) -> Option<u8> {
     u8::from_str_radix(digits, 16).ok().filter(|_| digits.bytes().all(|digit| digit.is_ascii_hexdigit()))
 }

@@ -1,4 +1,4 @@
-//! `/C=IT/O=Lab/CN=Mira`.
+//! OpenSSL's slash-separated format of distinguished names: `/C=IT/O=Lab/CN=Mira`.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,7 @@ use super::{Attribute, InvalidName, hex, keywords};
 pub(super) enum Spelling {
     OpenSsl3,
     Earlier,
-    /// As OpenSSL 3, but with letters of all scripts.
+    /// Like OpenSSL 3, but non-ASCII characters are not escaped.
     Readable,
 }
 
@@ -31,7 +31,7 @@ pub(super) fn write(name: &[Vec<Attribute>], spelling: Spelling) -> String {
                         out.push(char::from(*byte));
                     }
                     b' '..=b'~' => out.push(char::from(*byte)),
-                    // Nothing can fail in a string.
+                    // Writing to a `String` cannot fail.
                     _ => {
                         let _ = write!(out, "\\x{byte:02X}");
                     }
@@ -42,8 +42,8 @@ pub(super) fn write(name: &[Vec<Attribute>], spelling: Spelling) -> String {
     out
 }
 
-/// Where an attribute begins: behind a slash or plus sign, with a keyword that is known. So `CN=host/lab.example`, as
-/// older programs wrote it, is one value.
+/// Parses the keyword after a slash or plus sign, and returns its OID and the remaining text. Only a known keyword
+/// starts a new attribute, so `CN=host/lab.example`, as older software wrote it, is a single value.
 fn beginning(rest: &str) -> Option<(String, &str)> {
     let (keyword, value) = rest.split_once('=')?;
     keywords::id(keyword).map(|kind| (kind, value))
@@ -65,7 +65,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Vec<Attribute>>, InvalidName> {
     Ok(name)
 }
 
-/// A value, and what comes behind it, from its separator on.
+/// Parses a value, and returns it with the remaining text, which starts at the next separator.
 fn value(text: &str) -> Result<(Vec<u8>, &str), InvalidName> {
     let mut out = Vec::new();
     let mut rest = text;

@@ -4,14 +4,14 @@ use super::text;
 use crate::content::GenericAttribute;
 use crate::der::{BOOLEAN, CONTEXT_0, KEY_ID, Malformed, OBJECT_ID, OCTET_STRING, Reader, SEQUENCE, URI, dotted};
 
-/// An extension as it is.
+/// An extension with its value unparsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Extension<'a> {
-    /// The encoded object id.
+    /// The encoded OID.
     pub(crate) kind: &'a [u8],
-    /// Whether who doesn't know it must refuse the certificate.
+    /// Whether a verifier that does not recognise the extension must reject the certificate.
     pub critical: bool,
-    /// What is in it.
+    /// The encoded value.
     pub(crate) value: &'a [u8],
 }
 
@@ -32,14 +32,14 @@ impl<'a> Extension<'a> {
         Ok(all)
     }
 
-    /// Its object id, such as `2.5.29.55`.
+    /// Returns the dotted-decimal OID, such as `2.5.29.55`.
     #[must_use]
     pub fn id(&self) -> String {
         dotted(self.kind).unwrap_or_default()
     }
 }
 
-/// SEQUENCE of SEQUENCE OF certificates.
+/// Parses a SEQUENCE that wraps a SEQUENCE OF certificates.
 pub(super) fn signers(value: &[u8]) -> Result<Vec<&[u8]>, Malformed> {
     let mut list = only(value)?;
     let mut all = Vec::new();
@@ -49,7 +49,7 @@ pub(super) fn signers(value: &[u8]) -> Result<Vec<&[u8]>, Malformed> {
     Ok(all)
 }
 
-/// Host names, which VOMS writes as URIs.
+/// Parses the target host names, which VOMS encodes as URIs.
 pub(super) fn targets(value: &[u8]) -> Result<Vec<&str>, Malformed> {
     let mut list = only(value)?;
     let mut all = Vec::new();
@@ -81,7 +81,7 @@ pub(super) fn generic_attributes(value: &[u8]) -> Result<Vec<GenericAttribute>, 
     Ok(all)
 }
 
-/// The key identifier in an authority key identifier.
+/// Parses an authority key identifier and returns its key identifier.
 pub(super) fn key_id(value: &[u8]) -> Result<Option<&[u8]>, Malformed> {
     let mut outer = Reader::new(value);
     let mut fields = outer.enter(SEQUENCE)?;
@@ -89,7 +89,7 @@ pub(super) fn key_id(value: &[u8]) -> Result<Option<&[u8]>, Malformed> {
     fields.optional(KEY_ID)
 }
 
-/// The list in a SEQUENCE that holds nothing else.
+/// Returns a reader for the inner list of a SEQUENCE that contains only that list.
 fn only(value: &[u8]) -> Result<Reader<'_>, Malformed> {
     let mut outer = Reader::new(value);
     let mut inner = outer.enter(SEQUENCE)?;

@@ -1,4 +1,4 @@
-//! Reading attribute certificates.
+//! Parses attribute certificates.
 
 mod extensions;
 
@@ -12,48 +12,48 @@ use crate::der::{
     SEQUENCE, SET, URI, id,
 };
 
-/// A certificate of a VOMS server, as its DER has it. Nothing is verified.
+/// A parsed attribute certificate from a VOMS server. Nothing in it has been verified.
 #[derive(Clone, Debug)]
 pub struct AttributeCertificate<'a> {
-    /// The name in the holder: by VOMS's custom the subject of the user's certificate, in DER.
+    /// The DER-encoded holder name. By VOMS convention it is the subject of the user's certificate.
     pub holder: &'a [u8],
     /// The serial number of the holder's certificate.
     pub holder_serial: &'a [u8],
     /// The subject of the signer's certificate, in DER.
     pub issuer: &'a [u8],
-    /// Its own number.
+    /// The serial number of the attribute certificate.
     pub serial: &'a [u8],
-    /// From when on it is valid, in seconds since the Unix epoch.
+    /// The start of the validity period, in seconds since the Unix epoch.
     pub not_before: i64,
-    /// Until when it is valid, in seconds since the Unix epoch.
+    /// The end of the validity period, in seconds since the Unix epoch.
     pub not_after: i64,
-    /// `VO://HOST:PORT`.
+    /// The policy authority, `VO://HOST:PORT`.
     pub authority: &'a str,
     /// Groups and roles, the primary one first.
     pub fqans: Vec<&'a str>,
     /// Generic attributes.
     pub attributes: Vec<GenericAttribute>,
-    /// Hosts that alone may accept it; none means all.
+    /// The only hosts that may accept the certificate. Empty means any host.
     pub targets: Vec<&'a str>,
-    /// The signer's certificate, perhaps with those of its authorities.
+    /// The signer's certificate, optionally followed by those of its CAs.
     pub signers: Vec<&'a [u8]>,
     /// The key identifier of the signer.
     pub signer_key: Option<&'a [u8]>,
-    /// All extensions as they are.
+    /// All extensions, unparsed.
     pub extensions: Vec<Extension<'a>>,
     /// The signed bytes.
     pub signed: &'a [u8],
-    /// How it was signed, an `AlgorithmIdentifier`.
+    /// The signature algorithm, as an `AlgorithmIdentifier`.
     pub algorithm: &'a [u8],
     /// The signature.
     pub signature: &'a [u8],
 }
 
 impl<'a> AttributeCertificate<'a> {
-    /// Reads one certificate.
+    /// Parses one DER-encoded attribute certificate.
     ///
     /// # Errors
-    /// When it is no attribute certificate of VOMS, or something follows.
+    /// When the input is not a VOMS attribute certificate or has trailing data.
     pub fn read(der: &'a [u8]) -> Result<Self, Malformed> {
         let mut outer = Reader::new(der);
         let mut certificate = outer.enter(SEQUENCE)?;
@@ -83,7 +83,7 @@ impl<'a> AttributeCertificate<'a> {
         let (not_before, not_after) = (time(&mut validity)?, time(&mut validity)?);
         validity.end()?;
         let (authority, fqans) = read_attributes(info.enter(SEQUENCE)?)?;
-        // An `issuerUniqueID`, which nobody has.
+        // Skip `issuerUniqueID`, which is not used in practice.
         info.optional(BIT_STRING)?;
         let extensions = match info.next_tag() {
             Some(_) => Extension::all(info.enter(SEQUENCE)?)?,
@@ -111,7 +111,7 @@ impl<'a> AttributeCertificate<'a> {
         })
     }
 
-    /// The VO and the host that the URI names: sites look for the file `VO/HOST.lsc`.
+    /// Returns the VO and host from the policy authority URI. Sites look for the file `VO/HOST.lsc`.
     #[must_use]
     pub fn vo_and_host(&self) -> Option<(&'a str, &'a str)> {
         let (vo, contact) = self.authority.split_once("://")?;
@@ -120,15 +120,15 @@ impl<'a> AttributeCertificate<'a> {
     }
 }
 
-/// Reads the value of the extension by which a proxy carries attribute certificates: each of them in DER.
+/// Parses the value of the proxy extension that carries attribute certificates, and returns each of them in DER.
 ///
 /// # Errors
-/// When it is no such value.
+/// When the value is malformed.
 pub fn in_proxy(extension: &[u8]) -> Result<Vec<&[u8]>, Malformed> {
     extensions::signers(extension)
 }
 
-/// `baseCertificateID`, the one kind of holder that VOMS has.
+/// Reads a `baseCertificateID`, the only form of holder that VOMS uses.
 fn read_holder(mut holder: Reader<'_>) -> Result<(&[u8], &[u8]), Malformed> {
     let mut certificate = holder.enter(CONTEXT_0)?;
     let name = directory_name(certificate.enter(SEQUENCE)?)?;
@@ -139,7 +139,7 @@ fn read_holder(mut holder: Reader<'_>) -> Result<(&[u8], &[u8]), Malformed> {
     Ok((name, serial))
 }
 
-/// `GeneralNames` of one directory name.
+/// Reads a `GeneralNames` that contains exactly one directory name.
 fn directory_name(mut names: Reader<'_>) -> Result<&[u8], Malformed> {
     let mut name = names.enter(DIRECTORY_NAME)?;
     names.end()?;
@@ -153,7 +153,7 @@ fn time(from: &mut Reader<'_>) -> Result<i64, Malformed> {
     time.utc_datetime().map(time::OffsetDateTime::unix_timestamp).map_err(|_| Malformed)
 }
 
-/// The attribute with the FQANs, among others that are passed over.
+/// Reads the attribute that holds the FQANs and skips all others.
 fn read_attributes(mut attributes: Reader<'_>) -> Result<(&str, Vec<&str>), Malformed> {
     let mut found = None;
     while attributes.next_tag().is_some() {

@@ -36,7 +36,7 @@ fn certificates_of_other_servers_are_read() {
     assert_eq!(Name::from_der(rfc.holder).unwrap().slash(), "/C=IT/O=Test Grid/CN=Test Grid CA");
 }
 
-/// The signature of RSA PKCS #1 v1.5 depends on nothing but key and text, so even it is the same.
+/// RSA PKCS #1 v1.5 signatures are deterministic, so even the signature must match.
 #[test]
 fn certificates_of_other_servers_are_written_again_byte_for_byte() {
     let (chain, key) = (

@@ -1,4 +1,4 @@
-//! Checks that a signer's certificate suits the programs at sites.
+//! Validates that a signer's certificate is acceptable to site software.
 
 use aws_lc_rs::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use x509_parser::extensions::{GeneralName, ParsedExtension};
@@ -20,7 +20,7 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Reads and checks a certificate, whose public key this must be (an `RSAPublicKey` in DER).
+    /// Parses and validates a certificate, which must contain `public_key` (an `RSAPublicKey` in DER).
     pub(super) fn of(der: &[u8], public_key: &[u8]) -> Result<Self, SignerFault> {
         let (_, certificate) = X509Certificate::from_der(der).map_err(|_| SignerFault::BadCertificate)?;
         let spki = certificate.public_key();
@@ -55,7 +55,7 @@ impl Facts {
         })
     }
 
-    /// Whether a client that looks for this host accepts the certificate.
+    /// Returns whether a client that connects to this host would accept the certificate.
     pub(super) fn covers(&self, host: &str) -> bool {
         self.hosts.iter().any(|name| match name.strip_prefix("*.") {
             Some(domain) => host.split_once('.').is_some_and(|(_, rest)| rest.eq_ignore_ascii_case(domain)),
@@ -64,7 +64,8 @@ impl Facts {
     }
 }
 
-/// The hosts in a certificate; its common name counts only when there is no other, as for clients.
+/// Returns the host names in a certificate. As in clients, the common name is used only if there is no DNS subject
+/// alternative name.
 fn hosts(certificate: &X509Certificate<'_>) -> Vec<String> {
     let alternative = certificate.subject_alternative_name().ok().flatten();
     let names = alternative.iter().flat_map(|names| &names.value.general_names);
@@ -81,7 +82,7 @@ fn hosts(certificate: &X509Certificate<'_>) -> Vec<String> {
     names
 }
 
-/// The size of a number, without the zeros before it.
+/// Returns the bit length of a big-endian number, ignoring leading zeros.
 pub(super) fn bits(number: &[u8]) -> usize {
     let mut digits = number.iter().skip_while(|byte| **byte == 0);
     digits.next().map_or(0, |first| 8 - first.leading_zeros() as usize + 8 * digits.count())

@@ -1,76 +1,83 @@
-//! Why a certificate can't sign for a VO, and what to order instead.
+//! The reasons a certificate cannot sign for a VO, each with advice on what to order instead.
 
-/// What is wrong with a certificate or key for a signer.
+/// A problem that makes a certificate or key unusable for a signer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignerFault {
-    /// No certificate was given.
-    #[error("there is no certificate in PEM (-----BEGIN CERTIFICATE-----)")]
+    /// The input contains no certificate.
+    #[error("no PEM certificate found (-----BEGIN CERTIFICATE-----)")]
     NoCertificate,
-    /// One is damaged.
-    #[error("a certificate can't be read: copy the file again, whole")]
+    /// A certificate cannot be parsed.
+    #[error("cannot parse a certificate: copy the complete file again")]
     BadCertificate,
-    /// No key was given.
-    #[error("there is no private key in PEM (-----BEGIN PRIVATE KEY-----)")]
+    /// The input contains no private key.
+    #[error("no PEM private key found (-----BEGIN PRIVATE KEY-----)")]
     NoKey,
-    /// The key wants a password.
-    #[error("the private key is encrypted; write it without a password (openssl pkey -in KEY -out NEW), mode 0600")]
+    /// The key is encrypted with a password.
+    #[error("the private key is encrypted; save it without a password (openssl pkey -in KEY -out NEW), with mode 0600")]
     EncryptedKey,
-    /// The key is damaged.
-    #[error("the private key can't be read: copy the file again, whole")]
+    /// The key cannot be parsed.
+    #[error("cannot parse the private key: copy the complete file again")]
     BadKey,
-    /// An elliptic-curve key, or another that isn't RSA.
+    /// The key is not an RSA key (an elliptic-curve key, for example).
     #[error(
-        "the key is no RSA key; Java programs at sites accept no other signature: order a certificate with an RSA key of 2048 bits"
+        "the key is not an RSA key, and Java software at sites accepts only RSA signatures: order a \
+         certificate with a 2048-bit RSA key"
     )]
     NotRsa,
-    /// An RSA key that sites don't trust any more.
-    #[error("the key has {0} bits, and sites ask for 2048: order a certificate with a new RSA key of 2048 bits")]
+    /// The RSA key is too small for sites to trust.
+    #[error("the key has {0} bits, but sites require 2048: order a certificate with a new 2048-bit RSA key")]
     SmallKey(usize),
-    /// None of the certificates belongs to the key.
+    /// None of the certificates matches the key.
     #[error("the private key does not belong to the certificate {0}")]
     OtherKey(String),
-    /// A name that a `.lsc` file can't hold.
+    /// The subject is empty, so it cannot be listed in a `.lsc` file.
     #[error(
-        "the certificate has no subject, so sites can't list it in a .lsc file: order one with a common name (for Let's Encrypt: the profile \"classic\"), or from a grid authority"
+        "the certificate has no subject, so sites cannot list it in a .lsc file: order one with a common name \
+         (for Let's Encrypt: the profile \"classic\"), or from a grid CA"
     )]
     NoSubject,
-    /// Java programs at sites fail without it.
+    /// The subject key identifier is missing. Java software at sites fails without it.
     #[error(
-        "the certificate has no subject key identifier, which Java programs at sites need: order one with that extension (for Let's Encrypt: the profile \"classic\"), or from a grid authority"
+        "the certificate has no subject key identifier, which Java software at sites requires: order one with \
+         that extension (for Let's Encrypt: the profile \"classic\"), or from a grid CA"
     )]
     NoKeyIdentifier,
-    /// C++ programs and Java programs at sites would want two different ones in the attribute certificate.
+    /// The subject key identifier is not the SHA-1 of the key, so C++ and Java software at sites would expect different
+    /// key identifiers in the attribute certificate.
     #[error(
-        "the subject key identifier is not the SHA-1 of the public key, by which C++ programs at sites find the signer: order a certificate from an authority that follows RFC 5280 §4.2.1.2 (1)"
+        "the subject key identifier is not the SHA-1 of the public key, which C++ software at sites uses to \
+         find the signer: order a certificate from a CA that follows RFC 5280 §4.2.1.2 (1)"
     )]
     OtherKeyIdentifier,
-    /// Another host's certificate.
-    #[error("the certificate is for {names}, not for {host}: order one that names {host}")]
+    /// The certificate is for a different host.
+    #[error("the certificate is for {names}, not for {host}: order one that includes {host}")]
     OtherHost {
-        /// The host that sites know.
+        /// The host name that sites know.
         host: String,
-        /// The hosts in the certificate.
+        /// The host names in the certificate.
         names: String,
     },
-    /// It is over.
-    #[error("the certificate ended on {0}: order a new one")]
+    /// The certificate has expired.
+    #[error("the certificate expired on {0}: order a new one")]
     Expired(String),
 }
 
-/// A doubt about a signer that does not keep it from being used.
+/// A concern about a signer that does not prevent its use.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignerWarning {
-    /// A name that programs spell in two ways.
+    /// Site software formats the name in two different ways.
     #[error(
-        "the name has a slash or plus sign, which programs at sites spell in two ways, and no .lsc file fits both: {openssl3} (C++ with OpenSSL 3) and {earlier} (Java, and C++ before); order a certificate without it"
+        "the name contains a slash or plus sign, which site software formats in two ways, and no .lsc file \
+         matches both: {openssl3} (C++ with OpenSSL 3) and {earlier} (Java, and C++ with older OpenSSL); order a \
+         certificate without that character"
     )]
     TwoSpellings {
-        /// With a backslash.
+        /// The name with backslash escapes.
         openssl3: String,
-        /// Without.
+        /// The name without backslash escapes.
         earlier: String,
     },
-    /// Signatures that take long.
-    #[error("the key has {0} bits: signatures take many times as long as with 2048, which sites accept")]
+    /// The key is so large that signing is slow.
+    #[error("the key has {0} bits: signing is many times slower than with 2048 bits, which sites accept")]
     SlowKey(usize),
 }

@@ -1,4 +1,4 @@
-//! Writing an attribute certificate: RFC 5755, as VOMS servers write it and programs at sites read it.
+//! Issues attribute certificates: RFC 5755, in the variant that VOMS servers write and site software reads.
 
 use super::Signer;
 use crate::content::{Content, GenericAttribute};
@@ -7,34 +7,35 @@ use crate::der::{
     object_id, octets, sequence, sequence_of,
 };
 
-/// An attribute certificate.
+/// A newly signed attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Issued {
-    /// The certificate.
+    /// The DER-encoded certificate.
     pub der: Vec<u8>,
-    /// When it ends, in seconds since the Unix epoch: earlier than asked if the signer's own certificate does.
+    /// The expiry, in seconds since the Unix epoch. It is earlier than requested if the signer's certificate expires
+    /// first.
     pub not_after: i64,
 }
 
-/// Why no attribute certificate was written.
+/// An error while issuing an attribute certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IssueFault {
-    /// The signer's certificate is over, so nobody would accept its signature.
-    #[error("the certificate of the VO's signer has ended")]
+    /// The signer's certificate has expired, so no site would accept its signature.
+    #[error("the certificate of the VO's signer has expired")]
     SignerExpired,
-    /// A certificate that programs at sites refuse: without a group, with one of another VO, or with no proper URI.
-    #[error("not what sites accept as groups and roles of this VO")]
+    /// Site software would reject the certificate: it has no group, a group of another VO, or an invalid URI.
+    #[error("sites would not accept these groups and roles for this VO")]
     Content,
-    /// A time outside of the years 0 to 9999.
-    #[error("no time that a certificate can have")]
+    /// A validity time is outside the years 0 to 9999.
+    #[error("the validity period is out of range for a certificate")]
     Time,
-    /// The key did not sign.
+    /// Signing failed.
     #[error(transparent)]
     Key(#[from] super::KeyFault),
 }
 
 impl Signer {
-    /// Writes and signs an attribute certificate.
+    /// Builds and signs an attribute certificate.
     ///
     /// # Errors
     /// See [`IssueFault`].
@@ -60,7 +61,8 @@ impl Signer {
     }
 }
 
-/// C++ and Java programs refuse the whole certificate when one of its groups is not of the VO that the URI names.
+/// Validates the content. C++ and Java software reject the whole certificate if one of its groups does not belong to
+/// the VO in the URI.
 fn check(content: &Content<'_>) -> Result<(), IssueFault> {
     let (vo, contact) = content.authority.split_once("://").ok_or(IssueFault::Content)?;
     let port = contact.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
@@ -78,7 +80,7 @@ fn holder(content: &Content<'_>) -> Vec<u8> {
     sequence(&[&element(CONTEXT_0, &[&names, &element(INTEGER, &[content.holder_serial])])])
 }
 
-/// The issuer with the signature algorithm behind it: the same in all certificates of a signer.
+/// Encodes the issuer followed by the signature algorithm. Both are identical in all certificates of a signer.
 pub(super) fn issuer(subject: &[u8]) -> Vec<u8> {
     let names = sequence(&[&element(DIRECTORY_NAME, &[subject])]);
     [element(CONTEXT_0, &[&names]), RSA_SHA256.to_vec()].concat()
@@ -88,14 +90,14 @@ fn time(at: i64) -> Result<Vec<u8>, IssueFault> {
     generalized_time(at).ok_or(IssueFault::Time)
 }
 
-/// One attribute with one value, an `IetfAttrSyntax`.
+/// Encodes the FQANs as one attribute with a single `IetfAttrSyntax` value.
 fn attributes(authority: &[u8], fqans: &[String]) -> Vec<u8> {
     let values = sequence_of(fqans.iter().map(|fqan| octets(fqan.as_bytes())));
     let syntax = sequence(&[&element(CONTEXT_0, &[authority]), &values]);
     sequence(&[&sequence(&[&object_id(id::FQANS), &element(SET, &[&syntax])])])
 }
 
-/// The extension with the generic attributes, or nothing.
+/// Encodes the generic attributes extension, or nothing if there are no attributes.
 fn generic(authority: &[u8], attributes: &[GenericAttribute]) -> Vec<u8> {
     if attributes.is_empty() {
         return Vec::new();
@@ -107,7 +109,8 @@ fn generic(authority: &[u8], attributes: &[GenericAttribute]) -> Vec<u8> {
     extension(id::GENERIC_ATTRIBUTES, false, &sequence(&[&sequence(&[&of_authority])]))
 }
 
-/// The extension with the targets, or nothing. VOMS has one SEQUENCE more than RFC 5755, and host names for URIs.
+/// Encodes the targets extension, or nothing if there are no targets. VOMS uses one more SEQUENCE than RFC 5755, and
+/// puts host names in place of URIs.
 fn targets(hosts: &[String]) -> Vec<u8> {
     if hosts.is_empty() {
         return Vec::new();
@@ -116,10 +119,10 @@ fn targets(hosts: &[String]) -> Vec<u8> {
     extension(id::TARGETS, true, &sequence(&[&sequence_of(hosts.iter().map(one))]))
 }
 
-/// The extensions that are the same in all certificates of a signer.
+/// Encodes the extensions that are identical in all certificates of a signer.
 ///
-/// Of the signer's chain they have its own certificate alone: Java programs want exactly as many certificates as the
-/// `.lsc` file has pairs of names, C++ programs no more than that.
+/// They include only the signer's own certificate, not its chain: Java software requires exactly as many certificates
+/// as the `.lsc` file has pairs of names, and C++ software allows no more than that.
 pub(super) fn extensions(certificate: &[u8], key_id: &[u8]) -> Vec<u8> {
     [
         extension(id::SIGNERS, false, &sequence(&[&sequence(&[certificate])])),

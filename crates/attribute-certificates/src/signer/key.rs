@@ -13,9 +13,9 @@ use crate::der::{INTEGER, Malformed, OBJECT_ID, OCTET_STRING, Reader, SEQUENCE, 
 /// A private RSA key of 2048 bits or more.
 pub struct SigningKey(KeyPair);
 
-/// The generator or the key failed.
+/// Key generation or a key operation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the signer's key does not work")]
+#[error("an operation with the signer's key failed")]
 pub struct KeyFault;
 
 impl std::fmt::Debug for SigningKey {
@@ -25,15 +25,16 @@ impl std::fmt::Debug for SigningKey {
 }
 
 impl SigningKey {
-    /// Makes a key of 2048 bits. Takes a few hundred ms: not for a thread that serves requests.
+    /// Generates a 2048-bit key. This takes a few hundred milliseconds, so do not call it on a thread that serves
+    /// requests.
     ///
     /// # Errors
-    /// When the generator fails.
+    /// When key generation fails.
     pub fn generate() -> Result<Self, KeyFault> {
         KeyPair::generate(KeySize::Rsa2048).map(Self).map_err(|_| KeyFault)
     }
 
-    /// Reads PEM: PKCS #8 or PKCS #1, without a password.
+    /// Parses an unencrypted PEM key in PKCS #8 or PKCS #1 format.
     ///
     /// # Errors
     /// See [`SignerFault`].
@@ -47,7 +48,7 @@ impl SigningKey {
         }
     }
 
-    /// Reads PKCS #8, unencrypted.
+    /// Parses an unencrypted PKCS #8 key.
     ///
     /// # Errors
     /// See [`SignerFault`].
@@ -59,21 +60,21 @@ impl SigningKey {
         })
     }
 
-    /// The key as PKCS #8, to be stored.
+    /// Encodes the key as PKCS #8 for storage.
     ///
     /// # Errors
-    /// When memory is short.
+    /// When out of memory.
     pub fn to_pkcs8(&self) -> Result<Zeroizing<Vec<u8>>, KeyFault> {
         let der: Pkcs8V1Der<'_> = self.0.as_der().map_err(|_| KeyFault)?;
         Ok(Zeroizing::new(der.as_ref().to_vec()))
     }
 
-    /// The public half, an `RSAPublicKey` in DER.
+    /// Returns the public key, as an `RSAPublicKey` in DER.
     pub(crate) fn public(&self) -> &[u8] {
         self.0.public_key().as_ref()
     }
 
-    /// RSA PKCS #1 v1.5 with SHA-256: the one signature that all sites verify.
+    /// Signs with RSA PKCS #1 v1.5 and SHA-256, the only algorithm that all sites can verify.
     pub(crate) fn sign(&self, text: &[u8]) -> Result<Vec<u8>, KeyFault> {
         let mut signature = vec![0; self.0.public_modulus_len()];
         self.0.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), text, &mut signature).map_err(|_| KeyFault)?;
@@ -81,7 +82,7 @@ impl SigningKey {
     }
 }
 
-/// The RSA key in PKCS #8; `None` if it is of another kind.
+/// Extracts the RSA key from a PKCS #8 structure. Returns `None` for other key types.
 fn pkcs1(der: &[u8]) -> Result<Option<&[u8]>, Malformed> {
     let mut key = Reader::new(der).enter(SEQUENCE)?;
     key.take(INTEGER)?;
@@ -89,7 +90,7 @@ fn pkcs1(der: &[u8]) -> Result<Option<&[u8]>, Malformed> {
     if is_rsa { key.take(OCTET_STRING).map(Some) } else { Ok(None) }
 }
 
-/// Why an RSA key was refused.
+/// Determines why an RSA key was rejected.
 fn rejected(pkcs1: &[u8]) -> SignerFault {
     let modulus = || {
         let mut key = Reader::new(pkcs1).enter(SEQUENCE)?;

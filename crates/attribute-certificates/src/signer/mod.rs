@@ -1,4 +1,5 @@
-//! A VO's signer: its key and certificate, checked, and all that is the same in each of its attribute certificates.
+//! A VO's signer: its validated key and certificate, plus the precomputed parts that all of its attribute certificates
+//! share.
 
 mod certificate;
 mod fault;
@@ -15,19 +16,19 @@ pub use self::key::{KeyFault, SigningKey};
 pub use self::pem::certificates;
 use crate::Name;
 
-/// Bits of an RSA key that sites still accept.
+/// The smallest RSA key size that sites accept, in bits.
 const MIN_BITS: usize = 2048;
-/// Bits above which a signature is slow.
+/// The RSA key size above which signing is slow, in bits.
 const FAST_BITS: usize = 3072;
 
-/// Writes and signs attribute certificates.
+/// Builds and signs attribute certificates.
 pub struct Signer {
     key: SigningKey,
     facts: Facts,
     chain: Vec<Vec<u8>>,
-    /// Issuer and signature algorithm of each certificate.
+    /// The encoded issuer and signature algorithm, identical in every attribute certificate.
     issuer: Vec<u8>,
-    /// The extensions that each certificate has, as their elements.
+    /// The encoded extensions that every attribute certificate has.
     extensions: Vec<u8>,
 }
 
@@ -38,8 +39,8 @@ impl std::fmt::Debug for Signer {
 }
 
 impl Signer {
-    /// Reads a certificate with its chain, in any order, and the key, all in PEM. Whatever would make programs at sites
-    /// refuse its attribute certificates is a fault. Its end isn't looked at: see [`Self::check`].
+    /// Loads a signer from a PEM certificate with its chain, in any order, and a PEM key. Anything that would make site
+    /// software reject its attribute certificates is an error. Expiry is not checked here: see [`Self::check`].
     ///
     /// # Errors
     /// See [`SignerFault`].
@@ -48,7 +49,7 @@ impl Signer {
         Self::of(certificates, SigningKey::from_pem(key)?)
     }
 
-    /// As [`Self::new`], for certificates in DER.
+    /// Like [`Self::new`], for DER-encoded certificates.
     ///
     /// # Errors
     /// See [`SignerFault`].
@@ -60,7 +61,7 @@ impl Signer {
                     own = Some((place, facts));
                     break;
                 }
-                // Perhaps an authority's.
+                // This may be a CA certificate, so keep looking.
                 Err(fault @ (SignerFault::OtherKey(_) | SignerFault::NotRsa)) => {
                     wrong.get_or_insert(fault);
                 }
@@ -79,7 +80,7 @@ impl Signer {
         })
     }
 
-    /// Checks the signer for a VO that sites know under this host name, and returns warnings for the operator.
+    /// Validates the signer for a VO that sites know under the given host name, and returns warnings for the operator.
     ///
     /// # Errors
     /// [`SignerFault::OtherHost`], [`SignerFault::Expired`].
@@ -101,48 +102,50 @@ impl Signer {
         Ok(warnings)
     }
 
-    /// The subject of its certificate.
+    /// Returns the subject of the signer's certificate.
     #[must_use]
     pub fn subject(&self) -> Name {
         name(&self.facts.subject)
     }
 
-    /// The issuer of its certificate.
+    /// Returns the issuer of the signer's certificate.
     #[must_use]
     pub fn issuer(&self) -> Name {
         name(&self.facts.issuer)
     }
 
-    /// When its certificate ends, in seconds since the Unix epoch. No attribute certificate outlives it.
+    /// Returns the expiry of the signer's certificate, in seconds since the Unix epoch. No attribute certificate is
+    /// valid beyond it.
     #[must_use]
     pub const fn not_after(&self) -> i64 {
         self.facts.not_after
     }
 
-    /// Its key.
+    /// Returns the signing key.
     #[must_use]
     pub const fn key(&self) -> &SigningKey {
         &self.key
     }
 
-    /// Its certificate and those of its authorities as far as they were given, in DER: what a TLS server sends.
+    /// Returns the signer's certificate followed by the CA certificates that were supplied, in DER, as a TLS server
+    /// sends them.
     #[must_use]
     pub fn chain(&self) -> &[Vec<u8>] {
         &self.chain
     }
 }
 
-/// A name that was read when the signer was made.
+/// Parses a name that was already validated when the signer was created.
 fn name(der: &[u8]) -> Name {
     Name::from_der(der).unwrap_or_else(|_| Name::none())
 }
 
-/// `2026-12-31`.
+/// Formats a Unix timestamp as a date, such as `2026-12-31`.
 fn day(at: i64) -> String {
     time::OffsetDateTime::from_unix_timestamp(at).map_or_else(|_| at.to_string(), |at| at.date().to_string())
 }
 
-/// The certificate at this place, followed by its authorities. What belongs to neither is left out.
+/// Returns the certificate at index `place` followed by its CAs. Unrelated certificates are dropped.
 fn ordered(mut certificates: Vec<Vec<u8>>, place: usize) -> Vec<Vec<u8>> {
     let names = |der: &[u8]| {
         let (_, read) = X509Certificate::from_der(der).ok()?;

@@ -1,4 +1,4 @@
-//! Certificates and keys from PEM, as people paste them.
+//! Parses PEM certificates and keys, tolerating the way users paste them.
 
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
@@ -6,10 +6,10 @@ use zeroize::Zeroizing;
 
 use super::SignerFault;
 
-/// The mark of a key that is encrypted with a password.
+/// The marker of a key that is encrypted with a password.
 const ENCRYPTED: &[u8] = b"ENCRYPTED";
 
-/// The certificates in PEM, as DER.
+/// Parses all PEM certificates and returns them as DER.
 ///
 /// # Errors
 /// [`SignerFault::BadCertificate`], [`SignerFault::NoCertificate`].
@@ -20,17 +20,17 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<Vec<u8>>, SignerFault> {
     if certificates.is_empty() { Err(SignerFault::NoCertificate) } else { Ok(certificates) }
 }
 
-/// The first private key.
+/// Parses the first private key.
 pub(super) fn key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, SignerFault> {
     let pem = unindented(pem);
     PrivateKeyDer::from_pem_slice(&pem).map_err(|_| {
-        // PKCS #8 says so in its label, PKCS #1 in a line below.
+        // PKCS #8 has the marker in its label, PKCS #1 in a header line.
         let encrypted = pem.windows(ENCRYPTED.len()).any(|part| part == ENCRYPTED);
         if encrypted { SignerFault::EncryptedKey } else { SignerFault::NoKey }
     })
 }
 
-/// PEM as its parser wants it: it passes over an indented section, as a part of a YAML file is, in silence.
+/// Trims every line. The PEM parser silently skips indented sections, such as those copied from a YAML file.
 fn unindented(pem: &[u8]) -> Zeroizing<Vec<u8>> {
     let mut out = Zeroizing::new(Vec::with_capacity(pem.len() + 1));
     for line in pem.split(|byte| *byte == b'\n') {

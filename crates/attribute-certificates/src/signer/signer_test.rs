@@ -11,7 +11,7 @@ const EC_KEY: &str = include_str!("../../../../tests/voms/pki/hostec.key.pem");
 const EC_CERTIFICATE: &str = include_str!("../../../../tests/voms/pki/hostec.cert.pem");
 const NOW: i64 = 1_800_000_000;
 
-/// A certificate for the key, as good as the changes leave it.
+/// Builds a valid certificate for the test key, with `change` applied to its parameters.
 fn made(change: impl FnOnce(&mut CertificateParams)) -> String {
     let key = rcgen::KeyPair::from_pem(KEY).unwrap();
     let mut params = CertificateParams::new(vec!["voms.lab.example".to_owned()]).unwrap();
@@ -101,7 +101,7 @@ fn a_slash_in_the_name_is_shown_in_both_spellings() {
         openssl3: r"/CN=host\/voms.lab.example".to_owned(),
         earlier: "/CN=host/voms.lab.example".to_owned(),
     };
-    // The certificate signed itself: subject and issuer.
+    // The certificate is self-signed, so both its subject and its issuer produce a warning.
     assert_eq!(warnings, [twice.clone(), twice]);
 }
 

@@ -16,7 +16,7 @@ pub(super) struct Certificate<'a> {
     pub(super) subject: &'a [u8],
     pub(super) issuer: &'a [u8],
     pub(super) serial: &'a [u8],
-    /// The kind of the key.
+    /// The OID of the key's algorithm.
     kind: Vec<u8>,
     key: Vec<u8>,
     key_id: Option<Vec<u8>>,
@@ -44,8 +44,8 @@ impl<'a> Certificate<'a> {
         self.kind == id::RSA
     }
 
-    /// Whether an authority key identifier names its key. Java programs compare key identifiers, C++ programs compute
-    /// the key's themselves.
+    /// Returns whether an authority key identifier refers to this certificate's key. Java software compares it with the
+    /// subject key identifier; C++ software computes the identifier from the key.
     pub(super) fn is_key(&self, program: Program, named: Option<&[u8]>) -> bool {
         match program {
             Program::Java => named.is_some() && named == self.key_id.as_deref(),
@@ -55,7 +55,7 @@ impl<'a> Certificate<'a> {
         }
     }
 
-    /// Whether its key signed this.
+    /// Returns whether the attribute certificate was signed with this certificate's key.
     pub(super) fn signed(&self, certificate: &AttributeCertificate<'_>) -> bool {
         let kind = Reader::new(certificate.algorithm).enter(SEQUENCE).and_then(|mut kind| kind.take(OBJECT_ID));
         let algorithm: &dyn VerificationAlgorithm = match kind {

@@ -1,81 +1,82 @@
-//! Why a site refuses an attribute certificate, and what helps.
+//! The reasons a site rejects an attribute certificate, and their remedies.
 
 /// The two libraries that verify attribute certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {
-    /// VOMS's library in C++, for example in XRootD, HTCondor and GridFTP.
+    /// The VOMS C++ library, used by XRootD, HTCondor and GridFTP, for example.
     Cpp,
-    /// VOMS's library in Java, for example in dCache and StoRM.
+    /// The VOMS Java library, used by dCache and StoRM, for example.
     Java,
 }
 
-/// Why a site refuses an attribute certificate.
+/// A reason for a site to reject an attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SiteFault {
-    /// The site's clock is behind, or the VO's ahead: seconds between them.
-    #[error("it becomes valid in {0} s only: compare the clocks of both machines")]
+    /// The site's clock is behind the VO's. Holds the difference in seconds.
+    #[error("it is not valid for another {0} s: compare the clocks of both machines")]
     NotYetValid(i64),
-    /// Seconds since its end.
-    #[error("it ended {0} s ago: ask for a new one")]
+    /// The certificate has expired. Holds the seconds since its expiry.
+    #[error("it expired {0} s ago: request a new one")]
     Ended(i64),
-    /// It was given to somebody else.
-    #[error("it was given to {certificate}, not to {person}")]
+    /// The certificate was issued to a different user.
+    #[error("it was issued to {certificate}, not to {person}")]
     OtherHolder {
-        /// The name in it.
+        /// The holder name in the attribute certificate.
         certificate: String,
-        /// The name in the person's certificate.
+        /// The subject of the user's certificate.
         person: String,
     },
-    /// It was given to the same person for another certificate.
-    #[error("it was given for another certificate of the same person: ask again with the present one")]
+    /// The certificate was issued to the same user, but for a different user certificate.
+    #[error("it was issued for another certificate of the same user: request it again with the current certificate")]
     OtherSerial,
-    /// An extension is missing.
+    /// A required extension is missing.
     #[error("the extension {0} is missing")]
     Missing(&'static str),
-    /// An extension that sites don't know must not be critical.
-    #[error("the extension {0} is critical, and sites don't know it")]
+    /// An extension that sites do not recognise is marked critical.
+    #[error("the extension {0} is critical, but sites do not recognise it")]
     Critical(String),
-    /// It is for other hosts.
-    #[error("it is for other hosts alone: {0}")]
+    /// The certificate is restricted to other hosts.
+    #[error("it is restricted to other hosts: {0}")]
     OtherTarget(String),
-    /// No VO and host can be read from its URI.
+    /// The policy authority URI does not contain a VO and a host.
     #[error("its URI is \"{0}\", not VO://HOST:PORT")]
     Authority(String),
-    /// A group or role of another VO.
-    #[error("it has the group or role \"{0}\" of another VO")]
+    /// A group or role belongs to another VO.
+    #[error("it contains the group or role \"{0}\" of another VO")]
     OtherVo(String),
-    /// The site does not know the VO's signer.
-    #[error("the file {file} is missing: write it into the vomsdir folder, with these lines:\n{lines}")]
+    /// The site has no `.lsc` file for the VO's signer.
+    #[error("the file {file} is missing: create it in the vomsdir directory with these lines:\n{lines}")]
     NoLsc {
-        /// Its place below that folder.
+        /// The path of the file, relative to the `vomsdir` directory.
         file: String,
-        /// What should be in it.
+        /// The expected contents of the file.
         lines: String,
     },
-    /// The site knows another signer.
-    #[error("the .lsc file names another signer; these lines fit:\n{lines}")]
+    /// The site's `.lsc` file lists a different signer.
+    #[error("the .lsc file lists a different signer; it should contain these lines:\n{lines}")]
     OtherLsc {
-        /// What should be in it.
+        /// The expected contents of the file.
         lines: String,
     },
-    /// C++ programs read 20 bytes at most.
+    /// The serial number exceeds the 20 bytes that C++ software accepts.
     #[error("its serial number is longer than 20 bytes")]
     LongSerial,
-    /// The signer's certificate is not in it.
-    #[error("the certificate of its signer is not in it")]
+    /// The signer's certificate is not embedded.
+    #[error("it does not include its signer's certificate")]
     NoSigner,
-    /// The signer's certificate in it has another name than its issuer.
+    /// The subject of the embedded signer's certificate differs from the issuer of the attribute certificate.
     #[error("its issuer is not the subject of the signer's certificate")]
     OtherIssuer,
-    /// The key identifier is that of another key, or not as the library computes it.
+    /// The key identifier belongs to another key, or differs from the one that the library computes.
     #[error(
-        "its key identifier is not that of the signer's certificate: the signer needs a certificate with the usual subject key identifier"
+        "its key identifier does not match the signer's certificate: the signer needs a certificate with a \
+         standard subject key identifier"
     )]
     OtherKey,
-    /// Java programs verify RSA alone.
-    #[error("its signer has no RSA key: the VO needs a certificate with one")]
+    /// The signer's key is not an RSA key, the only type that Java software verifies.
+    #[error("its signer's key is not an RSA key: the VO needs a certificate with an RSA key")]
     NotRsa,
-    /// The signature is wrong.
-    #[error("its signature is not by the key of the signer's certificate")]
+    /// The signature is invalid.
+    #[error("its signature was not made with the key of the signer's certificate")]
     Signature,
 }

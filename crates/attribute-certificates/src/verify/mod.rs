@@ -1,8 +1,8 @@
-//! Verifying attribute certificates as sites do.
+//! Verifies attribute certificates the way sites do.
 //!
-//! Two libraries decide at nearly all sites: VOMS's own in C++ (XRootD, HTCondor, GridFTP), and its Java twin (dCache,
-//! StoRM). They differ, and a certificate must please both. What is not looked at here is whether an authority that the
-//! site trusts issued the signer's certificate.
+//! Nearly all sites use one of two libraries: the VOMS C++ library (XRootD, HTCondor, GridFTP) or its Java counterpart
+//! (dCache, StoRM). They behave differently, and a certificate must satisfy both. This module does not check whether
+//! the signer's certificate was issued by a CA that the site trusts.
 
 mod certificate;
 mod fault;
@@ -13,29 +13,29 @@ pub use self::fault::{Program, SiteFault};
 use crate::der::id;
 use crate::{AttributeCertificate, Malformed, Name};
 
-/// Seconds by which the clocks of a site and of the VO may differ.
+/// The tolerated clock skew between a site and the VO, in seconds.
 const SKEW: i64 = 300;
-/// Bytes of the longest serial number that C++ programs take.
+/// The maximum length of a serial number that C++ software accepts, in bytes.
 const MAX_SERIAL: usize = 20;
 
-/// The files and the time by which a site judges an attribute certificate.
+/// The files and the current time against which a site verifies an attribute certificate.
 #[derive(Clone, Copy, Debug)]
 pub struct Site<'a> {
-    /// Its time, in seconds since the Unix epoch.
+    /// The site's current time, in seconds since the Unix epoch.
     pub now: i64,
-    /// The certificate that the person shows, in DER: their own, not a proxy.
+    /// The DER-encoded certificate that the user presents: their own, not a proxy.
     pub holder: &'a [u8],
-    /// The text of the file `VO/HOST.lsc`; `None`: it has none.
+    /// The contents of the file `VO/HOST.lsc`, or `None` if the site does not have it.
     pub lsc: Option<&'a str>,
-    /// The name of the host, by which targets call it; `None`: targets are not looked at.
+    /// The site's host name as it appears in targets, or `None` to skip the target check.
     pub host: Option<&'a str>,
 }
 
 impl AttributeCertificate<'_> {
-    /// Why programs of this kind refuse the certificate; nothing: they accept it.
+    /// Returns the reasons why the given library would reject the certificate. The list is empty if it would accept it.
     ///
     /// # Errors
-    /// When the holder's certificate or the signer's can't be read.
+    /// When the holder's or the signer's certificate cannot be parsed.
     pub fn faults(&self, program: Program, site: &Site<'_>) -> Result<Vec<SiteFault>, Malformed> {
         let mut faults = Vec::new();
         let mut check = |holds: bool, fault: SiteFault| {
@@ -78,10 +78,10 @@ impl AttributeCertificate<'_> {
         Ok(faults)
     }
 
-    /// The `.lsc` file that fits the signers in the certificate.
+    /// Returns the contents of the `.lsc` file that matches the signers in the certificate.
     ///
     /// # Errors
-    /// When one of their certificates can't be read.
+    /// When a signer's certificate cannot be parsed.
     pub fn lsc_lines(&self) -> Result<String, Malformed> {
         let lines = |der: &&[u8]| {
             let signer = Certificate::read(der)?;
@@ -93,14 +93,14 @@ impl AttributeCertificate<'_> {
     fn check_holder(&self, program: Program, person: &Certificate<'_>, check: &mut impl FnMut(bool, SiteFault)) {
         let text = |der| Name::from_der(der).map(|name| name.slash()).unwrap_or_default();
         let fault = SiteFault::OtherHolder { certificate: text(self.holder), person: text(person.subject) };
-        // C++ programs take both what VOMS servers write and what RFC 5755 asks for.
+        // C++ software accepts both the subject, which VOMS servers write, and the issuer, which RFC 5755 requires.
         check(self.holder == person.subject || (program == Program::Cpp && self.holder == person.issuer), fault);
         check(program == Program::Java || self.holder_serial == person.serial, SiteFault::OtherSerial);
     }
 
     fn check_extensions(&self, program: Program, check: &mut impl FnMut(bool, SiteFault)) {
         let find = |kind: &[u8]| self.extensions.iter().find(|one| one.kind == kind);
-        // Java programs fail without the second, and do without the first.
+        // Java software does not need the first extension, but fails without the second.
         check(
             program == Program::Java || find(id::NO_REVOCATION_AVAILABLE).is_some(),
             SiteFault::Missing("noRevAvail"),
@@ -112,7 +112,7 @@ impl AttributeCertificate<'_> {
     }
 }
 
-/// Whether a group or role belongs to this VO.
+/// Returns whether a group or role belongs to the VO.
 fn is_of(vo: &str, fqan: &str) -> bool {
     let rest = fqan.strip_prefix('/').and_then(|fqan| fqan.strip_prefix(vo));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))

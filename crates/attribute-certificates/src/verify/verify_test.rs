@@ -13,7 +13,7 @@ fn alice() -> CertificateDer<'static> {
     CertificateDer::from_pem_slice(include_bytes!("../../../../tests/voms/pki/user.cert.pem")).unwrap()
 }
 
-/// A site that accepts the samples.
+/// Returns a site that accepts the sample certificates.
 fn site<'a>(sample: &AttributeCertificate<'_>, alice: &'a [u8]) -> Site<'a> {
     Site { now: sample.not_before, holder: alice, lsc: Some(LSC), host: Some("se01.test.example") }
 }
@@ -96,7 +96,7 @@ fn a_changed_certificate_is_refused() {
     }
 }
 
-/// With a slash in the signer's name no file fits both kinds of programs.
+/// If the signer's name contains a slash, no `.lsc` file satisfies both libraries.
 #[test]
 fn a_slash_in_the_name_needs_two_files() {
     let key = include_str!("../../../../tests/voms/pki/host.key.pem");

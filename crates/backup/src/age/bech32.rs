@@ -1,4 +1,4 @@
-//! Bech32 (BIP 173) without its limit of length: how age writes keys.
+//! Bech32 (BIP 173) without its length limit, as age uses it to encode keys.
 
 use zeroize::Zeroizing;
 
@@ -6,7 +6,7 @@ const SYMBOLS: &[u8; 32] = b"qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 const GENERATORS: [u32; 5] = [0x3b6a_57b2, 0x2650_8e6d, 0x1ea1_19fa, 0x3d42_33dd, 0x2a14_62b3];
 const CHECKSUM: usize = 6;
 
-/// The text, in lower case. It may be secret.
+/// Encodes bytes as lower-case Bech32. The result may be secret.
 pub(super) fn encode(prefix: &str, bytes: &[u8]) -> Zeroizing<String> {
     let mut values = Zeroizing::new(Vec::with_capacity(bytes.len() * 8 / 5 + 1 + CHECKSUM));
     let (mut held, mut bits) = (0_u32, 0);
@@ -24,7 +24,7 @@ pub(super) fn encode(prefix: &str, bytes: &[u8]) -> Zeroizing<String> {
     let sum = checksum(prefix, values.iter().copied().chain([0; CHECKSUM])) ^ 1;
     values.extend([25, 20, 15, 10, 5, 0].map(|shift| low(sum >> shift)));
 
-    // Reserved in one piece, so that no outgrown copy stays behind.
+    // Allocate the final size up front, so that no reallocation leaves a copy in memory.
     let mut text = Zeroizing::new(String::with_capacity(prefix.len() + 1 + values.len()));
     text.push_str(prefix);
     text.push('1');
@@ -32,7 +32,7 @@ pub(super) fn encode(prefix: &str, bytes: &[u8]) -> Zeroizing<String> {
     text
 }
 
-/// The bytes of a text in lower case with this prefix; `None` when a character is wrong.
+/// Decodes lower-case Bech32 with the given prefix. Returns `None` if any character is wrong.
 pub(super) fn decode(prefix: &str, text: &str) -> Option<Vec<u8>> {
     let data = text.strip_prefix(prefix)?.strip_prefix('1')?;
     let value = |byte| SYMBOLS.iter().position(|symbol| *symbol == byte).and_then(|at| u8::try_from(at).ok());
@@ -51,11 +51,10 @@ pub(super) fn decode(prefix: &str, text: &str) -> Option<Vec<u8>> {
             bytes.push((held >> bits).to_le_bytes()[0]);
         }
     }
-    // The bits that are left over must be fewer than a symbol has, and zero.
+    // The padding must be shorter than one symbol and all zero.
     (bits < 5 && held & ((1 << bits) - 1) == 0).then_some(bytes)
 }
 
-/// The lowest five bits.
 fn low(value: u32) -> u8 {
     value.to_le_bytes()[0] & 31
 }

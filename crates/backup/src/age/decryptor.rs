@@ -1,4 +1,4 @@
-//! Opening while reading.
+//! Streaming decryption.
 
 use std::io::{self, BufRead, Read};
 
@@ -6,15 +6,16 @@ use aws_lc_rs::aead::{Aad, LessSafeKey};
 
 use super::{AgeError, CHUNK, Identity, TAG, chunk_nonce, header, payload_cipher};
 
-/// Gives the plain bytes of a sealed file. No byte leaves it that was not authenticated; it ends only where the file was ended.
+/// Reads the plaintext of an age file. It returns only authenticated bytes, and reports end of file only after the
+/// file's last chunk.
 pub(crate) struct Decryptor<R> {
     from: R,
     key: LessSafeKey,
-    /// Chunks that were read.
+    /// The number of chunks read so far.
     counter: u64,
     sealed: Vec<u8>,
     plain: Vec<u8>,
-    /// How much of `plain` was given.
+    /// The number of bytes of `plain` already returned.
     given: usize,
     state: State,
 }
@@ -23,12 +24,12 @@ pub(crate) struct Decryptor<R> {
 enum State {
     Reading,
     Ended,
-    /// Reading on gives the same answer.
+    /// Further reads return the same error.
     Failed(AgeError),
 }
 
 impl<R: BufRead> Decryptor<R> {
-    /// Reads the header. Errors in the format are an [`AgeError`] within the [`io::Error`].
+    /// Reads the header. A format error is returned as an [`AgeError`] wrapped in the [`io::Error`].
     pub(crate) fn new(mut from: R, identities: &[&Identity]) -> io::Result<Self> {
         let file_key = header::read(&mut from, identities)?;
         let mut nonce = [0; 16];
@@ -48,7 +49,7 @@ impl<R: BufRead> Decryptor<R> {
         let opened = self.open(last);
         self.given = 0;
         self.state = match opened {
-            // Only a file without any content ends with an empty chunk.
+            // Only an empty file ends with an empty chunk.
             Ok(()) if last && self.plain.is_empty() && self.counter > 0 => State::Failed(AgeError::Chunk),
             Ok(()) if last => State::Ended,
             Ok(()) => State::Reading,
@@ -72,7 +73,7 @@ impl<R: BufRead> Decryptor<R> {
         };
         match (open(last), last) {
             (true, _) => Ok(()),
-            // It opens as the other kind of chunk: the file is shorter or longer than it was.
+            // The chunk decrypts with the opposite last-chunk flag, so the file was truncated or extended.
             (false, true) if open(false) => Err(AgeError::Cut),
             (false, false) if open(true) => Err(AgeError::Trailing),
             (false, _) => Err(AgeError::Chunk),

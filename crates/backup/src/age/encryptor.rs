@@ -1,4 +1,4 @@
-//! Sealing while writing.
+//! Streaming encryption.
 
 use std::io::{self, Write};
 
@@ -9,11 +9,11 @@ use zeroize::Zeroizing;
 use super::{AgeError, CHUNK, Recipient, TAG, chunk_nonce, header, payload_cipher};
 use crate::key::CryptoError;
 
-/// Seals what is written to it. Without [`Encryptor::finish`] the file is cut off, and readers say so.
+/// Encrypts the data written to it. Without a call to [`Encryptor::finish`], readers report the file as truncated.
 pub(crate) struct Encryptor<W> {
     to: W,
     key: LessSafeKey,
-    /// Chunks that were written.
+    /// The number of chunks written so far.
     counter: u64,
     chunk: Vec<u8>,
 }
@@ -56,7 +56,7 @@ impl<W: Write> Encryptor<W> {
 
 impl<W: Write> Write for Encryptor<W> {
     fn write(&mut self, plain: &[u8]) -> io::Result<usize> {
-        // Only when more follows: the last chunk may be full, but not empty.
+        // Encrypt a full chunk only when more data follows: the last chunk may be full, but not empty.
         if self.chunk.len() == CHUNK && !plain.is_empty() {
             self.seal(false)?;
         }
@@ -65,7 +65,7 @@ impl<W: Write> Write for Encryptor<W> {
         Ok(taken.len())
     }
 
-    /// Chunks have a fixed size, so there is nothing to write before the next is full.
+    /// Flushes only the inner writer. Chunks have a fixed size, so a partial chunk cannot be written yet.
     fn flush(&mut self) -> io::Result<()> {
         self.to.flush()
     }

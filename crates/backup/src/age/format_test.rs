@@ -18,7 +18,7 @@ fn open(sealed: &[u8], identity: &Identity) -> Result<Vec<u8>, AgeError> {
     read.map(|_| plain).map_err(|error| *error.get_ref().unwrap().downcast_ref().unwrap())
 }
 
-/// Where the payload's first chunk begins.
+/// Returns the offset of the payload's first chunk.
 fn payload(sealed: &[u8]) -> usize {
     let code = sealed.windows(4).position(|four| four == b"\n---").unwrap();
     code + 2 + sealed[code + 1..].iter().position(|byte| *byte == b'\n').unwrap() + 16
@@ -26,7 +26,7 @@ fn payload(sealed: &[u8]) -> usize {
 
 #[test]
 fn keys_are_written_as_age_writes_them() {
-    // The example of the specification.
+    // The example from the specification.
     let secret = "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX";
     let public = "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj";
     assert_eq!(identity(0x42).text().as_str(), secret);

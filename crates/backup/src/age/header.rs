@@ -1,4 +1,4 @@
-//! The header: a line with the version, a stanza for each recipient, and an authentication code.
+//! The age header: a version line, one stanza per recipient, and a MAC.
 
 use std::io::{self, BufRead, Read as _};
 
@@ -12,12 +12,12 @@ use crate::key::CryptoError;
 const VERSION: &str = "age-encryption.org/v1";
 const ANY_VERSION: &str = "age-encryption.org/";
 const KIND: &str = "X25519";
-/// Characters of a full line of a stanza's body; a shorter one ends it.
+/// The length of a full line in a stanza's body. A shorter line ends the body.
 const COLUMNS: usize = 64;
-/// Bytes of a header: several hundred recipients.
+/// Maximum size of a header, enough for several hundred recipients.
 const MAX_HEADER: u64 = 64 * 1024;
 
-/// Seals the file key to each recipient.
+/// Builds the header, wrapping the file key for each recipient.
 pub(super) fn write(file_key: &FileKey, recipients: &[Recipient]) -> Result<String, CryptoError> {
     let mut text = format!("{VERSION}\n");
     for recipient in recipients {
@@ -30,7 +30,7 @@ pub(super) fn write(file_key: &FileKey, recipients: &[Recipient]) -> Result<Stri
     Ok(text)
 }
 
-/// Reads the header, and opens the file key with the first identity that fits.
+/// Reads the header and unwraps the file key with the first matching identity.
 pub(super) fn read(from: &mut impl BufRead, identities: &[&Identity]) -> io::Result<FileKey> {
     let mut header = Vec::new();
     let first = line(from, &mut header);
@@ -78,7 +78,7 @@ pub(super) fn read(from: &mut impl BufRead, identities: &[&Identity]) -> io::Res
 fn unwrap(stanzas: &[([u8; 32], [u8; 32])], identities: &[&Identity]) -> Result<Option<FileKey>, AgeError> {
     for (share, body) in stanzas {
         for identity in identities {
-            // It fails for a share that leads every key to the same secret.
+            // This fails for a share that yields the same shared secret with every key.
             if let Some(key) = identity.unwrap(share, body).map_err(|_| AgeError::Header)? {
                 return Ok(Some(key));
             }
@@ -91,12 +91,12 @@ fn code_key(file_key: &FileKey) -> Result<hmac::Key, CryptoError> {
     Ok(hmac::Key::new(hmac::HMAC_SHA256, derive(file_key.as_ref(), &[], b"header")?.as_ref()))
 }
 
-/// Without padding, and each text in one spelling only.
+/// Decodes unpadded base64, accepting only the canonical encoding.
 fn decode(text: &str) -> Result<Vec<u8>, AgeError> {
     BASE64.decode(text).map_err(|_| AgeError::Header)
 }
 
-/// The next line without its end, which is also added to `header`.
+/// Reads the next line, appends it to `header`, and returns it without the line ending.
 fn line(from: &mut impl BufRead, header: &mut Vec<u8>) -> io::Result<String> {
     let before = header.len();
     let room = MAX_HEADER.saturating_sub(before as u64);

@@ -1,4 +1,4 @@
-//! The key that opens sealed parts.
+//! The private key that decrypts sealed parts.
 
 use aws_lc_rs::aead::Aad;
 use aws_lc_rs::agreement::{PrivateKey, UnparsedPublicKey, X25519, agree};
@@ -7,7 +7,7 @@ use zeroize::Zeroizing;
 use super::{FileKey, Recipient, bech32, chunk_nonce, cipher};
 use crate::key::CryptoError;
 
-/// An X25519 key, with which files are opened.
+/// An X25519 private key that decrypts age files.
 #[derive(Clone)]
 pub(crate) struct Identity {
     secret: Zeroizing<[u8; 32]>,
@@ -25,14 +25,14 @@ impl Identity {
         self.recipient
     }
 
-    /// `AGE-SECRET-KEY-1…`, as the program `age` reads it.
+    /// Returns the key as `AGE-SECRET-KEY-1…`, the format that the `age` tool reads.
     pub(crate) fn text(&self) -> Zeroizing<String> {
         let mut text = bech32::encode("age-secret-key-", self.secret.as_ref());
         text.make_ascii_uppercase();
         text
     }
 
-    /// The file key of a stanza; `None` when it is sealed to somebody else.
+    /// Unwraps the file key of a stanza. Returns `None` if the stanza is for another recipient.
     pub(super) fn unwrap(&self, share: &[u8; 32], body: &[u8; 32]) -> Result<Option<FileKey>, CryptoError> {
         let own = PrivateKey::from_private_key(&X25519, self.secret.as_ref())?;
         let peer = UnparsedPublicKey::new(&X25519, share);

@@ -1,4 +1,4 @@
-//! Beside another implementation of the format: `pyrage` for Python, which `tests/requirements.txt` names.
+//! Tests against another implementation of the format: `pyrage` for Python, listed in `tests/requirements.txt`.
 
 use std::fs;
 use std::io::{Read as _, Write as _};
@@ -6,7 +6,8 @@ use std::process::Command;
 
 use super::*;
 
-/// Opens `ours` with the key that is its first argument, and seals the same to its second.
+/// Decrypts the file `ours` with the key in its first argument, and encrypts the plaintext again for the recipient in
+/// its second.
 const SCRIPT: &str = "
 import sys, pyrage
 identity = pyrage.x25519.Identity.from_str(sys.argv[1])

@@ -1,5 +1,5 @@
-//! The part of the age v1 format (<https://c2sp.org/age>) that backups need: X25519 recipients and the sealed stream. Why it
-//! is written here: `docs/adr/0041-age-without-its-crate.md`.
+//! The subset of the age v1 format (<https://c2sp.org/age>) that backups need: X25519 recipients and the encrypted
+//! stream. For why it is implemented here, see `docs/adr/0041-age-without-its-crate.md`.
 
 mod bech32;
 mod decryptor;
@@ -21,36 +21,36 @@ pub(crate) use encryptor::Encryptor;
 pub(crate) use identity::Identity;
 pub use recipient::{Recipient, RecipientError};
 
-/// Plain bytes of a chunk; only the last has fewer.
+/// The plaintext size of a chunk. Only the last chunk may be smaller.
 const CHUNK: usize = 64 * 1024;
-/// Bytes by which sealing makes a chunk longer.
+/// The size of the authentication tag that encryption adds to a chunk.
 const TAG: usize = 16;
 
 type FileKey = Zeroizing<[u8; 16]>;
 
-/// Why sealed bytes can't be opened.
+/// An error while decrypting an age file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AgeError {
-    /// It begins with something else.
+    /// The data does not start with an age header.
     #[error("is not an age file")]
     NotAge,
-    /// The first line names another version.
+    /// The first line specifies a different version.
     #[error("is in a newer age format than v1")]
     Version,
-    /// The header is malformed, or its authentication code does not fit.
-    #[error("its age header was changed")]
+    /// The header is malformed, or its MAC does not match.
+    #[error("its age header was modified")]
     Header,
-    /// None of the keys opens it.
-    #[error("is sealed to other keys")]
+    /// None of the keys can decrypt the file.
+    #[error("is encrypted for other keys")]
     OtherKeys,
-    /// A chunk is not the one that was written there.
-    #[error("was changed, or parts of it are missing or in another order")]
+    /// A chunk was modified, removed or reordered.
+    #[error("was modified, or parts of it are missing or out of order")]
     Chunk,
-    /// The end is missing.
-    #[error("is cut off")]
+    /// The file is truncated.
+    #[error("is truncated")]
     Cut,
-    /// More follows after the end.
-    #[error("has data after its end")]
+    /// Data follows the last chunk.
+    #[error("has trailing data")]
     Trailing,
     /// See [`CryptoError`].
     #[error(transparent)]
@@ -63,7 +63,7 @@ impl From<AgeError> for io::Error {
     }
 }
 
-/// HKDF-SHA-256 with 32 bytes of output.
+/// Derives a 32-byte key with HKDF-SHA-256.
 pub(crate) fn derive(secret: &[u8], salt: &[u8], info: &[u8]) -> Result<Zeroizing<[u8; 32]>, CryptoError> {
     let mut key = Zeroizing::new([0; 32]);
     Salt::new(HKDF_SHA256, salt).extract(secret).expand(&[info], HKDF_SHA256)?.fill(key.as_mut())?;
@@ -78,7 +78,7 @@ fn payload_cipher(file_key: &FileKey, nonce: &[u8; 16]) -> Result<LessSafeKey, C
     cipher(&*derive(file_key.as_ref(), nonce, b"payload")?)
 }
 
-/// The nonce of a chunk: a counter of 11 bytes, and whether the chunk is the last.
+/// Builds the nonce of a chunk: an 11-byte counter followed by the last-chunk flag.
 fn chunk_nonce(counter: u64, last: bool) -> Nonce {
     let mut nonce = [0; 12];
     for (to, from) in nonce.iter_mut().skip(3).zip(counter.to_be_bytes()) {

@@ -1,4 +1,4 @@
-//! To whom something is sealed.
+//! The public keys that backups are encrypted for.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,26 +13,26 @@ use crate::key::CryptoError;
 const PREFIX: &str = "age";
 const SECRET: &str = "age-secret-key-";
 
-/// The public half of an age key, `age1…`: who has the secret half can open what is sealed to it.
+/// An age public key, `age1…`. The holder of the matching secret key can decrypt data that is encrypted for it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Recipient(pub(super) [u8; 32]);
 
-/// The text names no recipient.
+/// The text is not a valid recipient.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecipientError {
-    /// It is a secret key, which is not repeated here.
-    #[error("this is a secret key; name its public half, age1…, which `age-keygen -y` prints")]
+    /// The text is a secret key, which the error does not repeat.
+    #[error("this is a secret key; specify its public key, age1…, which `age-keygen -y` prints")]
     Secret,
-    /// It is a key of another kind.
-    #[error("{0:?} is no recipient that backups can be sealed to; `age-keygen` makes one, which begins with age1")]
+    /// The text is a key of an unsupported type.
+    #[error("{0:?} is not a supported recipient for backups; generate one with `age-keygen` (it starts with age1)")]
     Kind(String),
-    /// Its checksum does not fit.
-    #[error("{0:?} has a typing error, or a piece of it is missing: its checksum does not fit")]
+    /// The checksum does not match.
+    #[error("{0:?} is mistyped or incomplete: its checksum does not match")]
     Mistyped(String),
 }
 
 impl Recipient {
-    /// The ephemeral share and the sealed file key of a stanza.
+    /// Wraps the file key, and returns the ephemeral share and the wrapped key for a stanza.
     pub(super) fn wrap(&self, file_key: &FileKey) -> Result<([u8; 32], Vec<u8>), CryptoError> {
         let ephemeral = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new())?;
         let mut share = [0; 32];
@@ -54,12 +54,12 @@ impl FromStr for Recipient {
     type Err = RecipientError;
 
     fn from_str(text: &str) -> Result<Self, RecipientError> {
-        // Mail programs wrap long lines, and some keyboards begin a text with a capital.
+        // Email clients wrap long lines, and some keyboards capitalise the first letter.
         let plain = text.chars().filter(|character| !character.is_whitespace()).collect::<String>().to_lowercase();
         if plain.contains(SECRET) {
             return Err(RecipientError::Secret);
         }
-        // Other kinds have a longer prefix, which ends with a 1 too: age1yubikey1…, age1pq1….
+        // Other recipient types have a longer prefix that also ends with a 1: age1yubikey1…, age1pq1….
         let of_our_kind = plain.strip_prefix("age1").is_some_and(|data| !data.contains('1'));
         if !of_our_kind {
             return Err(RecipientError::Kind(text.trim().to_owned()));

@@ -1,4 +1,4 @@
-//! Removing what is old enough.
+//! Deletes backups and log segments that are past their retention.
 
 mod plan;
 
@@ -9,38 +9,39 @@ use crate::key::KeyRing;
 use crate::target::{Target, TargetError};
 use plan::{Plan, Removal};
 
-/// Objects that are removed at once.
+/// The number of objects that are deleted concurrently.
 const DELETERS: usize = 16;
 
-/// Which backups are kept: each that one of the rules keeps. Without a rule all are.
+/// The retention rules for backups. A backup is kept if any rule keeps it. With no rules, all backups are kept.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Policy {
-    /// So many of the newest complete ones; the newest is kept always.
+    /// Keep this many of the newest complete backups. The newest is always kept.
     pub keep: Option<u32>,
-    /// Those that were made less than so many milliseconds before the newest. Whatever clocks said: backups in between prove that
-    /// time passed.
+    /// Keep backups created less than this many milliseconds before the newest. Clocks are not trusted on their own:
+    /// the backups in between must prove that the time has passed.
     pub keep_for_ms: Option<u64>,
 }
 
-/// What [`prune`] did.
+/// The outcome of [`prune`].
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Pruned {
-    /// What is gone: backups, and what was left of cut-off uploads.
+    /// The deleted backups and remains of interrupted uploads.
     pub removed: Vec<Entry>,
-    /// Segments of the log that are gone.
+    /// The number of deleted log segments.
     pub removed_segments: u64,
-    /// Bytes that were freed.
+    /// The number of bytes freed.
     pub removed_bytes: u64,
-    /// What stays by the policy or for safety.
+    /// The backups kept by the policy or for safety.
     pub spared: Vec<Entry>,
-    /// What should have gone, but the target does not delete: a bucket may lock its objects for some time.
+    /// The objects that were due for deletion but that the target would not delete. A bucket may lock its objects for
+    /// some time.
     pub refused: Vec<Entry>,
 }
 
-/// A backup, a segment or a rest, and why.
+/// A backup, segment or incomplete upload, with the reason it was deleted or kept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Entry {
-    /// Its name.
+    /// The name of the backup, segment or upload.
     pub name: String,
     /// The reason.
     pub why: String,
@@ -52,11 +53,11 @@ impl Entry {
     }
 }
 
-/// Removes what one cluster id has written and `policy` does not keep. Only backups count that one of `keys` has signed.
-/// `verified` names the backup that was verified last: it stays.
+/// Deletes the backups and segments of one cluster ID that `policy` does not keep. Only backups signed by one of `keys`
+/// are considered. `verified` is the name of the most recently verified backup, which is always kept.
 ///
 /// # Errors
-/// When the target can't be read, or is another one than before. That it refuses a deletion is part of the answer.
+/// When the target cannot be read or its marker has changed. A denied deletion is listed in the report instead.
 pub async fn prune(
     target: &Target,
     cluster: &str,
@@ -84,7 +85,7 @@ pub async fn prune(
             let deleted = refusal(target.delete(&segment.object()).await);
             (segment, deleted)
         };
-        // Else the compiler doesn't see that the whole may go to another thread.
+        // Without boxing, the compiler cannot prove that the enclosing future is `Send`.
         deletion.boxed()
     });
     let mut deletions = stream::iter(deletions.collect::<Vec<_>>()).buffered(DELETERS);
@@ -100,11 +101,12 @@ pub async fn prune(
     Ok(pruned)
 }
 
-/// Why the target does not delete all of it.
+/// Deletes the objects of a backup or incomplete upload. Returns the reason if the target denies a deletion.
 async fn remove(target: &Target, cluster: &str, removal: &Removal) -> Result<Option<String>, TargetError> {
     let mut objects = removal.objects.clone();
     if let Some(folder) = &removal.folder {
-        // First, so that there is never a manifest without its parts. If it stays, all stays.
+        // Delete the manifest first, so that it never exists without its parts. If it cannot be deleted, keep
+        // everything.
         let manifest = format!("{cluster}/{folder}/manifest");
         if let Some(why) = refusal(target.delete(&manifest).await)? {
             return Ok(Some(why));
@@ -120,7 +122,8 @@ async fn remove(target: &Target, cluster: &str, removal: &Removal) -> Result<Opt
     Ok(refused)
 }
 
-/// That a target refuses is an answer; that it can't be reached is an error.
+/// Returns the reason if the target denied a deletion, which is an expected outcome. Other failures, such as an
+/// unreachable target, remain errors.
 fn refusal(deleted: Result<(), TargetError>) -> Result<Option<String>, TargetError> {
     match deleted {
         Ok(()) => Ok(None),

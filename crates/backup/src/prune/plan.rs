@@ -1,4 +1,4 @@
-//! What goes and what stays: decided from the catalogue alone.
+//! Decides from the catalogue what to delete and what to keep.
 
 use crate::catalogue::{Backup, Life, Segment};
 
@@ -12,18 +12,18 @@ pub(super) struct Plan<'a> {
     pub(super) spared: Vec<Entry>,
 }
 
-/// A backup or the rest of one.
+/// A backup or an incomplete upload that is to be deleted.
 pub(super) struct Removal {
     pub(super) name: String,
     pub(super) why: &'static str,
     pub(super) bytes: u64,
-    /// The folder of a complete backup, within the cluster's.
+    /// The directory of a complete backup, relative to the cluster's directory.
     pub(super) folder: Option<String>,
-    /// Objects of a rest.
+    /// The objects of an incomplete upload.
     pub(super) objects: Vec<String>,
 }
 
-/// `trusted` says why a backup's manifest can't be verified.
+/// Builds the plan. `trusted` verifies a backup's manifest and returns the reason if that fails.
 pub(super) fn plan<'a>(
     life: &'a Life,
     policy: Policy,
@@ -31,7 +31,7 @@ pub(super) fn plan<'a>(
     trusted: impl Fn(&Backup) -> Result<(), String>,
 ) -> Plan<'a> {
     let mut plan = Plan { removals: Vec::new(), segments: Vec::new(), spared: Vec::new() };
-    // The first log entry that no backup which stays contains.
+    // The lowest log index among the kept backups. The segments after it are still needed.
     let mut needed_after = None;
     let mut stays = |index: u64| needed_after = Some(needed_after.map_or(index, |before: u64| before.min(index)));
 
@@ -55,7 +55,7 @@ pub(super) fn plan<'a>(
             }
             None => plan.removals.push(Removal {
                 name: manifest.name.clone(),
-                why: "is older than the policy keeps",
+                why: "is older than the retention policy allows",
                 bytes: backup.sealed_bytes,
                 folder: Some(manifest.folder()),
                 objects: Vec::new(),
@@ -66,21 +66,21 @@ pub(super) fn plan<'a>(
         if damaged.may_be_whole {
             stays(damaged.index);
         }
-        let advice = if damaged.may_be_whole { "" } else { "; remove it by hand if nobody needs it" };
+        let advice = if damaged.may_be_whole { "" } else { "; delete it manually if it is no longer needed" };
         plan.spared.push(Entry::new(&damaged.name, format!("{}{advice}", damaged.why)));
     }
     for rest in &life.incomplete {
-        // Both times are the target's, so that no clock of ours can make an upload look old that is under way.
+        // Both times come from the target's clock, so no node's clock can make an upload in progress look old.
         if life.modified_ms.saturating_sub(rest.modified_ms) > DAY_MS {
             plan.removals.push(Removal {
                 name: rest.name.clone(),
-                why: "was cut off while it was written",
+                why: "is an interrupted upload",
                 bytes: rest.bytes,
                 folder: None,
                 objects: rest.objects.clone(),
             });
         } else {
-            plan.spared.push(Entry::new(&rest.name, "has no manifest yet, and may be under way"));
+            plan.spared.push(Entry::new(&rest.name, "has no manifest yet and may still be uploading"));
         }
     }
     if let Some(index) = needed_after {
@@ -89,29 +89,30 @@ pub(super) fn plan<'a>(
     plan
 }
 
-/// `newer` is how many complete backups are newer.
+/// Returns the reason to keep a backup, if there is one. `newer` is the number of complete backups that are newer.
 fn reason_to_keep(policy: Policy, newer: usize, age: u64, verified: bool) -> Option<String> {
     let Policy { keep, keep_for_ms } = policy;
     match (keep, keep_for_ms) {
         _ if newer == 0 => Some("is the newest complete backup".to_owned()),
-        _ if verified => Some("is the backup that was verified last".to_owned()),
-        (None, None) => Some("the policy keeps all".to_owned()),
+        _ if verified => Some("is the most recently verified backup".to_owned()),
+        (None, None) => Some("the retention policy keeps all backups".to_owned()),
         (Some(keep), _) if newer < usize::try_from(keep).unwrap_or(usize::MAX) => {
             Some(format!("is among the newest {keep}"))
         }
-        (_, Some(most)) if age < most => Some("is younger than the policy's age".to_owned()),
-        // A single step can't be told from a clock that jumped.
+        (_, Some(most)) if age < most => Some("is within the retention period".to_owned()),
+        // A single interval cannot be distinguished from a clock jump.
         (_, Some(_)) if newer == 1 => Some("is one of the newest two".to_owned()),
         _ => None,
     }
 }
 
-/// How long before the newest each was made.
+/// Returns the age of each backup relative to the newest.
 ///
-/// A clock that ran ahead for a while must not make the older ones look years old. So a step between two neighbours counts at
-/// most as twice the usual one, or a day. What counts is the clock of the node that made it, and only where that went back the
-/// cluster's time, which stands still afterwards: the cluster's follows a clock that ran ahead one backup later, and both
-/// together would have the same leap twice.
+/// A clock that ran ahead for a while must not make older backups look years old, so the interval between two adjacent
+/// backups is capped at twice the median interval or one day, whichever is longer. Intervals are measured by the clock
+/// of the node that created the backup. Only if that clock went backwards is the cluster time used, which stands still
+/// in that case. The two are not combined: cluster time follows a clock that ran ahead one backup later, so the same
+/// jump would be counted twice.
 fn ages(backups: &[&Backup]) -> Vec<u64> {
     let step = |pair: &[&Backup]| match pair {
         [before, after] => {

@@ -5,7 +5,7 @@ use crate::manifest::{About, Manifest};
 
 const YEAR: u64 = 365;
 
-/// A backup at entry 10 × `number`, made on these days by the cluster's time and by the node's clock.
+/// Builds a backup at log index 10 × `number`, created on the given days by cluster time and by the node's clock.
 fn backup(number: u64, cluster_day: u64, node_day: u64) -> Backup {
     let (cluster, version) = ("c".to_owned(), String::new());
     let (index, time_ms) = (number * 10, cluster_day * DAY_MS);
@@ -70,14 +70,14 @@ fn what_a_rule_keeps_stays() {
 #[test]
 fn a_clock_that_jumps_removes_nothing() {
     let with = |more: &[Backup]| daily(1..7).into_iter().chain(more.iter().cloned()).collect::<Vec<_>>();
-    // Ahead by a year for one run, and for two.
+    // The clock is a year ahead for one backup, then for two.
     let ahead = [backup(7, YEAR, YEAR), backup(8, YEAR + 1, YEAR + 1)];
     assert_eq!(removed(with(&ahead[..1]), None, Some(30)), "");
     assert_eq!(removed(with(&ahead), None, Some(30)), "");
-    // Two soon after the leap, of which only the second knows it from the cluster's time.
+    // Two backups soon after the jump. Only the second has the jump in its cluster time.
     let leap = vec![backup(1, 1, 1), backup(2, 1, 1), backup(3, 1, YEAR), backup(4, YEAR, YEAR)];
     assert_eq!(removed(leap, Some(1), Some(30)), "");
-    // Right again: the cluster's time stands still, and backups grow older all the same.
+    // The clock is corrected: cluster time stands still, but backups still age.
     let after: Vec<Backup> = (8..12).map(|day| backup(day, YEAR, day)).collect();
     let all = [&ahead[..1], &after].concat();
     assert_eq!(removed(with(&all), None, Some(30)), "");
@@ -112,9 +112,9 @@ fn what_is_needed_or_not_understood_stays() {
     };
     let of = |removals: &str, segments: &str| (removals.to_owned(), segments.to_owned());
     assert_eq!(names(&life, None, ""), of("4 3 2 1 old", "5-10 11-30 31-45 46-50"));
-    // Segments lead on from the oldest backup that stays.
+    // Segments are kept from the oldest kept backup onwards.
     assert_eq!(names(&life, Some("3"), ""), of("4 2 1 old", "5-10 11-30"));
-    // A forged one counts for nothing, however new.
+    // A forged backup does not count, however new it is.
     assert_eq!(names(&life, None, "6"), of("3 2 1 old", "5-10 11-30"));
     life.damaged = vec![damaged(10, true)];
     assert_eq!(names(&life, None, ""), of("4 3 2 1 old", "5-10"));

@@ -1,4 +1,4 @@
-//! Where backups lie, as people write it.
+//! Parses the address of a backup target.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -7,45 +7,47 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
-/// A folder, or a place in a bucket.
+/// The location of a backup target: a directory, or a prefix in a bucket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Address {
-    /// A folder of this machine, or one that is mounted.
+    /// A local or mounted directory.
     Folder(PathBuf),
-    /// An object store that speaks S3.
+    /// An S3-compatible object store.
     Bucket {
         /// The bucket's name.
         bucket: String,
-        /// The common beginning of all objects' names, without slashes around it; may be empty.
+        /// The common prefix of all object names, without leading or trailing slashes. May be empty.
         prefix: String,
     },
 }
 
-/// The text is no address. What may hold a secret is not repeated.
+/// The text is not a valid target address. Parts that may contain a secret are not repeated in the error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
-    /// Nothing is there.
-    #[error("the address of the backups is empty; name a folder or s3://BUCKET/PREFIX")]
+    /// The address is empty.
+    #[error("the backup target is empty; specify a directory or s3://BUCKET/PREFIX")]
     Empty,
-    /// It holds a user, a password or a key.
+    /// The address contains a user name, a password or a key.
     #[error(
-        "the address has a user, a password or a key in it, and addresses are shown and logged; write s3://BUCKET/PREFIX and put the keys into a credentials file"
+        "the address contains a user name, a password or a key, but addresses are displayed and logged; use \
+         s3://BUCKET/PREFIX and put the keys in a credentials file"
     )]
     Secret,
-    /// Its scheme is another.
+    /// The scheme is not supported.
     #[error(
-        "{0}: backups go to a folder or to s3://BUCKET/PREFIX; for another S3 server name its address as `endpoint` in the credentials file"
+        "{0}: a backup target must be a directory or s3://BUCKET/PREFIX; to use another S3 server, set its URL \
+         as `endpoint` in the credentials file"
     )]
     Scheme(String),
-    /// The bucket can't be named so.
-    #[error("{0:?} is no bucket's name: 3 to 63 letters, digits, dots and hyphens")]
+    /// The bucket name is invalid.
+    #[error("{0:?} is not a valid bucket name: use 3 to 63 letters, digits, dots and hyphens")]
     Bucket(String),
-    /// The path leads elsewhere.
-    #[error("{0:?}: a path without empty steps, `.`, `..` and control characters is needed")]
+    /// The path is malformed or would resolve to a different location.
+    #[error("{0:?}: the path must not contain empty segments, `.`, `..` or control characters")]
     Path(String),
-    /// A shell would have replaced it.
-    #[error("{0}: `~` is not replaced here; write the whole path")]
+    /// The path starts with `~`, which only a shell expands.
+    #[error("{0}: `~` is not expanded here; specify the full path")]
     Home(String),
 }
 
@@ -58,7 +60,8 @@ impl FromStr for Address {
             return Err(AddressError::Empty);
         }
         let Some((scheme, rest)) = text.split_once("://") else { return folder(text) };
-        // Before anything of it can be in a message. In a bucket's address there is neither.
+        // Check for secrets before any part of the address can end up in a message. A valid bucket address has neither
+        // user information nor a query.
         let authority = rest.split('/').next().unwrap_or_default();
         if authority.contains('@') || rest.contains(['?', '#']) {
             return Err(AddressError::Secret);
@@ -83,7 +86,7 @@ fn folder(text: &str) -> Result<Address, AddressError> {
     if text.starts_with('~') {
         return Err(AddressError::Home(text.to_owned()));
     }
-    // As scp and rsync write it. A folder with such a name can be written as ./user@host:x.
+    // The user@host:path form of scp and rsync. A directory with such a name can be written as ./user@host:x.
     let before_slash = text.split('/').next().unwrap_or_default();
     if before_slash.contains('@') && before_slash.contains(':') {
         return Err(AddressError::Secret);

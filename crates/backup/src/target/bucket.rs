@@ -1,4 +1,4 @@
-//! Objects in a bucket, by the S3 protocol.
+//! Stores objects in a bucket, using the S3 protocol.
 
 use std::error::Error;
 use std::future::Future;
@@ -16,7 +16,7 @@ use super::credentials::Settings;
 use super::{SILENCE, SLOWEST, Stored, TargetErrorKind};
 
 const RETRIES: usize = 5;
-/// Error codes that say nothing of the request: the same one may succeed later.
+/// Transient error codes: the same request may succeed later.
 const LATER: [&str; 10] = [
     "BadGateway",
     "InternalError",
@@ -33,7 +33,7 @@ const LATER: [&str; 10] = [
 #[derive(Clone)]
 pub(super) struct Bucket {
     store: AmazonS3,
-    /// Without slashes around it; may be empty.
+    /// The prefix of all object names, without leading or trailing slashes. May be empty.
     prefix: String,
     silence: Duration,
 }
@@ -41,9 +41,9 @@ pub(super) struct Bucket {
 impl Bucket {
     pub(super) fn new(bucket: &str, prefix: &str, settings: Settings) -> Result<Self, TargetErrorKind> {
         let client = Checked::new(&settings)?;
-        // Certificates for *.s3.example.org do not fit a bucket with a dot.
+        // A certificate for *.s3.example.org does not match a bucket name that contains a dot.
         let path_style = settings.path_style.unwrap_or(settings.endpoint.is_some() || bucket.contains('.'));
-        // With keys of its own it asks no service of the machine for some.
+        // With explicit keys, the client does not ask any service of the host for credentials.
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(bucket)
             .with_access_key_id(settings.access_key_id.as_str())
@@ -51,9 +51,9 @@ impl Bucket {
             .with_region(settings.region.as_deref().unwrap_or("us-east-1"))
             .with_virtual_hosted_style_request(!path_style)
             .with_retry(RetryConfig { max_retries: RETRIES, retry_timeout: SILENCE, ..RetryConfig::default() })
-            // A bucket that locks its objects takes none without a checksum.
+            // A bucket with object locking rejects uploads without a checksum.
             .with_checksum_algorithm(Checksum::SHA256)
-            // Not every server knows the request for many at once.
+            // Not every server supports bulk deletion.
             .with_disable_bulk_delete(true)
             .with_allow_http(true)
             .with_http_connector(client);
@@ -65,7 +65,7 @@ impl Bucket {
                 let host = format!("{bucket}.{}", endpoint.host_str().unwrap_or_default());
                 let named = endpoint.set_host(Some(&host));
                 named
-                    .map_err(|_| TargetErrorKind::Refused("path_style = false needs an endpoint with a name".into()))?;
+                    .map_err(|_| TargetErrorKind::Refused("path_style = false requires an endpoint with a host name".into()))?;
             }
             builder = builder.with_endpoint(endpoint.as_str().trim_end_matches('/'));
         }
@@ -77,13 +77,13 @@ impl Bucket {
         self.answer(size, self.store.put(&self.path(name)?, bytes.into())).await.map(drop)
     }
 
-    /// Writes an object unless there is one with this name.
+    /// Writes an object unless one with this name exists.
     pub(super) async fn create(&self, name: &str, bytes: Bytes) -> Result<(), TargetErrorKind> {
         let path = self.path(name)?;
         let new = self.store.put_opts(&path, PutPayload::from(bytes.clone()), PutMode::Create.into());
         match self.answer(bytes.len() as u64, new).await {
             Err(TargetErrorKind::Io(error)) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
-            // Some servers don't know the condition.
+            // Some servers do not support conditional writes.
             Err(TargetErrorKind::Refused(_) | TargetErrorKind::Busy(_)) => self.put(name, bytes).await,
             created => created.map(drop),
         }
@@ -98,7 +98,7 @@ impl Bucket {
         self.answer(bytes, found.bytes()).await
     }
 
-    /// Whether the object has just this content.
+    /// Returns whether the object has exactly this content.
     pub(super) async fn holds(&self, name: &str, bytes: &[u8]) -> Result<bool, TargetErrorKind> {
         let found = self.answer(0, self.store.get(&self.path(name)?)).await?;
         let compare = async {
@@ -117,7 +117,7 @@ impl Bucket {
         let path = self.path(under)?;
         let mut objects = self.store.list(Some(&path));
         while let Some(object) = self.answer(0, objects.try_next()).await? {
-            // Consoles make an object with the name of the folder itself.
+            // Web consoles create an object with the name of the directory itself.
             if let Some(name) = self.within(&object.location) {
                 let modified_ms = u64::try_from(object.last_modified.timestamp_millis()).unwrap_or_default();
                 found.push(Stored { name: name.to_owned(), bytes: object.size, modified_ms });
@@ -126,7 +126,7 @@ impl Bucket {
         Ok(found)
     }
 
-    /// Something that is there already.
+    /// Returns the name of any existing object.
     pub(super) async fn content(&self) -> Result<Option<String>, TargetErrorKind> {
         let path = self.path("")?;
         let mut objects = self.store.list(Some(&path));
@@ -148,13 +148,13 @@ impl Bucket {
         Path::parse(whole).map_err(|error| TargetErrorKind::Refused(error.to_string()))
     }
 
-    /// The name below the prefix.
+    /// Returns an object's name relative to the prefix.
     fn within<'a>(&self, path: &'a Path) -> Option<&'a str> {
         let name = path.as_ref().strip_prefix(&self.prefix)?;
         if self.prefix.is_empty() { Some(name) } else { name.strip_prefix('/') }
     }
 
-    /// Waits as long as `bytes` may take.
+    /// Runs a request with a timeout that allows for transferring `bytes`.
     async fn answer<T>(
         &self,
         bytes: u64,
@@ -166,14 +166,14 @@ impl Bucket {
     }
 }
 
-/// Without the store, whose keys are in it.
+/// Omits the store, which contains the credentials.
 impl fmt::Debug for Bucket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Bucket").field("prefix", &self.prefix).finish_non_exhaustive()
     }
 }
 
-/// The crate's errors hold addresses, headers and whole answers; only what helps is taken over.
+/// Converts an `object_store` error. Those contain URLs, headers and whole responses, so only the useful part is kept.
 fn kind(error: &object_store::Error) -> TargetErrorKind {
     let text = error.to_string();
     let code = text.split_once("<Code>").and_then(|(_, rest)| rest.split_once("</Code>")).map(|(code, _)| code);
@@ -193,19 +193,19 @@ fn kind(error: &object_store::Error) -> TargetErrorKind {
         (None, _) => return TargetErrorKind::Unreachable(innermost(error)),
     };
     let hint = match why {
-        "InvalidAccessKeyId" | "SignatureDoesNotMatch" => ": the keys in the credentials are not those of this store",
-        "ExpiredToken" | "InvalidToken" => ": the session token has ended; put new keys into the credentials file",
+        "InvalidAccessKeyId" | "SignatureDoesNotMatch" => ": the keys in the credentials are not valid for this store",
+        "ExpiredToken" | "InvalidToken" => ": the session token has expired; put new keys in the credentials file",
         "RequestTimeTooSkewed" => ": the clock of this machine or of the store is wrong",
         "AuthorizationHeaderMalformed" | "PermanentRedirect" | "IllegalLocationConstraintException" => {
-            ": name the bucket's `region` in the credentials file"
+            ": set the bucket's `region` in the credentials file"
         }
-        "AccessDenied" => ": the keys do not allow this",
+        "AccessDenied" => ": the keys do not have permission for this operation",
         _ => "",
     };
     TargetErrorKind::Refused(format!("{why}{hint}"))
 }
 
-/// What lies at the bottom of an error: the messages above it repeat addresses.
+/// Returns the message of an error's root cause. The outer messages repeat URLs.
 pub(super) fn innermost(error: &dyn Error) -> String {
     let mut deepest = error;
     while let Some(source) = deepest.source() {
@@ -213,7 +213,7 @@ pub(super) fn innermost(error: &dyn Error) -> String {
     }
     let text = deepest.to_string();
     let hint =
-        if text.contains("UnknownIssuer") { "; name its authority as `ca_file` in the credentials file" } else { "" };
+        if text.contains("UnknownIssuer") { "; set its CA as `ca_file` in the credentials file" } else { "" };
     format!("{text}{hint}")
 }
 
@@ -228,7 +228,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_store_that_never_answers_is_given_up() {
-        // It takes connections and says nothing.
+        // The listener accepts connections but never responds.
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let silent = Bucket {
             silence: Duration::from_millis(200),

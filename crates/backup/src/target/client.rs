@@ -14,13 +14,13 @@ use super::credentials::{CredentialsError, Settings};
 
 const CONNECT: Duration = Duration::from_secs(10);
 
-/// Sends requests, and looks into answers that only look like success: S3 may say 200 and have an error in the body.
+/// An HTTP client that also inspects successful responses, because S3 may return 200 with an error in the body.
 #[derive(Clone, Debug)]
 pub(super) struct Checked(Client);
 
 impl Checked {
     pub(super) fn new(settings: &Settings) -> Result<Self, CredentialsError> {
-        // Refused only when the program has installed it already.
+        // This fails only if the process has already installed a provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let mut builder = Client::builder()
             .connect_timeout(CONNECT)
@@ -32,7 +32,7 @@ impl Checked {
                 builder = builder.no_proxy();
             }
             if endpoint.scheme() == "http" {
-                // Reading the system's authorities takes a while, and they are not needed.
+                // Loading the system's CAs is slow, and plain HTTP does not need them.
                 builder = builder.tls_certs_only([]);
             }
         }
@@ -41,7 +41,7 @@ impl Checked {
             let pem = std::fs::read(path).map_err(io)?;
             let roots = Certificate::from_pem_bundle(&pem).unwrap_or_default();
             if roots.is_empty() {
-                return Err(io(std::io::Error::other("holds no certificate, and is to be the ca_file")));
+                return Err(io(std::io::Error::other("is set as ca_file but contains no certificate")));
             }
             builder = builder.tls_certs_merge(roots);
         }
@@ -61,10 +61,10 @@ impl Checked {
         let (mut parts, body) = response.into_parts();
         let body = body.bytes().await?;
         if has(&body, b"<Error") || (listing && !has(&body, b"<ListBucketResult")) {
-            // So that it is tried again like other errors of the server.
+            // Report a server error, so that the request is retried like other server errors.
             parts.status = StatusCode::INTERNAL_SERVER_ERROR;
         } else if listing && has(&body, b"<IsTruncated>true") && !has(&body, b"<NextContinuationToken>") {
-            return Err(HttpError::new(HttpErrorKind::Decode, std::io::Error::other("a list of objects has no end")));
+            return Err(HttpError::new(HttpErrorKind::Decode, std::io::Error::other("an object listing is truncated but has no continuation token")));
         }
         Ok(HttpResponse::from_parts(parts, HttpResponseBody::from(body)))
     }

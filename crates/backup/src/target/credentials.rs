@@ -1,4 +1,4 @@
-//! The keys of an object store, which a file or the environment holds.
+//! Reads object store credentials from a file or from the environment.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -8,49 +8,50 @@ use std::path::{Path, PathBuf};
 use url::Url;
 use zeroize::Zeroizing;
 
-/// The mode bits of group and others, which a file with keys must not have.
+/// The permission bits for group and others, which a credentials file must not have.
 const OTHERS: u32 = 0o077;
 const MAX_BYTES: u64 = 64 * 1024;
 const ENVIRONMENT: &str = "the environment";
 
-/// A file with the keys of an object store. It is read anew whenever a target is opened, so that new keys need no restart.
+/// A file with object store credentials. It is read every time a target is opened, so new keys take effect without a
+/// restart.
 ///
-/// One `key = value` a line: `access_key_id`, `secret_access_key`, and where needed `session_token`, `endpoint`, `region`,
-/// `path_style` and `ca_file`. AWS's own credentials file is one, too.
+/// The file has one `key = value` per line: `access_key_id`, `secret_access_key`, and if needed `session_token`,
+/// `endpoint`, `region`, `path_style` and `ca_file`. An AWS credentials file is also accepted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Credentials(PathBuf);
 
-/// Why there are no keys. No value is repeated: it may be a secret in the wrong place.
+/// An error while reading credentials. It never repeats a value, which may be a misplaced secret.
 #[derive(Debug, thiserror::Error)]
 pub enum CredentialsError {
-    /// Neither a file was named nor is anything in the environment. No other service is asked.
+    /// No file was specified and the environment has no keys. No other source is consulted.
     #[error(
-        "an object store needs keys: name a credentials file with access_key_id and secret_access_key, or set \
-         AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        "an object store requires credentials: specify a credentials file with access_key_id and \
+         secret_access_key, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
     )]
     None,
-    /// The system refused.
+    /// The file cannot be read.
     #[error("credentials file {}: {error}", path.display())]
     Io {
         /// The file.
         path: PathBuf,
-        /// What it said.
+        /// The underlying error.
         error: io::Error,
     },
-    /// Others than the owner may read or write it.
-    #[error("credentials file {}: mode {mode:04o} lets others than its owner in; chmod 600 it", path.display())]
+    /// Users other than the owner can read or write the file.
+    #[error("credentials file {}: mode {mode:04o} gives access to users other than its owner; chmod 600 it", path.display())]
     Exposed {
         /// The file.
         path: PathBuf,
-        /// Its permission bits.
+        /// The file's permission bits.
         mode: u32,
     },
-    /// A setting is wrong.
+    /// A setting is invalid.
     #[error("{place}: {what}")]
     Setting {
         /// The file, or the environment.
         place: String,
-        /// What is wrong, and what would be right.
+        /// A description of the problem and of what is expected.
         what: String,
     },
 }
@@ -63,12 +64,13 @@ pub(super) struct Settings {
     pub(super) session_token: Option<Zeroizing<String>>,
     pub(super) endpoint: Option<Url>,
     pub(super) region: Option<String>,
-    /// Whether the bucket is part of the path instead of the host's name.
+    /// Whether the bucket name goes in the URL path instead of the host name.
     pub(super) path_style: Option<bool>,
     pub(super) ca_file: Option<PathBuf>,
 }
 
-/// A setting and its names, without `aws_`; the first is ours. Of several in the environment the first counts.
+/// Each setting with its accepted names, without the `aws_` prefix. The first name is the canonical one. If the
+/// environment has several of them, the first one listed is used.
 const NAMES: [(Setting, &[&str]); 7] = [
     (Setting::AccessKeyId, &["access_key_id", "access_key"]),
     (Setting::SecretAccessKey, &["secret_access_key", "secret_key"]),
@@ -91,13 +93,13 @@ enum Setting {
 }
 
 impl Credentials {
-    /// Only the name is kept.
+    /// Stores the path without reading the file.
     #[must_use]
     pub fn file(path: impl Into<PathBuf>) -> Self {
         Self(path.into())
     }
 
-    /// The file.
+    /// Returns the file's path.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.0
@@ -105,7 +107,7 @@ impl Credentials {
 
     pub(super) fn read(&self) -> Result<Settings, CredentialsError> {
         let io = |error| CredentialsError::Io { path: self.0.clone(), error };
-        // Opening a pipe would wait for whoever writes to it.
+        // Opening a pipe would block until it has a writer.
         if !std::fs::metadata(&self.0).map_err(io)?.is_file() {
             return Err(io(io::Error::other("is not a regular file")));
         }
@@ -118,7 +120,7 @@ impl Credentials {
         if metadata.len() > MAX_BYTES {
             return Err(io(io::ErrorKind::FileTooLarge.into()));
         }
-        // Reserved in one piece, so that no outgrown copy stays behind.
+        // Allocate the final size up front, so that no reallocation leaves a copy in memory.
         let mut text = Zeroizing::new(String::with_capacity(usize::try_from(metadata.len()).unwrap_or_default() + 1));
         file.take(MAX_BYTES).read_to_string(&mut text).map_err(io)?;
         let place = format!("credentials file {}", self.0.display());
@@ -159,7 +161,7 @@ impl Settings {
     fn set(&mut self, setting: Setting, value: &str) -> Result<(), String> {
         if setting != Setting::CaFile && value.contains(|character: char| !character.is_ascii_graphic()) {
             return Err(
-                "has a space or another unusual character in its value; a comment needs a line of its own".into()
+                "contains a space or another unusual character; put comments on their own line".into()
             );
         }
         match setting {
@@ -183,9 +185,9 @@ impl Settings {
 
 fn endpoint(value: &str) -> Result<Url, String> {
     let url = Url::parse(value).ok().filter(|url| matches!(url.scheme(), "http" | "https") && url.has_host());
-    let url = url.ok_or("is no address of a server; write it as https://HOST:PORT")?;
+    let url = url.ok_or("is not a server URL; use https://HOST:PORT")?;
     if !url.username().is_empty() || url.password().is_some() || url.query().is_some() || url.fragment().is_some() {
-        return Err("has a user, a password or a query in it; only https://HOST:PORT is needed".to_owned());
+        return Err("contains a user name, a password or a query; use only https://HOST:PORT".to_owned());
     }
     Ok(url)
 }
@@ -205,14 +207,14 @@ fn parse(text: &str) -> Result<Settings, String> {
         let plain = name.strip_prefix("aws_").unwrap_or(&name);
         let Some((setting, names)) = NAMES.iter().find(|(_, names)| names.contains(&plain)) else {
             let known = NAMES.map(|(_, names)| names.first().copied().unwrap_or_default()).join(", ");
-            return Err(format!("line {number} has an unknown key; known are {known}"));
+            return Err(format!("line {number} has an unknown key; the valid keys are {known}"));
         };
         let name = names.first().copied().unwrap_or_default();
         let value = unquoted(value.trim());
         if value.is_empty() {
             continue;
         }
-        // Several profiles of AWS's file.
+        // An AWS credentials file may have several profiles.
         if seen.iter().any(|(other, before)| other == setting && *before != value) {
             return Err(format!("line {number} has a second {name}; keep the keys of one account only"));
         }

@@ -1,85 +1,85 @@
-//! Why a target can't be used.
+//! Errors of backup targets.
 
 use std::io;
 
 use super::CredentialsError;
 
-/// Something went wrong at a target.
+/// An error at a backup target.
 #[derive(Debug, thiserror::Error)]
 #[error("{place}: {kind}")]
 pub struct TargetError {
-    /// The target's address, or that of one object.
+    /// The address of the target or of one of its objects.
     pub place: String,
-    /// What went wrong.
+    /// The kind of error.
     pub kind: TargetErrorKind,
 }
 
-/// What can go wrong at a target.
+/// The kinds of error that can occur at a backup target.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum TargetErrorKind {
-    /// The folder is not there.
-    #[error("there is no such folder; create it, or mount what belongs there")]
+    /// The directory does not exist.
+    #[error("the directory does not exist; create it, or mount the volume that belongs there")]
     NoFolder,
-    /// The object is not there.
+    /// The object does not exist.
     #[error("is missing")]
     Missing,
-    /// The disk or the quota is full.
+    /// The disk is full or the quota is exhausted.
     #[error("no space is left")]
     Full,
-    /// It is larger than such an object can be.
-    #[error("has {bytes} bytes, and such an object has at most {limit}")]
+    /// The object exceeds the size limit for its kind.
+    #[error("has {bytes} bytes, but the limit for such an object is {limit}")]
     TooLarge {
-        /// Its size.
+        /// The object's size in bytes.
         bytes: u64,
-        /// The limit.
+        /// The limit in bytes.
         limit: u64,
     },
-    /// It was written without an error, but reads back as something else.
+    /// The write succeeded, but reading the object back returned different data.
     #[error("was written, but reads back differently")]
     Changed,
-    /// The target has no mark.
-    #[error("holds no {0}, which the first backup left there; is the right disk mounted?")]
+    /// The target has no marker.
+    #[error("does not contain {0}, which the first backup wrote there; is the right disk mounted?")]
     NoMark(&'static str),
-    /// The target is another one than before.
-    #[error("is not the place of the earlier backups: its mark is {found}, theirs is {expected}")]
+    /// The target's marker differs from the one seen earlier.
+    #[error("is not the target of the earlier backups: its marker is {found}, but theirs is {expected}")]
     OtherMark {
-        /// The mark that is there.
+        /// The marker that was found.
         found: String,
-        /// The mark that was expected.
+        /// The marker that was expected.
         expected: String,
     },
-    /// The mark can't be read.
-    #[error("is damaged; it should hold {{\"id\": \"…\"}}")]
+    /// The marker cannot be parsed.
+    #[error("is damaged; it should contain {{\"id\": \"…\"}}")]
     BadMark,
-    /// Backups begin in an empty place only.
-    #[error("holds other things ({0}) and no mark of backups; name an empty place, or a new folder in this one")]
+    /// The target has no marker and is not empty. The first backup requires an empty target.
+    #[error("contains other data ({0}) and no backup marker; specify an empty target, or a new directory inside this one")]
     NotEmpty(String),
-    /// The system refused.
+    /// An I/O operation failed.
     #[error("{0}")]
     Io(io::Error),
-    /// There are no keys for the object store.
+    /// The object store's credentials are missing or invalid.
     #[error(transparent)]
     Credentials(#[from] CredentialsError),
-    /// The bucket is not there.
-    #[error("there is no such bucket; create it first")]
+    /// The bucket does not exist.
+    #[error("the bucket does not exist; create it first")]
     NoBucket,
-    /// The object store said no.
-    #[error("the object store refuses: {0}")]
+    /// The object store rejected the request.
+    #[error("the object store rejected the request: {0}")]
     Refused(String),
-    /// The object store has too much to do, or a fault of its own.
-    #[error("the object store can't do it now: {0}")]
+    /// The object store is overloaded or had an internal error.
+    #[error("the object store is temporarily unavailable: {0}")]
     Busy(String),
-    /// No connection, or no sense in what came.
-    #[error("the object store can't be reached: {0}")]
+    /// The connection failed, or the response was not understood.
+    #[error("the object store cannot be reached: {0}")]
     Unreachable(String),
-    /// Nothing came in time.
-    #[error("gave no answer within {0} s")]
+    /// The operation timed out after this many seconds.
+    #[error("did not respond within {0} s")]
     Silent(u64),
 }
 
 impl TargetErrorKind {
-    /// Whether the target answered, but does not do this.
+    /// Returns whether the target responded but denied the operation.
     pub(crate) fn is_refused(&self) -> bool {
         match self {
             Self::Refused(_) => true,

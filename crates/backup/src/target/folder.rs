@@ -1,4 +1,4 @@
-//! Objects as files of a folder.
+//! Stores objects as files in a directory.
 
 use std::fs::{self, DirBuilder, File, Metadata, OpenOptions};
 use std::io::{self, Read as _, Write as _};
@@ -13,28 +13,30 @@ use data_encoding::HEXLOWER;
 use super::{Stored, TargetErrorKind};
 use crate::name::is_word;
 
-/// Names of unfinished files begin with this.
+/// The name prefix of unfinished files.
 const TEMPORARY: &str = ".unfinished-";
-/// `<cluster>/full/<name>/<part>`.
+/// The depth of the deepest path, `<cluster>/full/<name>/<part>`.
 const DEPTH: usize = 4;
-/// Bytes that are compared at once.
+/// The number of bytes that are compared at a time.
 const PIECE: u64 = 64 * 1024;
 
-/// The folder itself is never made here: where it is missing, a disk may be.
+/// A directory that stores objects. The directory itself is never created here, because its absence may mean that a
+/// disk is not mounted.
 #[derive(Clone, Debug)]
 pub(super) struct Folder(pub(super) PathBuf);
 
 impl Folder {
-    /// Returns after the file and its name are on the disk; a crash leaves no half file under this name.
+    /// Writes a file atomically. Returns once the file and its directory entry are on disk; a crash never leaves a
+    /// partial file under this name.
     pub(super) fn put(&self, name: &str, bytes: &[u8]) -> Result<(), TargetErrorKind> {
         self.write(name, bytes, |from, to| fs::rename(from, to))
     }
 
-    /// Writes a file unless there is one with this name.
+    /// Writes a file unless one with this name exists.
     pub(super) fn create(&self, name: &str, bytes: &[u8]) -> Result<(), TargetErrorKind> {
         self.write(name, bytes, |from, to| match fs::hard_link(from, to) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => fs::remove_file(from),
-            // Some file systems have no links.
+            // Some file systems do not support hard links.
             Err(_) => fs::rename(from, to),
             Ok(()) => fs::remove_file(from),
         })
@@ -46,17 +48,17 @@ impl Folder {
         bytes: &[u8],
         publish: impl FnOnce(&Path, &Path) -> io::Result<()>,
     ) -> Result<(), TargetErrorKind> {
-        // Who runs a backup as root leaves files that the service can read, too.
+        // New files get the directory's owner, so that the service can read a backup that was run as root.
         let owner = self.must_exist()?;
         let path = self.0.join(name);
         let folder = path.parent().unwrap_or(&self.0);
         self.make_folders(folder, &owner)?;
         let mut random = [0; 8];
-        rand::fill(&mut random).map_err(|_| io::Error::other("no random numbers"))?;
+        rand::fill(&mut random).map_err(|_| io::Error::other("random number generation failed"))?;
         let temporary = folder.join(format!("{TEMPORARY}{}", HEXLOWER.encode(&random)));
         let written = write(&temporary, bytes, &owner).and_then(|()| publish(&temporary, &path));
         if written.is_err() {
-            // What stays behind is found by `prune`.
+            // If this fails, `prune` finds the leftover file.
             let _ = fs::remove_file(&temporary);
         }
         written?;
@@ -93,7 +95,7 @@ impl Folder {
         Ok(bytes.into())
     }
 
-    /// Whether the file has just this content.
+    /// Returns whether the file has exactly this content.
     pub(super) fn holds(&self, name: &str, mut bytes: &[u8]) -> Result<bool, TargetErrorKind> {
         let file = File::open(self.0.join(name))?;
         let mut piece = Vec::new();
@@ -107,14 +109,15 @@ impl Folder {
         }
     }
 
-    /// All files below `under`. Links are not followed: they may lead out of the folder, or round in it.
+    /// Lists all files below `under`. Symbolic links are not followed, because they may lead out of the directory or
+    /// form a loop.
     pub(super) fn list(&self, under: &str) -> Result<Vec<Stored>, TargetErrorKind> {
         self.must_exist()?;
         let mut found = Vec::new();
         let mut folders = vec![under.to_owned()];
         while let Some(folder) = folders.pop() {
             let entries = match fs::read_dir(self.0.join(&folder)) {
-                // No folder of backups, such as lost+found.
+                // Skip directories that cannot hold backups, such as lost+found.
                 Err(error) if error.kind() == io::ErrorKind::PermissionDenied && !is_word(step(&folder)) => continue,
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                 Err(error) => return Err(io::Error::new(error.kind(), format!("{folder}: {error}")).into()),
@@ -125,7 +128,7 @@ impl Folder {
                 let Ok(file) = entry.file_name().into_string() else { continue };
                 let name = if folder.is_empty() { file } else { format!("{folder}/{file}") };
                 let metadata = match entry.metadata() {
-                    // It was removed in between.
+                    // The entry was deleted in the meantime.
                     Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                     metadata => metadata?,
                 };
@@ -141,7 +144,7 @@ impl Folder {
         Ok(found)
     }
 
-    /// Something that is in the folder already, and is no mark of a file system.
+    /// Returns the name of any entry in the directory, ignoring hidden entries and `lost+found`.
     pub(super) fn content(&self) -> Result<Option<String>, TargetErrorKind> {
         self.must_exist()?;
         for entry in fs::read_dir(&self.0)? {
@@ -157,7 +160,7 @@ impl Folder {
         let path = self.0.join(name);
         let removed = fs::remove_file(&path);
         if let Some(folder) = path.parent().filter(|_| name.split('/').count() == DEPTH) {
-            // Goes with the last part of a backup, also if that was never written.
+            // Remove a backup's directory with its last part, even if that part was never written.
             let _ = fs::remove_dir(folder);
         }
         Ok(removed?)
@@ -173,7 +176,7 @@ impl Folder {
     }
 }
 
-/// The first step of a name.
+/// Returns the first component of an object name.
 fn step(name: &str) -> &str {
     name.split('/').next().unwrap_or_default()
 }
@@ -181,7 +184,7 @@ fn step(name: &str) -> &str {
 fn write(path: &Path, bytes: &[u8], owner: &Metadata) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
     if file.metadata()?.uid() != owner.uid() {
-        // Only root may, and only for root it matters.
+        // Only root may change the owner, and only for root is it necessary.
         let _ = fchown(&file, Some(owner.uid()), Some(owner.gid()));
     }
     file.write_all(bytes)?;
@@ -190,7 +193,7 @@ fn write(path: &Path, bytes: &[u8], owner: &Metadata) -> io::Result<()> {
 
 fn sync_folder(folder: &Path) -> io::Result<()> {
     match File::open(folder)?.sync_all() {
-        // Some network file systems can't; they write names at once.
+        // Some network file systems cannot sync a directory; they write directory entries immediately.
         Err(error) if matches!(error.kind(), io::ErrorKind::InvalidInput | io::ErrorKind::Unsupported) => Ok(()),
         synced => synced,
     }

@@ -1,4 +1,4 @@
-//! The mark: by it a target is known again, so that an empty mount point or another disk is not taken for it.
+//! The marker that identifies a target, so that an empty mount point or a different disk is not mistaken for it.
 
 use aws_lc_rs::rand;
 use data_encoding::HEXLOWER;
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{Target, TargetError, TargetErrorKind};
 use crate::key::CryptoError;
 
-/// Name of its object.
+/// The name of the marker object.
 pub(crate) const MARK: &str = "woad-backups.json";
 const MAX_MARK: u64 = 4096;
 
@@ -17,14 +17,14 @@ struct Mark {
 }
 
 impl Target {
-    /// The target's mark, if there is one.
+    /// Reads the target's marker, if it has one.
     ///
     /// # Errors
-    /// When it can't be read.
+    /// When the marker cannot be read.
     pub async fn mark(&self) -> Result<Option<String>, TargetError> {
         let bytes = match self.get(MARK, MAX_MARK).await {
             Err(TargetError { kind: TargetErrorKind::Missing, .. }) => {
-                // A missing folder is another thing than one without a mark.
+                // Distinguish a missing directory from a directory without a marker.
                 self.content().await?;
                 return Ok(None);
             }
@@ -34,16 +34,17 @@ impl Target {
         mark.map(|mark| Some(mark.id)).ok_or_else(|| self.error(MARK, TargetErrorKind::BadMark))
     }
 
-    /// The target's mark; makes one where the place is empty. For the first backup to a target; it is expected from then on.
+    /// Returns the target's marker, creating one if the target is empty. Used for the first backup to a target; the
+    /// marker is expected from then on.
     ///
     /// # Errors
-    /// When there is none, but something else.
+    /// When the target has no marker and is not empty.
     pub async fn make_mark(&self) -> Result<String, TargetError> {
         if let Some(id) = self.mark().await? {
             return Ok(self.remember(id));
         }
         if let Some(found) = self.content().await? {
-            // Another node may have made the first backup in between.
+            // Another node may have written the first backup in the meantime.
             let id = self.mark().await?.ok_or_else(|| self.error("", TargetErrorKind::NotEmpty(found)))?;
             return Ok(self.remember(id));
         }
@@ -52,15 +53,16 @@ impl Target {
         rand::fill(&mut random).map_err(failed)?;
         let text = format!("{{\"id\":\"{}\"}}\n", HEXLOWER.encode(&random));
         self.create(MARK, text.into()).await?;
-        // Another node may have been first.
+        // Read the marker back, since another node may have created it first.
         let id = self.mark().await?.ok_or_else(|| self.error(MARK, TargetErrorKind::Changed))?;
         Ok(self.remember(id))
     }
 
-    /// Fails unless the target has this mark, or any when there is nothing to compare it with. It is expected from then on.
+    /// Fails unless the target has the marker `id`, or any marker if `id` is `None`. The marker is expected from then
+    /// on.
     ///
     /// # Errors
-    /// [`TargetErrorKind::NoMark`] and [`TargetErrorKind::OtherMark`], or when it can't be read.
+    /// [`TargetErrorKind::NoMark`] and [`TargetErrorKind::OtherMark`], or when the marker cannot be read.
     pub async fn expect_mark(&self, id: Option<&str>) -> Result<(), TargetError> {
         let found = self.mark().await?.ok_or_else(|| self.error("", TargetErrorKind::NoMark(MARK)))?;
         if let Some(expected) = id.filter(|id| *id != found) {
@@ -70,7 +72,7 @@ impl Target {
         Ok(())
     }
 
-    /// Fails unless the place has the same mark as at first. To be called before anything is written.
+    /// Fails unless the target still has the marker that was seen first. Must be called before anything is written.
     pub(crate) async fn ready(&self) -> Result<(), TargetError> {
         match self.expected.get() {
             Some(id) => self.expect_mark(Some(id)).await,
@@ -78,7 +80,7 @@ impl Target {
         }
     }
 
-    /// Whether the mark is the one that was seen first, if one was.
+    /// Fails if a marker was seen earlier and the target no longer has it.
     pub(crate) async fn unchanged(&self) -> Result<(), TargetError> {
         match self.expected.get() {
             Some(id) => self.expect_mark(Some(id)).await,

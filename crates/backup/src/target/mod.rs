@@ -1,4 +1,4 @@
-//! Where objects lie: a folder or a bucket.
+//! Backup targets: a directory or an S3 bucket.
 
 mod address;
 mod bucket;
@@ -25,20 +25,20 @@ pub use credentials::{Credentials, CredentialsError};
 pub use error::{TargetError, TargetErrorKind};
 pub(crate) use mark::MARK;
 
-/// Bytes of a segment: its plain bytes, should they be random, and its head.
+/// Maximum size of a segment: its plaintext, if that is incompressible, plus its header.
 const MAX_SEGMENT: u64 = crate::MAX_PLAIN + 1024 * 1024;
 
-/// How long an answer may take, beside the time for its bytes.
+/// How long a response may take, in addition to the transfer time for its bytes.
 const SILENCE: Duration = Duration::from_secs(60);
-/// The slowest disk or line that is waited for, in bytes a second.
+/// The lowest disk or network throughput that is tolerated, in bytes per second.
 const SLOWEST: u64 = 1024 * 1024;
 
-/// A place for backups. Cheap to clone.
+/// A directory or bucket that stores backups. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Target {
     address: Arc<Address>,
     store: Store,
-    /// The mark that was seen first.
+    /// The marker that was seen first.
     expected: Arc<OnceLock<String>>,
 }
 
@@ -48,21 +48,21 @@ enum Store {
     Bucket(Bucket),
 }
 
-/// An object that is there.
+/// An object in a target's listing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Stored {
     pub(crate) name: String,
     pub(crate) bytes: u64,
-    /// Its time of change, by the clock of the store that keeps it.
+    /// The modification time, by the store's clock.
     pub(crate) modified_ms: u64,
 }
 
 impl Target {
-    /// Looks at nothing yet, but reads the keys for a bucket: from the file, or else from the environment (`AWS_ACCESS_KEY_ID`
-    /// and so on). No service is ever asked for keys.
+    /// Opens a target without accessing it. For a bucket, reads the credentials from the file or, if none is given,
+    /// from the environment (`AWS_ACCESS_KEY_ID` and so on). Credentials are never requested from any service.
     ///
     /// # Errors
-    /// When there are no keys, or they can't be used.
+    /// When the credentials are missing or invalid.
     pub fn open(address: &Address, credentials: Option<&Credentials>) -> Result<Self, TargetError> {
         let failed = |kind| TargetError { place: address.to_string(), kind };
         let store = match address {
@@ -76,7 +76,7 @@ impl Target {
         Ok(Self { address: Arc::new(address.clone()), store, expected: Arc::default() })
     }
 
-    /// Where it is.
+    /// Returns the target's address.
     #[must_use]
     pub fn address(&self) -> &Address {
         &self.address
@@ -85,7 +85,7 @@ impl Target {
     /// Reads a part, for [`crate::open_part`].
     ///
     /// # Errors
-    /// When it is missing, is larger than it was, or can't be read.
+    /// When the part is missing, is larger than the manifest specifies, or cannot be read.
     pub async fn part(&self, backup: &Backup, part: &Part) -> Result<Bytes, TargetError> {
         let manifest = &backup.manifest;
         let name = format!("{}/{}/{}", manifest.about.cluster, manifest.folder(), part.name);
@@ -95,7 +95,7 @@ impl Target {
     /// Reads a segment, for [`crate::open_segment`].
     ///
     /// # Errors
-    /// When it is missing or can't be read.
+    /// When the segment is missing or cannot be read.
     pub async fn segment(&self, segment: &Segment) -> Result<Bytes, TargetError> {
         self.get(&segment.object(), MAX_SEGMENT).await
     }
@@ -119,13 +119,13 @@ impl Target {
         };
         match held {
             Ok(true) => Ok(()),
-            // A store may say that it has written what it does not have.
+            // A store may acknowledge a write without keeping the object.
             Ok(false) | Err(TargetErrorKind::Missing) => Err(self.error(name, TargetErrorKind::Changed)),
             Err(kind) => Err(self.error(name, kind)),
         }
     }
 
-    /// Writes an object unless there is one with this name.
+    /// Writes an object unless one with this name exists.
     async fn create(&self, name: &str, bytes: Bytes) -> Result<(), TargetError> {
         let created = match &self.store {
             Store::Folder(folder) => {
@@ -151,7 +151,7 @@ impl Target {
         read.map_err(|kind| self.error(name, kind))
     }
 
-    /// All objects below `under`, or all. In no order.
+    /// Lists all objects below `under`, or all objects if it is empty, in no particular order.
     pub(crate) async fn list(&self, under: &str) -> Result<Vec<Stored>, TargetError> {
         let listed = match &self.store {
             Store::Folder(folder) => {
@@ -163,7 +163,7 @@ impl Target {
         listed.map_err(|kind| self.error(under, kind))
     }
 
-    /// Removes an object; one that is gone already is fine.
+    /// Deletes an object. Succeeds if it does not exist.
     pub(crate) async fn delete(&self, name: &str) -> Result<(), TargetError> {
         let deleted = match &self.store {
             Store::Folder(folder) => {
@@ -178,7 +178,7 @@ impl Target {
         }
     }
 
-    /// The name of something that is there; also tells whether the folder or bucket is.
+    /// Returns the name of any existing object. Fails if the directory or bucket does not exist.
     pub(crate) async fn content(&self) -> Result<Option<String>, TargetError> {
         let content = match &self.store {
             Store::Folder(folder) => blocking(folder, SILENCE, Folder::content).await,
@@ -193,7 +193,8 @@ impl Target {
     }
 }
 
-/// Works on a thread of its own. A disk that hangs, as those of the network do, keeps that thread but not the caller.
+/// Runs `work` on a blocking thread with a timeout. A hanging disk, such as a network mount, blocks that thread but not
+/// the caller.
 async fn blocking<T: Send + 'static>(
     folder: &Folder,
     limit: Duration,
@@ -205,7 +206,7 @@ async fn blocking<T: Send + 'static>(
     done.unwrap_or_else(|error| Err(io::Error::other(error).into()))
 }
 
-/// How long these bytes may take.
+/// Returns the timeout for transferring this many bytes.
 fn limit(bytes: usize) -> Duration {
     SILENCE + Duration::from_secs(bytes as u64 / SLOWEST)
 }

@@ -1,4 +1,4 @@
-//! Backups in a bucket: at a real S3 server, and at one whose answers mislead.
+//! Tests backups in a bucket: on a real S3 server, and on one that sends misleading responses.
 
 use std::fs::{self, Permissions};
 use std::io::{BufRead as _, BufReader};
@@ -12,22 +12,22 @@ use crate::store::{Fault, Store, error};
 use crate::world::{CLUSTER, backup, keys};
 use woad_backup::{Credentials, Policy, Target, TargetErrorKind, prune, verify};
 
-/// A write ends with 200 and an error in the body.
+/// A write returns 200 with an error in the body.
 fn write_fails_with_200(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
     (method == Method::PUT).then(|| error(StatusCode::OK, "InternalError"))
 }
 
-/// A write ends with 200, and nothing was written.
+/// A write returns 200, but nothing is stored.
 fn write_is_lost(method: &Method, _: &str, _: &HeaderMap) -> Option<Response> {
     (method == Method::PUT).then(|| [("etag", "\"x\"")].into_response())
 }
 
-/// A listing is 200 and an error.
+/// A listing returns 200 with an error in the body.
 fn list_fails_with_200(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     (method == Method::GET && name.is_empty()).then(|| error(StatusCode::OK, "InternalError"))
 }
 
-/// Objects are locked: none is deleted, and none is taken without a checksum.
+/// Objects are locked: deletions are denied, and uploads require a checksum.
 fn locked(method: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
     if method == Method::PUT && !headers.contains_key("x-amz-checksum-sha256") {
         return Some(error(StatusCode::BAD_REQUEST, "InvalidRequest"));
@@ -35,18 +35,18 @@ fn locked(method: &Method, _: &str, headers: &HeaderMap) -> Option<Response> {
     (method == Method::DELETE).then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
-/// The last object of a backup is refused.
+/// The manifest, which is the last object of a backup, is rejected.
 fn refuses_manifests(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     (method == Method::PUT && name.ends_with("/manifest")).then(|| error(StatusCode::FORBIDDEN, "AccessDenied"))
 }
 
-/// The oldest backup's manifest can't be read, because the store has too much to do.
+/// The oldest backup's manifest cannot be read because the store is overloaded.
 fn oldest_is_slow(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_oldest = name.contains("-0000000000000010-") && name.ends_with("/manifest");
     (method == Method::GET && is_oldest).then(|| error(StatusCode::SERVICE_UNAVAILABLE, "SlowDown"))
 }
 
-/// The newest backup's manifest lies on a bad disk of the store, which has no words for that.
+/// The newest backup's manifest is on a bad disk, and the store returns 500 without an error code.
 fn newest_is_lost(method: &Method, name: &str, _: &HeaderMap) -> Option<Response> {
     let is_newest = name.contains("-0000000000000030-") && name.ends_with("/manifest");
     (method == Method::GET && is_newest).then(|| StatusCode::INTERNAL_SERVER_ERROR.into_response())
@@ -54,7 +54,7 @@ fn newest_is_lost(method: &Method, name: &str, _: &HeaderMap) -> Option<Response
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
-/// moto with TLS, and its bucket. It ends with its standard input.
+/// Starts moto with TLS and creates its bucket. The script exits when its standard input is closed.
 const SERVER: &str = "
 import sys, threading, boto3
 from moto.server import DomainDispatcherApplication, create_backend_app
@@ -112,7 +112,7 @@ async fn a_real_s3_server_holds_backups() {
     let life = target.catalogue().await.unwrap().lives.remove(0);
     assert_eq!((life.backups.len(), life.backups[0].manifest.about.index, life.incomplete.len()), (1, 3, 0));
 
-    // Another place in the same bucket is empty; the bucket itself is not.
+    // Another prefix in the same bucket is empty; the bucket itself is not.
     assert!(open("s3://woad/some", url).make_mark().await.unwrap_err().to_string().contains("where/"));
     open("s3://woad/some/where-else", url).make_mark().await.unwrap();
     let error = open("s3://none/x", url).make_mark().await.unwrap_err();
@@ -172,7 +172,7 @@ async fn a_manifest_that_can_t_be_read_costs_neither_the_other_backups_nor_its_o
         assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), others);
         verify(&target, &life.backups[0], &keys(1), |_, _| {}).await.unwrap();
     }
-    // From the one that can't be read now, the log leads on to the others.
+    // The log from the temporarily unreadable backup up to the others must be kept.
     let policy = Policy { keep: Some(1), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
     assert_eq!((pruned.removed.len(), pruned.removed_segments), (1, 1));

@@ -1,4 +1,4 @@
-//! Objects as they are packed: whatever was changed, cut or swapped is refused, and only the right keys open them.
+//! Tests packed objects: modified, truncated or swapped objects are rejected, and only the right keys decrypt them.
 
 use std::io::Read as _;
 

@@ -1,4 +1,4 @@
-//! Backups in a folder: made, found, verified, and every damage named.
+//! Tests backups in a directory: creating, listing and verifying them, and reporting every kind of damage.
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, chown};
@@ -82,7 +82,7 @@ async fn an_unfinished_backup_counts_as_nothing() {
     let life = target.catalogue().await.unwrap().lives.remove(0);
     assert_eq!((life.backups.len(), life.incomplete.len()), (0, 1));
 
-    // Somebody cleans up while it is under way.
+    // A part is deleted while the upload is in progress.
     fs::remove_file(folder.path().join(CLUSTER).join(&objects[0].name)).unwrap();
     let error = upload.complete(objects[1].clone()).await.unwrap_err();
     assert!(matches!(&error, UploadError::Part(name) if *name == objects[0].name), "{error}");
@@ -100,7 +100,7 @@ async fn another_disk_than_yesterday_is_refused() {
     let error = open(disks[0].path()).expect_mark(Some(&marks[1])).await.unwrap_err();
     assert!(matches!(kind(error), TargetErrorKind::OtherMark { .. }));
 
-    // The disk is gone while the target is open: its empty mount point stays as it is.
+    // The disk is unmounted while the target is open. Its empty mount point must be left untouched.
     fs::remove_file(disks[0].path().join("woad-backups.json")).unwrap();
     let error = Upload::begin(&target, CLUSTER).await.unwrap_err();
     assert!(matches!(error, UploadError::Target(error) if matches!(error.kind, TargetErrorKind::NoMark(_))));
@@ -140,7 +140,7 @@ async fn failed_runs_push_no_good_backup_out() {
     }
     let policy = Policy { keep: Some(2), keep_for_ms: None };
     let pruned = prune(&target, CLUSTER, policy, &keys(1), None).await.unwrap();
-    // The failed ones are young: they might be under way.
+    // The failed uploads are recent, so they might still be in progress.
     assert_eq!((pruned.removed.len(), pruned.spared.len()), (1, 5));
     let life = target.catalogue().await.unwrap().lives.remove(0);
     assert_eq!(life.backups.iter().map(|backup| backup.manifest.about.index).collect::<Vec<_>>(), [2, 6]);
@@ -185,7 +185,7 @@ async fn segments_tell_the_last_moment_that_can_be_restored() {
 #[tokio::test]
 async fn files_belong_to_the_folders_owner_alone() {
     let folder = tempfile::tempdir().unwrap();
-    // Only root can give a folder away; for others the owner is themselves.
+    // Only root can change a directory's owner. For other users it stays their own.
     let _ = chown(folder.path(), Some(12345), Some(12345));
     let owner = fs::metadata(folder.path()).unwrap().uid();
     let made = backup(&open(folder.path()), &keys(1), 10, 1000).await.unwrap();

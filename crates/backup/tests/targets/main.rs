@@ -1,4 +1,4 @@
-//! Backups where they lie: in a folder, at a real S3 server, and at one that misbehaves.
+//! Tests backups on each kind of target: a directory, a real S3 server, and an S3 server that misbehaves.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,4 +1,4 @@
-//! A small object store that speaks enough of S3, and misbehaves when it is told to.
+//! A minimal S3-compatible object store with fault injection.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -10,11 +10,11 @@ use axum::extract::{DefaultBodyLimit, Query, State};
 use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 
-/// Objects of a page of a listing, as S3 has them.
+/// The number of objects per listing page, as in S3.
 const PAGE: usize = 1000;
 
-/// What the store does wrong: its answer to a request for an object, or for the list where the name is empty. `None`: it
-/// answers as it should.
+/// An injected fault: returns the response to a request for an object, or for the listing if the name is empty. `None`
+/// means that the request is handled normally.
 pub(crate) type Fault = fn(&Method, &str, &HeaderMap) -> Option<Response>;
 
 #[derive(Clone)]
@@ -25,7 +25,7 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    /// Serves the bucket `woad` on a port of the system's choice, until the runtime ends.
+    /// Serves the bucket `woad` on an ephemeral port until the runtime shuts down.
     pub(crate) async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
@@ -35,7 +35,7 @@ impl Store {
         store
     }
 
-    /// Begins to do that wrong, or ends it.
+    /// Sets or clears the injected fault.
     pub(crate) fn fault(&self, fault: Option<Fault>) {
         *self.fault.lock().unwrap() = fault;
     }
@@ -58,7 +58,7 @@ impl Store {
     }
 }
 
-/// As S3 tells an error.
+/// Builds an S3 error response.
 pub(crate) fn error(status: StatusCode, code: &str) -> Response {
     (status, format!("<Error><Code>{code}</Code><Message>s3cret</Message></Error>")).into_response()
 }

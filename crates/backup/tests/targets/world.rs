@@ -24,7 +24,7 @@ pub(crate) fn plain(piece: u8) -> Vec<u8> {
     (0..100_000_u32).map(|at| at.to_le_bytes()[usize::from(piece % 2)] ^ piece).collect()
 }
 
-/// Packs two sections of three pieces and writes them.
+/// Packs three chunks into two sections and uploads them as a backup.
 pub(crate) async fn backup(target: &Target, keys: &KeyRing, index: u64, time_ms: u64) -> Result<Backup, UploadError> {
     let mut packer = Packer::new(keys, &[], about(index, time_ms), time_ms, random()).unwrap();
     let mut upload = Upload::begin(target, CLUSTER).await?;

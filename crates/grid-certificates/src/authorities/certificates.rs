@@ -1,4 +1,4 @@
-//! Reads the certificates of authorities.
+//! Loads CA certificates.
 
 use std::collections::HashMap;
 
@@ -11,7 +11,7 @@ use crate::name::Name;
 use crate::refused::Day;
 
 impl Loader<'_> {
-    /// The authorities, so far without what other files say about them.
+    /// Loads the CAs, as yet without their revocation lists and policies.
     pub(super) fn certificates(&mut self) -> Vec<Authority> {
         let mut all: Vec<Authority> = Vec::new();
         let mut known: HashMap<Name, Vec<usize>> = HashMap::new();
@@ -19,7 +19,7 @@ impl Loader<'_> {
             let file = names.first().copied().unwrap_or_default();
             for certificate in self.certificates_in(file) {
                 if let Some(fault) = no_authority(&certificate) {
-                    self.find(file, format!("{} {fault}, so it is not used as an authority", certificate.subject));
+                    self.find(file, format!("{} {fault}, so it is not used as a CA", certificate.subject));
                     continue;
                 }
                 let stems = names.iter().map(|name| stem(name).to_owned());
@@ -28,7 +28,7 @@ impl Loader<'_> {
                     .iter()
                     .copied()
                     .find(|place| all.get(*place).is_some_and(|other| other.certificate.key == certificate.key));
-                // A renewed certificate replaces the old one, also when both are there.
+                // A renewed certificate replaces the old one, even if both are installed.
                 if let Some(other) = same.and_then(|place| all.get_mut(place)) {
                     other.stems.extend(stems);
                     if self.rank(&certificate) > self.rank(&other.certificate) {
@@ -48,7 +48,7 @@ impl Loader<'_> {
         all
     }
 
-    /// Which of two certificates for one key counts: the one that is valid now, or else the one that begins later.
+    /// Ranks certificates for the same key: a currently valid one wins, then the one with the later start date.
     fn rank(&self, certificate: &Certificate) -> (bool, i64) {
         let (from, until) = certificate.valid;
         ((from..=until).contains(&self.now), from)
@@ -60,10 +60,10 @@ impl Loader<'_> {
         self.changes_after(*from);
         self.changes_after(*until);
         if *until < self.now {
-            self.find(file, format!("the certificate of {subject} expired on {}: its users are refused", Day(*until)));
+            self.find(file, format!("the certificate of {subject} expired on {}: its users are rejected", Day(*until)));
         }
         if let Some(fault) = key.fault() {
-            self.find(file, format!("{subject} has a {fault}: its users are refused"));
+            self.find(file, format!("{subject} has a {fault}: its users are rejected"));
         }
     }
 
@@ -84,38 +84,39 @@ impl Loader<'_> {
         found
     }
 
-    /// Reads a file: its certificates, and its faults.
+    /// Reads a file and returns its certificates and its errors.
     fn read_certificates(&self, file: &str) -> (Vec<Certificate>, Vec<String>) {
         let bytes = match self.folder.read(file, MAX_FILE_BYTES) {
             Ok(bytes) => bytes,
-            Err(error) => return (Vec::new(), vec![format!("can't be read: {error}")]),
+            Err(error) => return (Vec::new(), vec![format!("cannot be read: {error}")]),
         };
         let (mut found, mut faults) = (Vec::new(), Vec::new());
         for block in blocks(&bytes, "CERTIFICATE") {
             let certificate = block.map_err(str::to_owned).and_then(|der| {
-                // Behind a "trusted certificate" OpenSSL writes what it trusts it for.
+                // In a "trusted certificate", OpenSSL appends trust settings after the certificate.
                 Certificate::read(&der).map(|(_, certificate)| certificate).map_err(|fault| fault.to_string())
             });
             match certificate {
                 Ok(certificate) => found.push(certificate),
-                Err(fault) => faults.push(format!("a certificate is not used: {fault}")),
+                Err(fault) => faults.push(format!("a certificate is ignored: {fault}")),
             }
         }
         if found.is_empty() {
-            faults.push("has no certificate that can be used; PEM and DER are read".to_owned());
+            faults.push("contains no usable certificate; the supported formats are PEM and DER".to_owned());
         }
         (found, faults)
     }
 }
 
-/// Why a certificate is not that of an authority. Roots of the first version can't say that they are one.
+/// Returns the reason why a certificate is not a CA certificate, if there is one. Version 1 roots have no extension to
+/// mark them as CAs.
 fn no_authority(certificate: &Certificate) -> Option<&'static str> {
     let signs = certificate.usage.map(|usage| usage.certificates);
     match (certificate.authority, signs) {
-        (Some(false), _) => Some("is no authority"),
+        (Some(false), _) => Some("is not a CA"),
         (_, Some(false)) => Some("may not sign certificates"),
         (Some(true), _) | (None, Some(true)) => None,
         (None, None) if !certificate.is_v3 && certificate.is_self_issued() => None,
-        (None, None) => Some("does not say that it is an authority"),
+        (None, None) => Some("is not marked as a CA"),
     }
 }

@@ -1,4 +1,4 @@
-//! The files of a folder in the layout of IGTF's packages, and whether they have changed.
+//! Lists a CA directory in the layout of the IGTF packages, and detects changes to its files.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
@@ -12,14 +12,14 @@ use crate::limits::MAX_FILES;
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
-/// The files that concern us, by name, as they were at one moment. Links count as what they lead to.
+/// A snapshot of the relevant files in a directory, by name. Symbolic links are followed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Folder {
     pub(crate) path: PathBuf,
     pub(crate) files: BTreeMap<String, FileState>,
 }
 
-/// A file's kind, and what changes when somebody writes to it or puts another one in its place.
+/// A file's kind, and the metadata that changes when the file is written to or replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FileState {
     pub(crate) kind: Kind,
@@ -43,19 +43,19 @@ pub(crate) enum Kind {
 }
 
 impl Folder {
-    /// Looks at the folder; reads no file.
+    /// Lists the directory without reading any file.
     ///
     /// # Errors
-    /// When it can't be listed, or has more than [`MAX_FILES`] entries.
+    /// When the directory cannot be listed or has more than [`MAX_FILES`] entries.
     pub(crate) fn look(path: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         for (place, entry) in fs::read_dir(path)?.enumerate() {
             if place == MAX_FILES {
-                return Err(io::Error::other(format!("more than {MAX_FILES} files: is this a folder of authorities?")));
+                return Err(io::Error::other(format!("more than {MAX_FILES} files: is this a CA directory?")));
             }
             let name = entry?.file_name();
             let Some((name, kind)) = name.to_str().and_then(|name| Some((name, Kind::of(name)?))) else { continue };
-            // A link that leads nowhere is left by packages that were removed; the next look finds what comes meanwhile.
+            // Removed packages leave dangling links behind. If the target appears later, the next scan finds it.
             let Ok(data) = fs::metadata(path.join(name)) else { continue };
             if data.is_file() {
                 files.insert(name.to_owned(), FileState { kind, stamp: Stamp::new(&data) });
@@ -64,7 +64,7 @@ impl Folder {
         Ok(Self { path: path.to_owned(), files })
     }
 
-    /// The files of one kind. Of several names for one file only the first comes with its state, and with it the others.
+    /// Returns the files of one kind. A file with several names is returned once, with all of its names.
     pub(crate) fn of_kind(&self, kind: Kind) -> Vec<(Stamp, Vec<&str>)> {
         let mut found: Vec<(Stamp, Vec<&str>)> = Vec::new();
         let mut places = BTreeMap::new();
@@ -78,10 +78,10 @@ impl Folder {
         found
     }
 
-    /// All of a file.
+    /// Reads a whole file.
     ///
     /// # Errors
-    /// When it can't be read, or has more than `limit` bytes.
+    /// When the file cannot be read or is larger than `limit` bytes.
     pub(crate) fn read(&self, name: &str, limit: u64) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         File::open(self.path.join(name))?.take(limit + 1).read_to_end(&mut bytes)?;
@@ -94,7 +94,7 @@ impl Folder {
 
 impl Stamp {
     fn new(data: &Metadata) -> Self {
-        // The time of the last change of the inode can't be set back, unlike that of the content.
+        // Unlike the modification time, the inode change time cannot be set back.
         Self { device: data.dev(), inode: data.ino(), size: data.size(), changed: (data.ctime(), data.ctime_nsec()) }
     }
 }
@@ -117,18 +117,19 @@ impl Kind {
     }
 }
 
-/// A file's name without its ending: files about one authority share it.
+/// Returns a file name without its extension. All files of one CA share this stem.
 pub(crate) fn stem(name: &str) -> &str {
     name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
-/// The contents of a file: the blocks of PEM whose label ends so, or all of it if it is not PEM.
+/// Returns the contents of the PEM blocks whose label ends with `label`, or the whole input if it is DER.
 pub(super) fn blocks<'b>(
     bytes: &'b [u8],
     label: &'b str,
 ) -> Box<dyn Iterator<Item = Result<Vec<u8>, &'static str>> + 'b> {
     let bytes = without_mark(bytes);
-    // DER of certificates and lists begins with a long sequence. A text may begin with a zero, which is the same byte.
+    // DER certificates and revocation lists start with a long-form SEQUENCE. Its tag alone is not enough, because text
+    // may start with the digit 0, which is the same byte.
     if matches!(bytes, [0x30, 0x80..=0xff, ..]) {
         return Box::new(std::iter::once(Ok(bytes.to_vec())));
     }
@@ -139,7 +140,7 @@ pub(super) fn blocks<'b>(
     Box::new(blocks)
 }
 
-/// Text without the mark that some editors write in front of it.
+/// Strips the byte order mark that some editors write at the start of a file.
 pub(super) fn without_mark(bytes: &[u8]) -> &[u8] {
     bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes)
 }

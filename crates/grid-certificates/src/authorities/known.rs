@@ -1,4 +1,4 @@
-//! The last usable contents of a folder's files.
+//! The last usable contents of the files in a CA directory.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,16 +8,16 @@ use crate::certificate::Certificate;
 use crate::policy::Rule;
 use crate::revocation::RevocationList;
 
-/// Kept for the next reading of the folder. A file that can't be used then may be half written: its last contents count until it
-/// is whole or removed.
+/// File contents kept for the next reload. A file that is unusable then may be only half written, so its previous
+/// contents stay in effect until it is complete or removed.
 #[derive(Debug, Default)]
 pub(crate) struct Known {
-    /// Lists by the state of their file. Where that has not changed, it isn't read again.
+    /// Revocation lists by the stamp of their file. An unchanged file is not read again.
     pub(crate) lists: BTreeMap<Stamp, Arc<RevocationList>>,
-    /// The state of each file in `lists`, by its name.
+    /// The stamp of each file in `lists`, by file name.
     pub(super) list_files: BTreeMap<String, Stamp>,
-    /// Certificates by the name of their file.
+    /// Certificates by file name.
     pub(super) certificates: BTreeMap<String, Vec<Certificate>>,
-    /// Rules by the name of their file.
+    /// Policy rules by file name.
     pub(super) rules: BTreeMap<String, Vec<Rule>>,
 }

@@ -1,4 +1,4 @@
-//! Reads revocation lists, and finds the one that counts for an authority.
+//! Loads revocation lists and selects the one that applies to each CA.
 
 use std::sync::Arc;
 
@@ -10,14 +10,14 @@ use crate::limits::MAX_LIST_BYTES;
 use crate::refused::Day;
 use crate::revocation::{BadList, RevocationList};
 
-/// Authorities that are not named one by one.
+/// If more than this many CAs are installed and none has a revocation list, one finding covers them all.
 const MANY: usize = 3;
 
-/// A list that can't be used, with the names of its file.
+/// The unusable revocation lists, each with the names of its file.
 pub(super) type BadLists<'f> = Vec<(Vec<&'f str>, BadList)>;
 
 impl<'f> Loader<'f> {
-    /// Finds the lists of these authorities; answers which files can't be used.
+    /// Loads the revocation lists of these CAs and returns the files that cannot be used.
     pub(super) fn lists(&mut self, authorities: &[Authority]) -> BadLists<'f> {
         let certificates = || authorities.iter().map(|authority| &authority.certificate);
         let mut bad = Vec::new();
@@ -61,14 +61,14 @@ impl<'f> Loader<'f> {
         authorities: impl Iterator<Item = &'c Certificate>,
     ) -> Result<RevocationList, BadList> {
         let bytes = self.folder.read(file, MAX_LIST_BYTES).map_err(|error| {
-            self.find(file, format!("can't be read: {error}"));
+            self.find(file, format!("cannot be read: {error}"));
             BadList::Unreadable
         })?;
         let der = blocks(&bytes, "CRL").next().and_then(Result::ok).ok_or(BadList::Unreadable)?;
         RevocationList::new(&der, authorities)
     }
 
-    /// The newest list by the authority's key, or else by another key under its name.
+    /// Selects the newest list signed with the CA's key, or failing that, with another key of the same subject.
     pub(super) fn revocation(&mut self, authority: &Authority, bad: &BadLists<'_>) -> Revocation {
         let Certificate { subject, key, .. } = &authority.certificate;
         let file = authority.stems.first().map(String::as_str).unwrap_or_default();
@@ -91,19 +91,19 @@ impl<'f> Loader<'f> {
             BadList::Stranger(_) => false,
         });
         if let Some((_, fault)) = fault {
-            self.find(file, format!("{subject} has no revocation list that can be used: its users are refused"));
+            self.find(file, format!("{subject} has no usable revocation list: its users are rejected"));
             return Revocation::Unusable(fault.to_string());
         }
         self.without_list.push((file.to_owned(), subject.clone()));
         Revocation::Unknown
     }
 
-    /// Tells which authorities have no list; in one sentence if it is all of many.
+    /// Reports the CAs that have no revocation list, in a single finding if there are many CAs and none has one.
     pub(super) fn tell_without_list(&mut self, authorities: usize) {
         let without = std::mem::take(&mut self.without_list);
         if without.len() == authorities && authorities > MANY {
             let follows = "certificates that they have revoked are accepted; is fetch-crl running?";
-            let text = format!("none of {authorities} authorities has a revocation list: {follows}");
+            let text = format!("none of the {authorities} CAs has a revocation list: {follows}");
             self.find(&self.folder.path.display().to_string(), text);
             return;
         }

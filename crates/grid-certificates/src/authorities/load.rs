@@ -1,4 +1,4 @@
-//! From the files of a folder to the authorities.
+//! Loads the CAs from the files of a directory.
 
 use std::collections::HashMap;
 use std::io;
@@ -15,18 +15,18 @@ use crate::policy;
 use crate::time::seconds;
 
 impl Authorities {
-    /// Reads a folder as IGTF's packages and `fetch-crl` fill it: certificates in `*.0`, `*.pem` or `*.crt`, revocation
-    /// lists in `*.r0`, and who may be named in `*.signing_policy` and `*.namespaces`.
+    /// Loads a directory as the IGTF packages and `fetch-crl` populate it: certificates in `*.0`, `*.pem` or `*.crt`,
+    /// revocation lists in `*.r0`, and the permitted subjects in `*.signing_policy` and `*.namespaces`.
     ///
-    /// What can't be used is left out, and named in [`Authorities::findings`].
+    /// Anything unusable is skipped and reported in [`Authorities::findings`].
     ///
     /// # Errors
-    /// When the folder can't be listed.
+    /// When the directory cannot be listed.
     pub fn load(folder: &Path, ended_lists: EndedLists, now: UnixTime) -> io::Result<Self> {
         Ok(Self::read(&Folder::look(folder)?, ended_lists, now, &Known::default()))
     }
 
-    /// Reads the files of `folder`. `before` is what the last reading left.
+    /// Reads the files of `folder`. `before` holds the contents kept from the previous load.
     pub(crate) fn read(folder: &Folder, ended_lists: EndedLists, now: UnixTime, before: &Known) -> Self {
         let mut loader = Loader {
             folder,
@@ -54,7 +54,7 @@ impl Authorities {
         }
         let Loader { mut findings, next_change, known, .. } = loader;
         if all.is_empty() {
-            let text = "has no certificate of an authority: everybody is refused".to_owned();
+            let text = "contains no CA certificate: all clients are rejected".to_owned();
             findings.push(Finding { file: folder.path.display().to_string(), text });
         }
         findings.sort();
@@ -63,14 +63,14 @@ impl Authorities {
     }
 }
 
-/// Which of `all` has signed an authority's certificate, if that is not itself.
+/// Returns the index in `all` of the CA that signed a CA certificate, unless the certificate is self-issued.
 fn issuer(certificate: &Certificate, all: &[Authority], by_name: &HashMap<Name, Vec<usize>>) -> Option<usize> {
     if certificate.is_self_issued() {
         return None;
     }
     let has_signed = |place: &&usize| {
         let issuer = all.get(**place).map(|issuer| &issuer.certificate.key);
-        // Being below another one only takes rights away, so a signature that can't be verified counts.
+        // Having a parent CA only adds restrictions, so a signature with an unsupported algorithm is accepted here.
         issuer.is_some_and(|key| {
             matches!(key.verify_installed(certificate.signed()), Ok(()) | Err(SignatureFault::Algorithm))
         })
@@ -78,10 +78,10 @@ fn issuer(certificate: &Certificate, all: &[Authority], by_name: &HashMap<Name, 
     by_name.get(&certificate.issuer)?.iter().find(has_signed).copied()
 }
 
-/// Ends the finding about an unusable file of which [`Known`] has the last contents.
-pub(super) const STILL: &str = "what was in it before goes on counting";
+/// The end of the finding for an unusable file whose last contents are kept in [`Known`].
+pub(super) const STILL: &str = "its previous contents remain in effect";
 
-/// What is known while a folder is read.
+/// The working state while a CA directory is loaded.
 pub(super) struct Loader<'f> {
     pub(super) folder: &'f Folder,
     pub(super) now: i64,
@@ -89,17 +89,17 @@ pub(super) struct Loader<'f> {
     pub(super) known: Known,
     findings: Vec<Finding>,
     next_change: Option<i64>,
-    /// Authorities, with the name of their files.
+    /// The CAs that have no revocation list, each with the stem of its files.
     pub(super) without_list: Vec<(String, Name)>,
 }
 
 impl Loader<'_> {
-    /// Tells the operator about a file.
+    /// Records a finding about a file for the operator.
     pub(super) fn find(&mut self, file: &str, text: impl Into<String>) {
         self.findings.push(Finding { file: file.to_owned(), text: text.into() });
     }
 
-    /// Has the folder read again after that second.
+    /// Requests a reload once the given second has passed.
     pub(super) fn changes_after(&mut self, at: i64) {
         if at >= self.now {
             self.next_change = Some(self.next_change.map_or(at, |next| next.min(at)));
@@ -108,7 +108,7 @@ impl Loader<'_> {
 }
 
 impl Authority {
-    /// Whether one of its certificate's files has this name up to the last dot.
+    /// Returns whether one of the CA's certificate files has this stem.
     pub(super) fn has_stem(&self, stem: &str) -> bool {
         self.stems.iter().any(|own| own == stem)
     }

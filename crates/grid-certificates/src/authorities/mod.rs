@@ -1,4 +1,4 @@
-//! The authorities that an operator has installed, with what their folder says about them.
+//! The CAs that an operator has installed, with their revocation lists and signing policies.
 
 mod certificates;
 mod folder;
@@ -22,56 +22,57 @@ pub(crate) use folder::Folder;
 pub(crate) use known::Known;
 pub use report::{AuthorityReport, Finding, ListReport};
 
-/// What happens to certificates of an authority whose revocation list has expired, because no newer one has come.
+/// The treatment of certificates whose CA's revocation list has expired without being replaced.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum EndedLists {
-    /// They are refused, as sites refuse them.
+    /// Reject them, as grid sites do.
     #[default]
     Refuse,
-    /// The old list goes on counting.
+    /// Keep using the expired list.
     Use,
 }
 
-/// All installed authorities, as they were at one moment. It never changes: see [`crate::Trust`] for that.
+/// An immutable snapshot of all installed CAs. [`crate::Trust`] replaces it when the files change.
 #[derive(Debug)]
 pub struct Authorities {
     all: Vec<Authority>,
-    /// Places in `all`.
+    /// The indexes of the CAs with each subject name.
     by_name: HashMap<Name, Vec<usize>>,
     ended_lists: EndedLists,
     findings: Vec<Finding>,
-    /// When something ends or begins, so that it has to be loaded anew though no file has changed.
+    /// The next time something expires or becomes valid, so that a reload is needed although no file has changed.
     pub(crate) next_change: Option<i64>,
     pub(crate) known: Known,
 }
 
-/// One of them.
+/// An installed CA.
 #[derive(Debug)]
 pub(crate) struct Authority {
     pub(crate) certificate: Certificate,
-    /// Names of its files without what is behind the last dot.
+    /// The names of the CA's files, without their extensions.
     stems: Vec<String>,
-    /// Whom it may name, if a file says so.
+    /// The rules for the subjects that the CA may certify, if it has a policy file.
     rules: Option<Vec<Rule>>,
     revocation: Revocation,
-    /// Who has signed it, if they are installed, too.
+    /// The index of the CA's issuer, if that is installed too.
     issuer: Option<usize>,
 }
 
-/// Whether an authority tells which certificates it has taken back.
+/// The revocation information available for a CA.
 #[derive(Clone, Debug)]
 enum Revocation {
-    /// There is no list: nobody is refused for that.
+    /// There is no revocation list. This alone does not cause a rejection.
     Unknown,
     List(Arc<RevocationList>),
-    /// There is one, but it can't be used.
+    /// There is a revocation list, but it cannot be used.
     Unusable(String),
 }
 
 impl Authorities {
-    /// The installed authority that has signed `certificate`.
+    /// Returns the installed CA that signed `certificate`.
     ///
-    /// `Err` says why none has: `None` when no authority of that name is installed.
+    /// `Err` holds the CA whose signature check failed and the reason, or `None` if no CA with the issuer's name is
+    /// installed.
     pub(crate) fn issuer_of(
         &self,
         certificate: &Certificate,
@@ -87,14 +88,14 @@ impl Authorities {
         Err(refused)
     }
 
-    /// The authorities above this one, as far as they are installed.
+    /// Returns the installed CAs above this one, nearest first.
     pub(crate) fn above<'a>(&'a self, authority: &'a Authority) -> impl Iterator<Item = &'a Authority> {
         let next = |one: &&'a Authority| one.issuer.and_then(|place| self.all.get(place));
-        // Two that have signed each other would go on for ever.
+        // Bound the walk, because two CAs that signed each other form a loop.
         std::iter::successors(next(&authority), next).take(self.all.len())
     }
 
-    /// Refuses a certificate that `authority` has taken back, or of which that can't be known.
+    /// Rejects a certificate that `authority` has revoked, or whose revocation status cannot be determined.
     pub(crate) fn check_revocation(
         &self,
         authority: &Authority,
@@ -124,7 +125,7 @@ impl Authorities {
 }
 
 impl Authority {
-    /// Whether the files beside it let it name `subject`.
+    /// Returns whether the CA's policy files allow it to certify `subject`.
     pub(crate) fn may_name(&self, subject: &Name) -> bool {
         self.rules.as_ref().is_none_or(|rules| policy::allow(rules, subject))
     }

@@ -1,4 +1,4 @@
-//! Reads the files that say whom an authority may name.
+//! Loads the policy files that restrict the subjects a CA may certify.
 
 use super::Authority;
 use super::folder::{Kind, stem, without_mark};
@@ -6,14 +6,14 @@ use super::load::{Loader, STILL};
 use crate::limits::MAX_FILE_BYTES;
 use crate::policy::{self, PolicyFault, Rule};
 
-/// What a file says, or why it can't be used.
+/// The rules in a policy file, or the reason it cannot be used.
 pub(super) struct PolicyFile<'f> {
     names: Vec<&'f str>,
     rules: Result<Vec<Rule>, String>,
 }
 
 impl<'f> Loader<'f> {
-    /// All files of one kind.
+    /// Loads all policy files of one kind.
     pub(super) fn policies(
         &mut self,
         kind: Kind,
@@ -22,14 +22,15 @@ impl<'f> Loader<'f> {
         let read = |names: &[&str]| {
             let file = names.first().copied().unwrap_or_default();
             let bytes = self.folder.read(file, MAX_FILE_BYTES).map_err(|error| error.to_string())?;
-            // Latin-1 in a comment does no harm.
+            // Decode lossily, because Latin-1 in a comment is harmless.
             parse(&String::from_utf8_lossy(without_mark(&bytes))).map_err(|fault| fault.to_string())
         };
         let files = self.folder.of_kind(kind).into_iter();
         files.map(|(_, names)| PolicyFile { rules: read(&names), names }).collect()
     }
 
-    /// Whom the authority may name, if a file is named after it. Namespaces come first, as other programs have it.
+    /// Returns the CA's rules, if a policy file shares its stem. Namespaces files take precedence, as in other grid
+    /// software.
     pub(super) fn rules(
         &mut self,
         authority: &Authority,
@@ -51,7 +52,7 @@ impl<'f> Loader<'f> {
                 };
                 let before = self.before.rules.get(first);
                 if let Some((all, rules)) = before.and_then(|all| Some((all, about(all, &name).ok()?))) {
-                    self.find(first, format!("can't be used: {fault}; {STILL}"));
+                    self.find(first, format!("cannot be used: {fault}; {STILL}"));
                     self.known.rules.insert(first.to_owned(), all.clone());
                     return Some(rules);
                 }
@@ -59,19 +60,19 @@ impl<'f> Loader<'f> {
             }
         }
         for (file, fault) in &faults {
-            self.find(file, format!("can't be used, so users of {subject} are refused: {fault}"));
+            self.find(file, format!("cannot be used, so users of {subject} are rejected: {fault}"));
         }
         (!faults.is_empty()).then(Vec::new)
     }
 }
 
-/// The rules of a file about the authority after which it is named.
+/// Returns the rules in a file that apply to the CA the file is named after.
 fn about(rules: &[Rule], name: &str) -> Result<Vec<Rule>, String> {
     let about: Vec<_> = rules.iter().filter(|rule| rule.is_about(name)).cloned().collect();
     match about.is_empty() {
         false => Ok(about),
-        // Its name may be spelled in a way of its own there. If the file is about one authority, it is this one.
+        // The file may spell the CA's name differently. If it covers only one CA, assume that it is this one.
         true if policy::are_about_one(rules) => Ok(rules.to_vec()),
-        true => Err("it has no rule for this authority".to_owned()),
+        true => Err("it has no rule for this CA".to_owned()),
     }
 }

@@ -1,4 +1,4 @@
-//! Findings about the installed authorities, for operators.
+//! Findings and status of the installed CAs, for operators.
 
 use std::fmt;
 
@@ -7,60 +7,60 @@ use rustls_pki_types::UnixTime;
 use super::{Authorities, Authority, Revocation};
 use crate::time::unix_time;
 
-/// Something in the folder that is not as it should be.
+/// A problem with a file in the CA directory.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Finding {
-    /// The name of the file in the folder; up to the last dot if it is about all files of an authority.
+    /// The file name, without its extension if the finding concerns all files of a CA.
     pub file: String,
-    /// What is wrong, and what follows from it.
+    /// The problem and its consequence.
     pub text: String,
 }
 
-/// An authority, for metrics and lists.
+/// The status of a CA, for metrics and listings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthorityReport {
-    /// Its name with slashes, fit for logs.
+    /// The CA's name in slash format, safe for logs.
     pub name: String,
-    /// The last second in which its certificate is valid.
+    /// The last second in which the CA's certificate is valid.
     pub ends: UnixTime,
-    /// Whether it can take certificates back.
+    /// The status of the CA's revocation list.
     pub revocation: ListReport,
 }
 
-/// The state of an authority's revocation list.
+/// The status of a CA's revocation list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListReport {
-    /// There is none: certificates that it has revoked are accepted.
+    /// There is no list, so certificates that the CA has revoked are accepted.
     Missing,
-    /// It can't be used, so certificates of the authority are refused.
+    /// The list cannot be used, so the CA's certificates are rejected.
     Unusable,
-    /// It counts.
+    /// The list is in use.
     Present {
-        /// When a newer one should be there, if it says so.
+        /// The time by which a newer list is due, if the list specifies one.
         next: Option<UnixTime>,
     },
 }
 
 impl Authorities {
-    /// How many can be used.
+    /// Returns the number of usable CAs.
     #[must_use]
     pub fn len(&self) -> usize {
         self.all.len()
     }
 
-    /// Whether there are none, so that everybody is refused.
+    /// Returns whether there are no CAs, in which case all clients are rejected.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
 
-    /// What was wrong in the folder when it was read, sorted by file.
+    /// Returns the problems found when the directory was loaded, sorted by file.
     #[must_use]
     pub fn findings(&self) -> &[Finding] {
         &self.findings
     }
 
-    /// All authorities, in the order of their files.
+    /// Returns the status of every CA, in file order.
     pub fn reports(&self) -> impl Iterator<Item = AuthorityReport> {
         self.all.iter().map(Authority::report)
     }

@@ -1,7 +1,7 @@
-//! Signing policies: the subjects that an authority may name, from the files beside its certificate.
+//! Signing policies: the subjects that a CA may certify, read from the files next to its certificate.
 //!
-//! Two formats are in use, and the grid's packages bring both: `*.signing_policy` of Globus, and `*.namespaces` of the
-//! authorities themselves.
+//! Two formats are in use, and grid packages ship both: `*.signing_policy`, defined by Globus, and `*.namespaces`,
+//! defined by the CAs themselves.
 
 mod namespaces;
 mod pattern;
@@ -13,10 +13,10 @@ use pattern::Pattern;
 pub(crate) use namespaces::namespaces;
 pub(crate) use signing_policy::signing_policy;
 
-/// Rules in one file.
+/// Maximum number of rules in one file.
 const MAX_RULES: usize = 1000;
 
-/// Keywords of attributes in other spellings than OpenSSL's of today.
+/// Alternative attribute keywords, each with the keyword that current OpenSSL uses.
 const SPELLINGS: [(&str, &str); 6] = [
     ("e", "emailaddress"),
     ("email", "emailaddress"),
@@ -26,16 +26,16 @@ const SPELLINGS: [(&str, &str); 6] = [
     ("userid", "uid"),
 ];
 
-/// The rules of a file for one authority.
+/// A rule in a policy file that permits or denies subjects for one CA.
 #[derive(Clone, Debug)]
 pub(crate) struct Rule {
-    /// Whom it is about; `None` for the authority after which the file is named.
+    /// The CA that the rule applies to, or `None` for the CA that the file is named after.
     issuer: Option<String>,
     permits: bool,
     subjects: Pattern,
 }
 
-/// A file that can't be used.
+/// A syntax error in a policy file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {fault}")]
 pub(crate) struct PolicyFault {
@@ -44,26 +44,26 @@ pub(crate) struct PolicyFault {
 }
 
 impl Rule {
-    /// Whether it is about the authority after which the file is named, whose name this is in the form of [`comparable`].
+    /// Returns whether the rule applies to the CA that the file is named after. `name` is that CA's name, normalized
+    /// with [`comparable`].
     pub(crate) fn is_about(&self, name: &str) -> bool {
         self.issuer.as_ref().is_none_or(|issuer| issuer == name)
     }
 }
 
-/// Whether there are rules, and all about the same authority.
+/// Returns whether there is at least one rule and all rules apply to the same CA.
 pub(crate) fn are_about_one(rules: &[Rule]) -> bool {
     rules.first().is_some_and(|first| rules.iter().all(|rule| rule.issuer == first.issuer))
 }
 
-/// Whether an authority with these rules may name `subject`: one has to permit it, and none may deny it.
+/// Returns whether a CA with these rules may certify `subject`: some rule must permit it, and no rule may deny it.
 pub(crate) fn allow(rules: &[Rule], subject: &Name) -> bool {
     let subject = comparable(&subject.slashes());
     let matching = || rules.iter().filter(|rule| rule.subjects.fits(&subject));
     matching().any(|rule| rule.permits) && matching().all(|rule| rule.permits)
 }
 
-/// A name with slashes in the form in which names and patterns are compared: small letters, single spaces, and the
-/// keywords of today.
+/// Normalizes a slash-format name or pattern for comparison: lower case, single spaces, and current keywords.
 pub(crate) fn comparable(name: &str) -> String {
     let name = name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     let spelled = |part: &str| {
@@ -76,8 +76,8 @@ pub(crate) fn comparable(name: &str) -> String {
     name.split('/').map(spelled).collect::<Vec<_>>().join("/")
 }
 
-/// The same for a name in a file. OpenSSL, from which people copy them, writes bytes outside of ASCII as `\xC3`, and a
-/// slash in a value as `\/`.
+/// Unescapes and normalizes a name from a policy file. Such names are copied from OpenSSL, which writes non-ASCII bytes
+/// as `\xC3` and a slash in a value as `\/`.
 fn written(name: &str) -> String {
     let mut out = Vec::new();
     let mut rest = name.as_bytes();

@@ -1,4 +1,4 @@
-//! `*.namespaces`, the format of the authorities themselves:
+//! Parses `*.namespaces`, the format defined by the CAs themselves:
 //!
 //! ```text
 //! TO Issuer "/C=IT/O=Example/CN=Example CA" \
@@ -8,16 +8,16 @@
 use super::pattern::Pattern;
 use super::{MAX_RULES, PolicyFault, Rule, written};
 
-/// A word of the file.
+/// A token of the file.
 #[derive(Debug, PartialEq, Eq)]
 enum Token {
-    /// In small letters.
+    /// A bare word, in lower case.
     Word(String),
-    /// What was between quotation marks.
+    /// A quoted string, without its quotation marks.
     Text(String),
 }
 
-/// Reads such a file. Line ends mean nothing, so that a forgotten backslash does no harm.
+/// Parses a namespaces file. Line breaks are ignored, so a missing continuation backslash is harmless.
 pub(crate) fn namespaces(text: &str) -> Result<Vec<Rule>, PolicyFault> {
     let tokens = tokens(text)?;
     let mut rules = Vec::new();
@@ -35,12 +35,12 @@ pub(crate) fn namespaces(text: &str) -> Result<Vec<Rule>, PolicyFault> {
         let (Some(Token::Word(verb)), Some(Token::Word(of)), Some(Token::Text(subject))) =
             (parts.next(), parts.next(), parts.next())
         else {
-            return Err(fault("expected PERMIT Subject \"PATTERN\" behind the issuer"));
+            return Err(fault("expected PERMIT Subject \"PATTERN\" after the issuer"));
         };
         let permits = match (verb.as_str(), of.as_str()) {
             ("permit", "subject") => true,
             ("deny", "subject") => false,
-            _ => return Err(fault("expected PERMIT or DENY behind the issuer")),
+            _ => return Err(fault("expected PERMIT or DENY after the issuer")),
         };
         if rules.len() == MAX_RULES {
             return Err(fault("too many rules"));
@@ -51,7 +51,7 @@ pub(crate) fn namespaces(text: &str) -> Result<Vec<Rule>, PolicyFault> {
     Ok(rules)
 }
 
-/// The words and texts, with their lines.
+/// Splits the text into tokens, each with its line number.
 fn tokens(text: &str) -> Result<Vec<(usize, Token)>, PolicyFault> {
     let mut found = Vec::new();
     let mut chars = text.chars().peekable();
@@ -67,7 +67,7 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, PolicyFault> {
                         Some('"') => break,
                         Some('\\') if chars.peek() == Some(&'"') => inner.extend(chars.next()),
                         None | Some('\n') => {
-                            return Err(PolicyFault { line, fault: "a text has no closing quotation mark" });
+                            return Err(PolicyFault { line, fault: "a string has no closing quotation mark" });
                         }
                         Some(c) => inner.push(c),
                     }

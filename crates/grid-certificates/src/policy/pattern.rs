@@ -1,21 +1,21 @@
-//! Patterns for names with slashes.
+//! Wildcard patterns for names in slash format.
 
-/// A name in which some places are left open.
+/// A name with wildcards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Pattern(Vec<Piece>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Piece {
-    /// This character.
+    /// Matches exactly this character.
     This(char),
-    /// Any character.
+    /// Matches any single character.
     One,
-    /// Any text, also none.
+    /// Matches any sequence of characters, including an empty one.
     Any,
 }
 
 impl Pattern {
-    /// A star is any text, and a question mark any character.
+    /// Parses a pattern in which `*` matches any text and `?` matches any single character.
     pub(super) fn with_stars(name: &str) -> Self {
         let piece = |c| match c {
             '*' => Piece::Any,
@@ -25,8 +25,8 @@ impl Pattern {
         Self(name.chars().map(piece).collect())
     }
 
-    /// `.*` is any text. The format says regular expressions, but authorities write names with dots, brackets and
-    /// parentheses that mean themselves.
+    /// Parses a pattern in which only `.*` is a wildcard. The format specifies regular expressions, but CAs write names
+    /// with dots, brackets and parentheses that are meant literally.
     pub(super) fn with_dots(name: &str) -> Self {
         let mut pieces = Vec::new();
         for (place, part) in name.split(".*").enumerate() {
@@ -38,11 +38,12 @@ impl Pattern {
         Self(pieces)
     }
 
-    /// Whether all of `name` fits.
+    /// Returns whether the pattern matches all of `name`.
     pub(super) fn fits(&self, name: &str) -> bool {
         let name: Vec<char> = name.chars().collect();
         let (mut piece, mut place) = (0, 0);
-        // Behind the last open text, and up to where it reaches: it grows when what follows doesn't fit.
+        // The backtracking point: the token after the last wildcard, and the end of the text that the wildcard covers.
+        // The wildcard is extended when the rest does not match.
         let mut open = None;
         while place < name.len() {
             match (self.0.get(piece), name.get(place)) {

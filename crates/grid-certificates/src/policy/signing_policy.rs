@@ -1,4 +1,4 @@
-//! `*.signing_policy`, a subset of Globus's access control lists:
+//! Parses `*.signing_policy`, a subset of Globus access control lists:
 //!
 //! ```text
 //! access_id_CA  X509    '/C=IT/O=Example/CN=Example CA'
@@ -9,7 +9,7 @@
 use super::pattern::Pattern;
 use super::{MAX_RULES, PolicyFault, Rule, written};
 
-/// Reads such a file.
+/// Parses a signing policy file.
 pub(crate) fn signing_policy(text: &str) -> Result<Vec<Rule>, PolicyFault> {
     let mut rules = Vec::new();
     let mut issuer = None;
@@ -17,11 +17,11 @@ pub(crate) fn signing_policy(text: &str) -> Result<Vec<Rule>, PolicyFault> {
     for (place, line) in text.lines().enumerate() {
         let fault = |fault| PolicyFault { line: place + 1, fault };
         let Some((keyword, rest)) = word(line) else { continue };
-        // The second word says who defined the third; it is always the same.
+        // The second word is the defining authority of the third. It is always the same, so it is skipped.
         let (_, value) = word(rest).unwrap_or_default();
         match keyword.to_ascii_lowercase().as_str() {
             "access_id_ca" => {
-                issuer = Some(quoted(value, '\'').ok_or(fault("the name of the authority has no end"))?);
+                issuer = Some(quoted(value, '\'').ok_or(fault("the CA's name has no closing quote"))?);
                 permits = None;
             }
             "pos_rights" => permits = value.trim().to_ascii_lowercase().starts_with("ca:sign").then_some(true),
@@ -30,7 +30,7 @@ pub(crate) fn signing_policy(text: &str) -> Result<Vec<Rule>, PolicyFault> {
                 let (Some(issuer), Some(permits)) = (&issuer, permits) else {
                     return Err(fault("cond_subjects needs access_id_CA and pos_rights before it"));
                 };
-                for subject in subjects(value).ok_or(fault("the names of subjects have no end"))? {
+                for subject in subjects(value).ok_or(fault("the list of subjects has no closing quote"))? {
                     if rules.len() == MAX_RULES {
                         return Err(fault("too many rules"));
                     }
@@ -38,28 +38,28 @@ pub(crate) fn signing_policy(text: &str) -> Result<Vec<Rule>, PolicyFault> {
                     rules.push(Rule { issuer: Some(written(issuer)), permits, subjects });
                 }
             }
-            // Other access control lists may be in the same file.
+            // The file may also contain other access control entries.
             _ => {}
         }
     }
     Ok(rules)
 }
 
-/// The first word of a line, and the rest; nothing if the line is empty or a comment.
+/// Splits a line into its first word and the rest. Returns `None` for an empty line or a comment.
 fn word(line: &str) -> Option<(&str, &str)> {
     let line = line.trim();
     let end = line.find(char::is_whitespace).unwrap_or(line.len());
     line.split_at_checked(end).filter(|(word, _)| !word.is_empty() && !word.starts_with('#'))
 }
 
-/// What is between quotes, or all of it when there are none. A backslash lets a quote be part of it.
+/// Returns the text between quotes, or the whole value if it is not quoted. A backslash escapes a quote.
 fn quoted(value: &str, quote: char) -> Option<String> {
     let value = value.trim();
     let Some(inner) = value.strip_prefix(quote) else { return Some(value.to_owned()) };
     until_quote(inner, quote).map(|(text, _)| text)
 }
 
-/// The text before the next quote that no backslash stands before, and what is behind it.
+/// Splits the text at the next unescaped quote.
 fn until_quote(text: &str, quote: char) -> Option<(String, &str)> {
     let mut out = String::new();
     let mut chars = text.chars();
@@ -73,7 +73,7 @@ fn until_quote(text: &str, quote: char) -> Option<(String, &str)> {
     None
 }
 
-/// One name, or several with quotation marks; apostrophes may be around all of it.
+/// Parses one name, or several in double quotes. The whole list may be enclosed in single quotes.
 fn subjects(value: &str) -> Option<Vec<String>> {
     let value = quoted(value, '\'')?;
     let mut rest = value.as_str();

@@ -1,4 +1,4 @@
-//! Which authorities vouch for whom.
+//! Tests which certificates chain to an installed CA.
 
 use woad_grid_certificates::{Authorities, EndedLists, Trust};
 
@@ -29,7 +29,7 @@ fn without_the_authority_nobody_gets_in() {
     let alice = ca.issue(person("/C=IT/CN=Alice"));
     let other = Installed::new(&[&root("/C=FR/CN=Other CA")]);
     assert_eq!(other.refusal(&[&alice]), "unknown authority /C=IT/CN=Grid CA");
-    // Its own root, which she sends along, makes no difference.
+    // Sending her own root along makes no difference.
     assert_eq!(other.refusal(&[&alice, &ca]), "unknown authority /C=IT/CN=Grid CA");
     let wrong = "the certificate has a wrong signature: it is not by the key of /C=IT/CN=Grid CA";
     assert_eq!(Installed::new(&[&namesake]).refusal(&[&alice]), wrong);
@@ -54,7 +54,7 @@ fn certificates_that_lead_nowhere_are_ignored() {
     let ca = root("/C=IT/CN=Grid CA");
     let alice = ca.issue(person("/C=IT/CN=Alice"));
     let installed = Installed::new(&[&ca]);
-    // A policy of the authority that was sent along would forbid her, if it counted.
+    // The policy of the extra CA certificate would exclude her if it were applied.
     let stranger = root("/C=US/CN=Nobody's root");
     let above = stranger.issue(Draft::new(name("/C=IT/CN=Grid CA")).with(is_authority(None)).of_key(&ca.key));
     let mut unreadable = stranger.clone();
@@ -63,7 +63,7 @@ fn certificates_that_lead_nowhere_are_ignored() {
         let chain = [&[&alice], more].concat();
         assert_eq!(installed.judge(&chain).unwrap().subject.to_string(), "/C=IT/CN=Alice");
     }
-    // If one that can't be read may be the missing one, that is said.
+    // If an unparsable certificate may be the missing one, the error says so.
     let unknown = Installed::new(&[&stranger]).refusal(&[&alice, &unreadable]);
     assert_eq!(unknown, "certificate 2 of those presented can't be read: no certificate in DER");
 }
@@ -113,7 +113,7 @@ fn times_of_all_certificates_count() {
     assert_eq!(installed.refusal(&[&alice(past)]), "the certificate expired on 2027-01-10 00:00 UTC");
     let early = "the certificate is valid only from 2027-01-16 00:00 UTC on: are the clocks right?";
     assert_eq!(installed.refusal(&[&alice(future)]), early);
-    // Clocks differ by some minutes.
+    // A few minutes of clock skew are tolerated.
     assert!(installed.judge(&[&alice(("20270115080400Z", "20300101000000Z"))]).is_ok());
     assert!(installed.judge(&[&alice(("20270115080600Z", "20300101000000Z"))]).is_err());
     assert!(installed.judge(&[&alice(("20270115080200Z", "20270115080100Z"))]).is_err(), "it ends before it begins");
@@ -140,7 +140,7 @@ fn a_renewed_authority_replaces_the_old_one() {
     let installed = Installed::new(&[&old]);
     let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
     let ends = |authorities: &Authorities| authorities.reports().map(|one| one.ends).collect::<Vec<_>>();
-    // `voms-proxy-init2` sends the root along, in its old or its new form.
+    // `voms-proxy-init2` also sends the root, in its old or its new version.
     let judge = |now| {
         let authorities = trust.authorities();
         [&[&alice][..], &[&alice, &old], &[&alice, &new]]
@@ -152,7 +152,7 @@ fn a_renewed_authority_replaces_the_old_one() {
     trust.refresh(at(3601)).unwrap().unwrap();
     assert_eq!(ends(&trust.authorities()), [at(93_456_000)]);
     assert_eq!(judge(at(3601)), [true; 3]);
-    // Beside each other, the one counts that is valid.
+    // If both are installed, the valid one is used.
     installed.write("ca0.1", &old.der);
     trust.refresh(at(3601)).unwrap().unwrap();
     assert_eq!((ends(&trust.authorities()).len(), judge(at(3601))), (1, [true; 3]));
@@ -187,7 +187,7 @@ fn who_is_no_authority_vouches_for_nobody() {
     let bob = ca.issue(person("/CN=Bob"));
     let by_bob = bob.issue(person("/CN=Alice"));
     assert_eq!(installed.refusal(&[&by_bob, &bob]), "/CN=Alice was signed by /CN=Bob, who is no authority");
-    // One may be below it, and no more.
+    // With a path length of 0, a CA may have users below it but no further CAs.
     let high = ca.issue(Draft::new(name("/CN=High")).with(is_authority(Some(0))));
     let low = high.issue(Draft::new(name("/CN=Low")).with(is_authority(None)));
     let (of_high, of_low) = (high.issue(person("/CN=Alice")), low.issue(person("/CN=Alice")));

@@ -1,4 +1,4 @@
-//! Certificates that are made to cost time or to confuse.
+//! Tests certificates crafted to waste CPU time or to confuse the validator.
 
 use rustls_pki_types::CertificateDer;
 
@@ -46,7 +46,7 @@ fn odd_certificates_are_refused() {
         ("an extension twice", normal().with(twice()).with(twice()), "malformed"),
         ("an extension that is none", normal().with(extension("2.5.29.19", true, &[1])), "malformed"),
         ("the end before the beginning", normal().valid("20270201000000Z", "20260101000000Z"), "expired"),
-        // These are odd, but say clearly who it is.
+        // These are unusual, but identify their holder unambiguously.
         ("an end in the year 9999", normal().valid("20260101000000Z", "99991231235959Z"), "in"),
         ("a negative serial number", normal().serial(&[0x80]), "in"),
     ] {
@@ -68,7 +68,7 @@ fn authorities_that_have_signed_each_other_end_somewhere() {
     let alice = a.issue(person("/CN=Alice"));
     let other = Installed::new(&[&root("/CN=Other")]);
     assert_eq!(reason(&other, &certificates(&[&alice, &a_by_b, &b_by_a])), "unknown_authority");
-    // Installed, too.
+    // The same with both CAs installed.
     let installed = Installed::new(&[&a_by_b, &b_by_a]);
     assert_eq!(reason(&installed, &certificates(&[&alice])), "in");
     // Ten certificates for one name and key, each signed by the others.

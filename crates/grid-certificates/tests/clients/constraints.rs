@@ -1,9 +1,9 @@
-//! Authorities that may issue certificates for some names only, as a certificate says.
+//! Tests CAs whose name constraints restrict the names that they may certify.
 
 use crate::installed::Installed;
 use crate::pki::{Draft, Holder, element, extension, is_authority, name, person, sequence};
 
-/// Tags of kinds of names, and how a name of that kind is written.
+/// Encodes a `GeneralName` with the given tag.
 fn general_name(kind: u8, value: &str) -> Vec<u8> {
     match kind {
         0xa4 => element(kind, &[&name(value)]),
@@ -12,7 +12,7 @@ fn general_name(kind: u8, value: &str) -> Vec<u8> {
     }
 }
 
-/// `nameConstraints` with one part permitted or excluded.
+/// Encodes `nameConstraints` with one permitted or excluded subtree.
 fn constraints(permitted: bool, kind: u8, value: &str) -> Vec<u8> {
     let tree = sequence(&[&general_name(kind, value)]);
     extension("2.5.29.30", true, &sequence(&[&element(if permitted { 0xa0 } else { 0xa1 }, &[&tree])]))
@@ -36,7 +36,7 @@ fn an_authority_is_bound_to_a_directory_name() {
     let bob = low.issue(person("/C=IT/O=Other/CN=Bob"));
     let told =
         "/C=IT/O=Other/CN=Bob is outside the names for which /C=IT/CN=CA may issue certificates (name constraints)";
-    // The one in the middle may be sent, or installed with the one above it.
+    // The intermediate CA may be sent by the client, or installed together with the root.
     for installed in [Installed::new(&[&top]), Installed::new(&[&low, &top])] {
         assert!(installed.judge(&[&alice, &low]).is_ok());
         assert_eq!(installed.refusal(&[&bob, &low]), told);
@@ -63,7 +63,7 @@ fn each_kind_of_name_is_held_to_its_constraints() {
         (true, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "10.1.2.3", true),
         (true, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "11.1.2.3", false),
         (false, ADDRESS, "10.0.0.0.255.0.0.0", ADDRESS, "10.1.2.3", false),
-        // Constraints say nothing about names of other kinds, and names that can't be compared are refused.
+        // Constraints do not apply to names of other types, and names that cannot be compared are rejected.
         (true, MAIL, "example.org", HOST, "a.example.com", true),
         (true, URI, "example.org", URI, "https://example.org/", false),
         (false, URI, "example.org", URI, "https://example.com/", false),

@@ -22,14 +22,14 @@ use crate::pki::{Holder, INHERIT_ALL, person, proxy_information, root};
 
 type Identity = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
 
-/// What the server saw of a client.
+/// The server's view of a completed handshake.
 #[derive(Debug, PartialEq)]
 struct Seen {
     certificates: usize,
     group: Option<NamedGroup>,
 }
 
-/// Takes any server: this is about clients.
+/// Accepts any server certificate, since these tests are about clients.
 #[derive(Debug)]
 struct AnyServer(Arc<CryptoProvider>);
 
@@ -68,7 +68,7 @@ impl ServerCertVerifier for AnyServer {
     }
 }
 
-/// Connects a client to a server, and returns what the server made of it.
+/// Connects a client to a server and returns the server's result.
 fn connect(
     verifier: Arc<ProvenKey>,
     version: &'static SupportedProtocolVersion,
@@ -88,7 +88,7 @@ fn connect(
     let client = client.dangerous().with_custom_certificate_verifier(Arc::new(AnyServer(provider)));
     let client = match identity {
         Some((chain, key)) => {
-            // The usual way refuses proxies, and keys that are another certificate's.
+            // The standard builder rejects proxies, and keys that do not match the certificate.
             let key = any_supported_type(&key).unwrap();
             client.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(CertifiedKey::new(chain, key))))
         }
@@ -100,7 +100,7 @@ fn connect(
         let name = ServerName::try_from("localhost").unwrap();
         let connection = ClientConnection::new(Arc::new(client), name).unwrap();
         let mut stream = StreamOwned::new(connection, TcpStream::connect(address).unwrap());
-        // Fails when the server refuses the client, which the server tells the test.
+        // This fails if the server rejects the client. The test gets that result from the server.
         let _ = stream.write_all(b"?").and_then(|()| stream.read(&mut [0]));
     });
     let mut socket = listener.accept().unwrap().0;
@@ -125,7 +125,7 @@ fn file(name: &str) -> Identity {
     (crate::vectors::certificates(name), PrivateKeyDer::from_pem_file(path).unwrap())
 }
 
-/// A proxy with a small key. The client can't sign with that, but the server looks at the certificate first.
+/// Returns a proxy with a small key. The client cannot sign with that key, but the server checks the certificate first.
 fn small() -> Identity {
     (crate::vectors::certificates("openssl/small-proxy.pem"), root("/CN=Alice").private_key())
 }
@@ -144,7 +144,7 @@ fn whoever_has_the_key_ends_the_handshake() {
             for (identity, certificates) in [
                 (file("proxies/proxy_rfc.pem"), 2),
                 (file("proxies/proxy_rfc_2levels.pem"), 3),
-                // Its owner will be refused, but in words.
+                // This client is rejected later, with an explanation.
                 (file("proxies/proxy_legacy_gt2.pem"), 2),
                 (made(&[&proxy, &alice, &stranger]), 3),
             ] {

@@ -1,4 +1,4 @@
-//! A folder of installed authorities.
+//! A temporary directory of installed CAs.
 
 use std::fs;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use crate::pki::Holder;
 /// 15 January 2027, 8:00.
 pub const NOW: UnixTime = at(0);
 
-/// So many seconds after [`NOW`].
+/// Returns the time `seconds` after [`NOW`].
 pub const fn at(seconds: u64) -> UnixTime {
     UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000 + seconds))
 }
@@ -20,7 +20,7 @@ pub const fn at(seconds: u64) -> UnixTime {
 pub struct Installed(pub TempDir);
 
 impl Installed {
-    /// With the certificates of these authorities, as `ca0.0`, `ca1.0` and so on.
+    /// Creates a directory with the certificates of these CAs, as `ca0.0`, `ca1.0` and so on.
     pub fn new(authorities: &[&Holder]) -> Self {
         let installed = Self(TempDir::new().unwrap());
         for (place, authority) in authorities.iter().enumerate() {
@@ -29,7 +29,7 @@ impl Installed {
         installed
     }
 
-    /// Puts a file into the place of another one, as packages and `fetch-crl` do.
+    /// Replaces a file atomically, as packages and `fetch-crl` do.
     pub fn write(&self, file: &str, content: &[u8]) {
         let new = self.0.path().join("new~");
         fs::write(&new, content).unwrap();
@@ -44,12 +44,12 @@ impl Installed {
         self.load().judge(&certificates(chain), NOW)
     }
 
-    /// What is told to who is refused.
+    /// Returns the error message for a chain that must be rejected.
     pub fn refusal(&self, chain: &[&Holder]) -> String {
         self.judge(chain).unwrap_err().to_string()
     }
 
-    /// The findings, but for missing revocation lists.
+    /// Returns the findings, except those about missing revocation lists.
     pub fn findings(&self) -> Vec<String> {
         let missing = |finding: &&Finding| !finding.text.contains("has no revocation list:");
         self.load().findings().iter().filter(missing).map(ToString::to_string).collect()

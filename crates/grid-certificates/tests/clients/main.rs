@@ -1,4 +1,4 @@
-//! Clients with certificates and proxies before installed authorities.
+//! Tests client certificates and proxies against installed CAs.
 
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, missing_docs, unreachable_pub, reason = "tests")]
 

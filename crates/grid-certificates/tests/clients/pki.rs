@@ -1,4 +1,4 @@
-//! Writes certificates and revocation lists as authorities, programs and attackers would: whatever the test wants.
+//! Builds arbitrary certificates and revocation lists, as CAs, client software and attackers would.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
-/// Tags of strings.
+/// ASN.1 string tags.
 pub const UTF8: u8 = 0x0c;
 pub const PRINTABLE: u8 = 0x13;
 pub const IA5: u8 = 0x16;
@@ -14,7 +14,7 @@ pub const BMP: u8 = 0x1e;
 
 const ECDSA_WITH_SHA256: &str = "1.2.840.10045.4.3.2";
 
-/// An element of DER.
+/// Encodes a DER element.
 pub fn element(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
     let length: usize = parts.iter().map(|part| part.len()).sum();
     let mut out = vec![tag];
@@ -48,7 +48,7 @@ pub fn object_id(text: &str) -> Vec<u8> {
     element(6, &[&out])
 }
 
-/// A name such as `/C=IT/O=Lab/CN=Mira+emailAddress=mira@lab.example`, its texts with this tag.
+/// Encodes a name such as `/C=IT/O=Lab/CN=Mira+emailAddress=mira@lab.example`, using `tag` for its strings.
 pub fn name_as(tag: u8, text: &str) -> Vec<u8> {
     let attribute = |part: &str| {
         let (keyword, value) = part.split_once('=').unwrap();
@@ -78,25 +78,25 @@ pub fn name(text: &str) -> Vec<u8> {
     name_as(UTF8, text)
 }
 
-/// An extension with a value in DER.
+/// Encodes an extension with a DER value.
 pub fn extension(id: &str, critical: bool, value: &[u8]) -> Vec<u8> {
     let critical: &[u8] = if critical { &[1, 1, 0xff] } else { &[] };
     sequence(&[&object_id(id), critical, &element(4, &[value])])
 }
 
-/// `basicConstraints` of an authority with at most so many others below it.
+/// Encodes the `basicConstraints` of a CA, with an optional path length.
 pub fn is_authority(path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
     extension("2.5.29.19", true, &sequence(&[&[1, 1, 0xff], &length]))
 }
 
-/// `extKeyUsage` with these purposes.
+/// Encodes `extKeyUsage` with these purposes.
 pub fn purposes(ids: &[&str]) -> Vec<u8> {
     let ids: Vec<_> = ids.iter().map(|id| object_id(id)).collect();
     extension("2.5.29.37", false, &sequence(&[&ids.concat()]))
 }
 
-/// `proxyCertInfo` with a policy language and a path length.
+/// Encodes `proxyCertInfo` with a policy language and a path length.
 pub fn proxy_information(language: &str, path_length: Option<u8>) -> Vec<u8> {
     let length = path_length.map_or(Vec::new(), |length| element(2, &[&[length]]));
     extension("1.3.6.1.5.5.7.1.14", true, &sequence(&[&length, &sequence(&[&object_id(language)])]))
@@ -105,7 +105,7 @@ pub fn proxy_information(language: &str, path_length: Option<u8>) -> Vec<u8> {
 pub const INHERIT_ALL: &str = "1.3.6.1.5.5.7.21.1";
 pub const LIMITED: &str = "1.3.6.1.4.1.3536.1.1.1.9";
 
-/// Somebody with a certificate and its key.
+/// A certificate together with its private key.
 #[derive(Clone)]
 pub struct Holder {
     pub subject: Vec<u8>,
@@ -113,26 +113,26 @@ pub struct Holder {
     pub key: Arc<EcdsaKeyPair>,
 }
 
-/// What is to be in a certificate.
+/// The contents of a certificate that is to be signed.
 #[derive(Clone)]
 pub struct Draft {
     pub subject: Vec<u8>,
-    /// Instead of the subject of who signs it.
+    /// Overrides the issuer, which defaults to the signer's subject.
     pub issuer: Option<Vec<u8>>,
     pub serial: Vec<u8>,
     pub from: &'static str,
     pub until: &'static str,
     pub extensions: Vec<Vec<u8>>,
-    /// Instead of a new key: a `SubjectPublicKeyInfo`.
+    /// A `SubjectPublicKeyInfo` to use instead of a new key.
     pub key_info: Option<Vec<u8>>,
-    /// Instead of a new key.
+    /// A key to use instead of a new one.
     pub key: Option<Arc<EcdsaKeyPair>>,
-    /// The first version of certificates, which has no extensions.
+    /// Whether to build a version 1 certificate, which has no extensions.
     pub is_v1: bool,
 }
 
 impl Draft {
-    /// Valid from 2026 until 2030.
+    /// Starts a certificate that is valid from 2026 to 2030.
     pub fn new(subject: Vec<u8>) -> Self {
         let (from, until) = ("20260101000000Z", "20300101000000Z");
         Self {
@@ -165,7 +165,7 @@ impl Draft {
         Self { key: Some(Arc::clone(key)), ..self }
     }
 
-    /// Signs it with its own key, as roots do.
+    /// Signs the certificate with its own key, like a root.
     pub fn sign_itself(self) -> Holder {
         let key = self.key.clone().unwrap_or_else(new_key);
         let issuer = self.subject.clone();
@@ -195,15 +195,15 @@ impl Draft {
 }
 
 impl Holder {
-    /// Signs a certificate for somebody.
+    /// Issues a certificate.
     pub fn issue(&self, draft: Draft) -> Holder {
         draft.sign(&self.subject, &self.key)
     }
 
-    /// A proxy of RFC 3820 with these extensions.
+    /// Issues an RFC 3820 proxy with these extensions.
     pub fn proxy(&self, extensions: &[Vec<u8>]) -> Holder {
         let last = name("/CN=12345");
-        // One relative name more, inside of the same sequence.
+        // Append one RDN inside the same SEQUENCE.
         let subject = sequence(&[content(&self.subject), content(&last)]);
         self.issue(Draft { extensions: extensions.to_vec(), ..Draft::new(subject) })
     }
@@ -213,7 +213,7 @@ impl Holder {
         PrivateKeyDer::from(PrivatePkcs8KeyDer::from(key.as_ref().to_vec()))
     }
 
-    /// A list of certificates that it has revoked. `next` may be empty.
+    /// Issues a revocation list. `next` may be empty.
     pub fn revocation_list(&self, issued: &str, next: &str, revoked: &[Vec<u8>], extensions: &[Vec<u8>]) -> Vec<u8> {
         let algorithm = sequence(&[&object_id(ECDSA_WITH_SHA256)]);
         let time = |time: &str| if time.is_empty() { Vec::new() } else { element(0x18, &[time.as_bytes()]) };
@@ -230,12 +230,12 @@ impl Holder {
     }
 }
 
-/// An authority that has signed itself.
+/// Creates a self-signed CA.
 pub fn root(subject: &str) -> Holder {
     Draft::new(name(subject)).with(is_authority(None)).sign_itself()
 }
 
-/// A person.
+/// Starts a user certificate.
 pub fn person(subject: &str) -> Draft {
     Draft::new(name(subject)).with(extension("2.5.29.15", true, &[3, 2, 5, 0xa0]))
 }
@@ -254,7 +254,7 @@ fn signed_by(key: &EcdsaKeyPair, signed: &[u8], algorithm: &[u8]) -> Vec<u8> {
     sequence(&[signed, algorithm, &element(3, &[&[0], signature.as_ref()])])
 }
 
-/// What is inside of an element of up to 64 KiB.
+/// Returns the content of an element of up to 64 KiB.
 fn content(element: &[u8]) -> &[u8] {
     match element[1] {
         0x81 => &element[3..],

@@ -1,9 +1,9 @@
-//! Authorities that may name some people only, as files beside their certificate say.
+//! Tests CAs whose policy files restrict the subjects that they may certify.
 
 use crate::installed::Installed;
 use crate::pki::{Draft, Holder, is_authority, name, person, root};
 
-/// Who of Alice and Bob gets in when this file is beside their authority.
+/// Returns whether Alice and Bob are accepted when these files are installed next to their CA.
 fn who(ca: &Holder, files: &[(&str, &str)]) -> (bool, bool) {
     let installed = Installed::new(&[ca]);
     for (file, text) in files {
@@ -42,13 +42,13 @@ fn signing_policies_say_whom_an_authority_may_name() {
         (one(r#"'"*"'"#), (true, true)),
         (one(r#"'"/C=IT/*"'"#).replace('\n', "\r\n"), (true, false)),
         (format!("\u{feff}{}", one(r#"'"/C=IT/*"'"#)), (true, false)),
-        // A name that is cut off by its own apostrophe: the file is still named after the authority, and about one.
+        // The name is cut short by its own apostrophe, but the file is still named after the CA and covers only one CA.
         (policy("'/C=US/O=Let's Encrypt'", "pos_rights", r#"'"/C=IT/*"'"#), (true, false)),
-        // Older programs call the address so.
+        // Older software uses this keyword for the email address.
         (policy(&issuer.replace("emailAddress", "Email"), "pos_rights", r#"'"/C=IT/*"'"#), (true, false)),
         (one(r#"'"*"'"#) + &policy(issuer, "neg_rights", r#"'"/C=FR/*"'"#), (true, false)),
         (one(r#"'"/C=IT/*"'"#) + &one(r#"'"/C=FR/*"'"#), (true, true)),
-        // What is said of others does not count.
+        // Rules for other CAs do not apply.
         (one(r#"'"/C=IT/*"'"#) + &policy("'/CN=Other'", "pos_rights", r#"'"*"'"#), (true, false)),
         (
             policy("'/CN=Other'", "pos_rights", r#"'"/C=IT/*"'"#) + &policy("'/CN=Third'", "pos_rights", r#"'"*"'"#),
@@ -73,12 +73,12 @@ fn namespaces_say_it_too_and_first() {
     ] {
         assert_eq!(who(&ca, &[("ca0.namespaces", text), ("ca0.signing_policy", "nothing")]), gets_in, "{text}");
     }
-    // What can't be read leaves the word to the other file.
+    // If one file is unusable, the other one applies.
     let signing =
         "access_id_CA X509 '/C=US/O=Grid (test)/CN=CA'\npos_rights globus CA:sign\ncond_subjects globus '/C=IT/*'";
     assert_eq!(who(&ca, &[("ca0.namespaces", "TO Issuer SELF"), ("ca0.signing_policy", signing)]), (true, false));
     assert_eq!(who(&ca, &[("ca0.namespaces", "TO Issuer SELF")]), (false, false));
-    // Files of others say nothing about this one.
+    // The files of other CAs do not affect this one.
     assert_eq!(who(&ca, &[("other.namespaces", "TO Issuer SELF"), ("other.signing_policy", "nothing")]), (true, true));
 }
 

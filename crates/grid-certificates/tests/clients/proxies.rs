@@ -1,4 +1,4 @@
-//! Proxies of RFC 3820, and what some programs make instead.
+//! Tests RFC 3820 proxies and the variants that some software creates.
 
 use crate::installed::Installed;
 use crate::pki::{
@@ -19,7 +19,7 @@ fn grid() -> Grid {
     Grid { ca, alice, installed }
 }
 
-/// `proxyCertInfo` of an ordinary proxy.
+/// Returns the `proxyCertInfo` of an ordinary proxy.
 fn full() -> Vec<u8> {
     proxy_information(INHERIT_ALL, None)
 }
@@ -34,7 +34,7 @@ fn proxies_of_proxies_lead_to_their_owner() {
         let found = installed.judge(&chain.iter().chain([&ca]).collect::<Vec<_>>()).unwrap();
         assert_eq!((found.subject.der(), found.proxies, found.limited), (&alice.subject[..], count, count >= 4));
     }
-    // In any order behind the first.
+    // The certificates after the first may be in any order.
     chain[1..].reverse();
     assert_eq!(installed.judge(&chain.iter().collect::<Vec<_>>()).unwrap().proxies, 10);
     chain[1..].reverse();
@@ -110,7 +110,7 @@ fn the_issuer_of_a_proxy_has_to_come_along() {
     let namesake = ca.issue(person("/O=Lab/CN=Alice"));
     let wrong = "the proxy certificate has a wrong signature: it is not by the key of /O=Lab/CN=Alice";
     assert_eq!(installed.refusal(&[&proxy, &namesake]), wrong);
-    // A renewed certificate with another key beside the right one does no harm.
+    // A renewed certificate with a different key next to the right one is harmless.
     assert!(installed.judge(&[&proxy, &namesake, &alice]).is_ok());
 }
 
@@ -123,7 +123,7 @@ fn a_proxy_is_named_after_its_issuer() {
         |subject: Vec<u8>, issuer: Option<Vec<u8>>| mira.issue(Draft { issuer, ..Draft::new(subject).with(full()) });
     let proper = "/O=Lab/CN=Mira Vogt/emailAddress=mira@lab.example/CN=1";
     assert!(installed.judge(&[&proxy(name(proper), None), &mira]).is_ok());
-    // Java writes the texts in another encoding.
+    // Java encodes the strings differently.
     assert!(installed.judge(&[&proxy(name_as(PRINTABLE, proper), None), &mira]).is_ok());
     let joined = "/O=Lab/CN=Mira Vogt+emailAddress=mira@lab.example";
     let told = installed.refusal(&[&proxy(name(&format!("{joined}/CN=1")), None), &mira]);
@@ -148,7 +148,7 @@ fn a_proxy_is_named_after_its_issuer() {
 #[test]
 fn key_identifiers_may_be_missing_or_empty() {
     let Grid { alice, installed, .. } = grid();
-    // Older OpenSSL writes an empty one into proxies of proxies.
+    // Older OpenSSL versions write an empty key identifier into proxies of proxies.
     let empty = extension("2.5.29.35", false, &[0x30, 0]);
     let first = alice.proxy(&[full()]);
     let second = first.proxy(&[full(), empty]);

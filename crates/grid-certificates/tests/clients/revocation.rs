@@ -1,4 +1,4 @@
-//! Certificates that an authority has taken back.
+//! Tests revoked certificates.
 
 use std::fs::File;
 
@@ -47,7 +47,7 @@ fn only_the_newest_list_counts() {
     let ca = root("/CN=CA");
     let (alice, bob) = alice_and_bob(&ca);
     let installed = Installed::new(&[&ca]);
-    // It ends in two minutes, and revokes Alice by mistake.
+    // This list expires in two minutes and revokes Alice by mistake.
     installed.write("ca0.r0", &ca.revocation_list(ISSUED, "20270115080200Z", &[vec![1]], &[]));
     let trust = Trust::open(installed.0.path(), EndedLists::Refuse, NOW).unwrap();
     let judge = |one: &Holder, now| {
@@ -59,7 +59,7 @@ fn only_the_newest_list_counts() {
     installed.write("ca0.r0", &ca.revocation_list("20270115080100Z", NEXT, &[vec![0, 0x80]], &[]));
     assert!(trust.refresh(at(121)).unwrap().is_some());
     assert_eq!((judge(&alice, at(121)), judge(&bob, at(121))), ("in", "revoked"));
-    // An older one beside it changes nothing.
+    // An older list next to it changes nothing.
     installed.write("ca0.r1", &ca.revocation_list(ISSUED, NEXT, &[vec![1]], &[]));
     assert!(trust.refresh(at(121)).unwrap().is_some());
     assert_eq!((judge(&alice, at(121)), judge(&bob, at(121))), ("in", "revoked"));
@@ -122,12 +122,12 @@ fn a_list_that_cannot_be_used_refuses_its_authority_alone() {
         assert!(installed.judge(&[&also]).is_ok(), "{told}");
         let refused = "ca0: /CN=CA has no revocation list that can be used: its users are refused".to_owned();
         assert_eq!(installed.findings(), [refused, format!("ca0.r0: is not used as a revocation list: {told}")]);
-        // With another one its users get in again.
+        // With a usable list, the CA's users are accepted again.
         installed.write("ca0.r1", &whole);
         assert!(installed.judge(&[&alice]).is_ok());
         assert_eq!(installed.findings(), [format!("ca0.r0: is not used as a revocation list: {told}")]);
     }
-    // These tell of all that matters here.
+    // These lists cover all certificates that matter here.
     for list in [
         scope(&[0x81, 1, 0xff]),
         scope(&element(0xa0, &[b"\xa0\x03\x86\x01x"])),

@@ -1,4 +1,4 @@
-//! Proxies that the grid's own clients have made, before the authority that has issued their owner's certificate.
+//! Tests proxies created by real grid clients against the CA that issued their owner's certificate.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use crate::installed::NOW;
 
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/voms");
 
-/// The certificates in a file of `tests/voms`.
+/// Reads the certificates from a file in `tests/voms`.
 pub fn certificates(file: &str) -> Vec<CertificateDer<'static>> {
     CertificateDer::pem_file_iter(format!("{DATA}/{file}")).unwrap().collect::<Result<_, _>>().unwrap()
 }
@@ -37,7 +37,7 @@ fn proxies_of_rfc_3820_lead_to_their_owner() {
         assert_eq!(alice.serial, [0x20, 0x01], "{file}");
         assert_eq!((alice.proxies, alice.limited), (proxies, limited), "{file}");
         assert_eq!(alice.attribute_certificates.len(), attribute_certificates, "{file}");
-        // The certificate ends in 2046, and the proxies end in 2041.
+        // The certificate expires in 2046 and the proxies expire in 2041.
         assert_eq!(alice.ends.as_secs() < 2_300_000_000, proxies > 0, "{file}");
     }
 }

@@ -1,4 +1,4 @@
-//! A mail, and the form in which it travels.
+//! An outgoing email and its conversion to a MIME message.
 
 use lettre::Address;
 use lettre::message::header::{HeaderName, HeaderValue};
@@ -7,32 +7,32 @@ use url::Host;
 
 use super::MailFault;
 
-/// A mail to one person.
+/// An email to a single recipient.
 #[derive(Clone, Copy)]
 pub struct Letter<'a> {
-    /// The same for all attempts to send it: mail programs show mails with one id once.
+    /// The message ID. It is the same for every attempt, so that email clients show a duplicate only once.
     pub id: &'a str,
-    /// The address.
+    /// The recipient's email address.
     pub to: &'a str,
     /// The subject.
     pub subject: &'a str,
-    /// The text.
+    /// The plain text body.
     pub text: &'a str,
-    /// The same as HTML; empty: there is none.
+    /// The HTML version of the body, or empty if there is none.
     pub html: &'a str,
 }
 
 impl Letter<'_> {
     pub(super) fn message(&self, from: &Mailbox) -> Result<Message, MailFault> {
         let refused = |why: String| MailFault::Refused(why);
-        let to = address(self.to).ok_or_else(|| refused(format!("{} is no mail address", self.to)))?;
+        let to = address(self.to).ok_or_else(|| refused(format!("{} is not a valid email address", self.to)))?;
         let builder = Message::builder()
             .from(from.clone())
             .to(Mailbox::new(None, to))
             .subject(self.subject)
             .date_now()
             .message_id(Some(format!("<{}@{}>", self.id, from.email.domain())))
-            // So that no absent person's mail program answers it (RFC 3834).
+            // Prevents out-of-office replies (RFC 3834).
             .raw_header(HeaderValue::new(
                 HeaderName::new_from_ascii_str("Auto-Submitted"),
                 "auto-generated".to_owned(),
@@ -46,7 +46,7 @@ impl Letter<'_> {
     }
 }
 
-/// An address as mail servers know it: the domain in ASCII.
+/// Parses an email address and converts its domain to ASCII, as mail servers require.
 fn address(text: &str) -> Option<Address> {
     let (user, domain) = text.rsplit_once('@')?;
     let domain = Host::parse(domain).ok()?.to_string();

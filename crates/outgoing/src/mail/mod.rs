@@ -1,7 +1,8 @@
-//! Mails, by SMTP to the operator's own mail server.
+//! Sends email over SMTP through the operator's own mail server.
 //!
-//! A mail must not come twice. So a server is first [offered](MailServer::offer) one: it says whether it takes mail for this
-//! person, and nothing is delivered if the connection ends. Only [`Offered::deliver`] sends what can't be taken back.
+//! An email must not be delivered twice, so sending has two steps. The email is first [offered](MailServer::offer): the
+//! server says whether it accepts email for the recipient, and nothing is delivered if the connection ends at that
+//! point. Only [`Offered::deliver`] is irreversible.
 
 mod letter;
 mod server;
@@ -9,19 +10,19 @@ mod server;
 pub use letter::Letter;
 pub use server::{MailServer, MailSettings, Offered, Security, WrongSettings};
 
-/// Why a mail was not delivered, in the server's words where it said any.
+/// The reason an email was not delivered, with the server's reply if there was one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MailFault {
-    /// The server can't be used now, whatever the mail.
+    /// The server is currently unusable for any email.
     #[error("{0}")]
     Server(String),
-    /// The server does not take this mail now.
+    /// The server temporarily rejected this email.
     #[error("{0}")]
     Later(String),
-    /// The server will not take this mail.
+    /// The server permanently rejected this email.
     #[error("{0}")]
     Refused(String),
-    /// The mail was sent, and the server did not say whether it has it.
+    /// The email was sent, but the server did not confirm that it received it.
     #[error("{0}")]
     Unanswered(String),
 }

@@ -1,4 +1,4 @@
-//! The operator's mail server.
+//! The SMTP client for the operator's mail server.
 
 use std::error::Error as _;
 use std::io;
@@ -18,48 +18,48 @@ use zeroize::Zeroizing;
 
 use super::{Letter, MailFault};
 
-/// How long one of the server's addresses may take to answer.
+/// The connect timeout for each of the server's addresses.
 const CONNECT: Duration = Duration::from_secs(5);
-/// How long a server may take from the connection until it is ready for a mail.
+/// How long the server may take from the start of the connection until it is ready for the message.
 const OFFER: Duration = Duration::from_secs(30);
-/// How long it may take to accept the mail: many look into it first.
+/// How long the server may take to accept the message. Many servers scan it first.
 const ACCEPT: Duration = Duration::from_secs(120);
-/// How long the end of a connection is waited for.
+/// How long to wait for the connection to close.
 const QUIT: Duration = Duration::from_secs(2);
 
 /// How a connection to a mail server is secured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Security {
-    /// By TLS from the start.
+    /// Implicit TLS from the start of the connection.
     Tls,
-    /// By TLS after `STARTTLS`, without which nothing is sent.
+    /// TLS after `STARTTLS`. Nothing is sent if the upgrade fails.
     StartTls,
-    /// Not at all.
+    /// No encryption.
     None,
 }
 
-/// Where a mail server is, and what it wants to know.
+/// The address and credentials of a mail server.
 pub struct MailSettings {
-    /// Its name, which its certificate has.
+    /// The server's host name, which must match its certificate.
     pub host: String,
-    /// Its port.
+    /// The server's port.
     pub port: u16,
-    /// See [`Security`].
+    /// How the connection is secured.
     pub security: Security,
-    /// User and password; `None`: it asks for none.
+    /// The user name and password, or `None` if the server requires no authentication.
     pub login: Option<(String, Zeroizing<String>)>,
-    /// The sender, as `iam@example.org` or `Example <iam@example.org>`.
+    /// The sender, such as `iam@example.org` or `Example <iam@example.org>`.
     pub from: String,
-    /// A file in PEM with authorities that count beside those of this machine.
+    /// A PEM file with CAs to trust in addition to the system's.
     pub authorities: Option<PathBuf>,
 }
 
-/// The sender is no mail address.
+/// The sender is not a valid email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("must be a mail address, such as iam@example.org or Example <iam@example.org>")]
+#[error("must be an email address, such as iam@example.org or Example <iam@example.org>")]
 pub struct WrongSettings;
 
-/// See the module's documentation. Each mail has a connection of its own.
+/// An SMTP client for the operator's mail server. It opens a new connection for each email.
 pub struct MailServer {
     settings: MailSettings,
     from: Mailbox,
@@ -67,25 +67,25 @@ pub struct MailServer {
     tls: OnceCell<TlsParameters>,
 }
 
-/// A mail that the server is ready for. Dropped, it is not delivered.
+/// An email that the server is ready to receive. If it is dropped, the email is not delivered.
 pub struct Offered {
     connection: AsyncSmtpConnection,
     message: Vec<u8>,
 }
 
 impl MailServer {
-    /// Connects to nothing yet.
+    /// Creates the client without connecting.
     ///
     /// # Errors
-    /// When the sender is no mail address.
+    /// When the sender is not a valid email address.
     pub fn new(settings: MailSettings) -> Result<Self, WrongSettings> {
         let from: Mailbox = settings.from.parse().map_err(|_| WrongSettings)?;
         let hello = ClientId::Domain(from.email.domain().to_owned());
         Ok(Self { settings, from, hello, tls: OnceCell::new() })
     }
 
-    /// Asks whether the server takes a mail. If it does, it waits for it then. `on_reached` is called once the server has accepted
-    /// the sender: any later delay or failure is specific to this email.
+    /// Asks the server whether it accepts an email. On success, the server is waiting for the message. `on_reached` is
+    /// called once the server has accepted the sender: any later delay or failure is specific to this email.
     ///
     /// # Errors
     /// See [`MailFault`]; never [`MailFault::Unanswered`].
@@ -118,7 +118,7 @@ impl MailServer {
         } else if connection.server_info().supports_feature(Extension::SmtpUtfEight) {
             vec![MailParameter::SmtpUtfEight]
         } else {
-            return Err(MailFault::Refused("the mail server takes no addresses beyond ASCII".to_owned()));
+            return Err(MailFault::Refused("the mail server does not accept non-ASCII addresses".to_owned()));
         };
         connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(server)?;
         Ok(connection)
@@ -145,7 +145,7 @@ impl MailServer {
         Ok(connection)
     }
 
-    /// Made when it is first needed: this machine's authorities take some memory.
+    /// Builds the TLS parameters. This happens on first use, because the system's CAs take some memory.
     async fn tls(&self) -> Result<TlsParameters, MailFault> {
         let (host, file) = (self.settings.host.clone(), self.settings.authorities.clone());
         let read = move || {
@@ -162,16 +162,16 @@ impl MailServer {
 }
 
 impl Offered {
-    /// Sends the mail, and returns what the server says once it has it.
+    /// Sends the message and returns the server's confirmation.
     ///
     /// # Errors
     /// See [`MailFault`].
     pub async fn deliver(mut self) -> Result<String, MailFault> {
-        let late = || MailFault::Unanswered(format!("the mail server did not answer within {} s", ACCEPT.as_secs()));
+        let late = || MailFault::Unanswered(format!("the mail server did not respond within {} s", ACCEPT.as_secs()));
         let answer = timeout(ACCEPT, self.connection.message(&self.message)).await.map_err(|_| late())?;
         match answer {
             Ok(answer) => {
-                // The mail is delivered, whatever becomes of the connection.
+                // The email is delivered, regardless of how the connection ends.
                 tokio::spawn(async move { timeout(QUIT, self.connection.quit()).await.map(drop) });
                 Ok(format!("{} {}", answer.code(), answer.first_line().unwrap_or_default()))
             }
@@ -181,14 +181,14 @@ impl Offered {
     }
 }
 
-/// What a refusal says of the mail itself.
+/// Classifies an error that is specific to this email as permanent or temporary.
 #[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
 fn of_mail(error: Error) -> MailFault {
     let text = said(&error);
     if error.is_permanent() { MailFault::Refused(text) } else { MailFault::Later(text) }
 }
 
-/// The server's words, or what went wrong before it said any.
+/// Returns the server's reply, or a description of the failure if there was no reply.
 fn said(error: &Error) -> String {
     match (error.status(), error.source()) {
         (Some(code), Some(text)) => format!("{code} {text}"),

@@ -1,4 +1,4 @@
-//! Exclusive XML Canonicalization 1.0 without comments, written piece by piece.
+//! Streaming Exclusive XML Canonicalization 1.0, without comments.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,9 +9,9 @@ use super::reader::Token;
 /// The prefixes that are declared even where they are not used.
 #[derive(Clone, Debug)]
 pub(crate) enum Prefixes {
-    /// Those of a `PrefixList`; the default namespace has the empty one.
+    /// The prefixes of a `PrefixList`. The empty prefix stands for the default namespace.
     Listed(BTreeSet<String>),
-    /// All, which gives Canonical XML 1.0 for elements that inherit no `xml:` attribute.
+    /// All prefixes. This yields Canonical XML 1.0 for elements that inherit no `xml:` attribute.
     All,
 }
 
@@ -30,23 +30,23 @@ impl Default for Prefixes {
     }
 }
 
-/// An element whose end tag is still to be written.
+/// An element whose end tag has not been written yet.
 struct Open {
     name: Name,
-    /// The prefixes that it declared, each with what it stood for before.
+    /// The prefixes that the element declared, each with its previous namespace.
     shadowed: Vec<(Arc<str>, Arc<str>)>,
 }
 
-/// Hands the canonical form to `out`.
+/// Writes the canonical form to `out`.
 pub(crate) struct Canonical<'a, F> {
     out: F,
     inclusive: &'a Prefixes,
-    /// What the output has declared so far. An absent prefix stands for the empty namespace.
+    /// The namespaces declared in the output so far. An absent prefix stands for the empty namespace.
     declared: BTreeMap<Arc<str>, Arc<str>>,
     open: Vec<Open>,
 }
 
-/// Writes text with the characters replaced that must be, in an attribute's value or elsewhere.
+/// Writes text, escaping the characters that must be escaped in an attribute value or in element content.
 pub(super) fn escape(text: &str, in_attribute: bool, out: &mut impl FnMut(&str)) {
     let mut written = 0;
     for (at, byte) in text.bytes().enumerate() {
@@ -89,7 +89,7 @@ impl<'a, F: FnMut(&str)> Canonical<'a, F> {
             element.attributes.iter().map(|(name, _)| name).filter(|name| !["", "xml"].contains(&&*name.prefix));
         let mut needed: BTreeMap<&Arc<str>, &Arc<str>> =
             qualified.chain([&element.name]).map(|name| (&name.prefix, &name.namespace)).collect();
-        // Further in, an inclusive prefix is new only where it is declared.
+        // Below the top element, an inclusive prefix is new only on the element that declares it.
         let new = element.scope.all().take(if self.open.is_empty() { usize::MAX } else { element.declares });
         for (prefix, namespace) in new.filter(|(prefix, _)| self.inclusive.has(prefix)) {
             needed.entry(prefix).or_insert(namespace);
@@ -126,7 +126,7 @@ impl<'a, F: FnMut(&str)> Canonical<'a, F> {
         }
     }
 
-    /// Writes a piece of a stream.
+    /// Writes one token of a stream.
     pub(crate) fn token(&mut self, token: &Token) {
         match token {
             Token::Start(element) => self.start(element),
@@ -136,12 +136,12 @@ impl<'a, F: FnMut(&str)> Canonical<'a, F> {
         }
     }
 
-    /// Whether every element that began has ended.
+    /// Returns whether every started element has ended.
     pub(crate) const fn is_complete(&self) -> bool {
         self.open.is_empty()
     }
 
-    /// Writes an element with all that is in it, but for one child.
+    /// Writes an element with all its content, optionally excluding one child.
     pub(crate) fn tree(&mut self, element: &Element, without: Option<&Element>) {
         self.start(element);
         for node in &element.nodes {

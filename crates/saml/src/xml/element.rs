@@ -1,4 +1,4 @@
-//! An element with all that is in it.
+//! A parsed XML element tree.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use base64::prelude::BASE64_STANDARD;
 use super::scope::Scope;
 use crate::fault::Fault;
 
-/// The name of an element or an attribute. Names sort as canonical XML wants attributes sorted.
+/// The name of an element or an attribute. Names sort in the order that canonical XML requires for attributes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Name {
     pub(super) namespace: Arc<str>,
@@ -16,7 +16,7 @@ pub(crate) struct Name {
     pub(super) prefix: Arc<str>,
 }
 
-/// What an element holds. Comments are not kept, so they can't cut a text in two.
+/// A child node of an element. Comments are dropped, so they cannot split a text node in two.
 #[derive(Clone, Debug)]
 pub(super) enum Node {
     Element(Element),
@@ -24,14 +24,14 @@ pub(super) enum Node {
     Instruction(String),
 }
 
-/// See the module.
+/// An XML element with its attributes, its namespaces and all its content.
 #[derive(Clone, Debug)]
 pub(crate) struct Element {
     pub(super) name: Name,
     pub(crate) scope: Scope,
-    /// How many of the scope's declarations are its own.
+    /// The number of declarations in `scope` that this element made itself.
     pub(super) declares: usize,
-    /// Sorted.
+    /// The attributes, sorted by name.
     pub(super) attributes: Vec<(Name, String)>,
     pub(super) nodes: Vec<Node>,
 }
@@ -41,12 +41,12 @@ impl Element {
         self.name.local == local && &*self.name.namespace == namespace
     }
 
-    /// Its name without a prefix.
+    /// Returns the element's name without its prefix.
     pub(crate) fn local_name(&self) -> &str {
         &self.name.local
     }
 
-    /// An attribute without a namespace.
+    /// Returns the value of an attribute that has no namespace.
     pub(crate) fn attribute(&self, local: &str) -> Option<&str> {
         self.attribute_in("", local)
     }
@@ -56,22 +56,22 @@ impl Element {
         found.map(|(_, value)| value.as_str())
     }
 
-    /// The same, empty if it is absent.
+    /// Returns the value of an attribute that has no namespace, or an empty string if it is absent.
     pub(crate) fn value(&self, local: &str) -> &str {
         self.attribute(local).unwrap_or_default()
     }
 
-    /// The elements directly in it.
+    /// Returns the child elements.
     pub(crate) fn children(&self) -> impl Iterator<Item = &Self> {
         self.nodes.iter().filter_map(|node| if let Node::Element(child) = node { Some(child) } else { None })
     }
 
-    /// Those of them with this name.
+    /// Returns the child elements with this name.
     pub(crate) fn all(&self, namespace: &'static str, local: &'static str) -> impl Iterator<Item = &Self> {
         self.children().filter(move |child| child.is(namespace, local))
     }
 
-    /// The child with this name, if there is one. Two are a fault.
+    /// Returns the child with this name, if there is one. More than one is an error.
     pub(crate) fn optional(&self, namespace: &'static str, local: &'static str) -> Result<Option<&Self>, Fault> {
         let mut all = self.all(namespace, local);
         match (all.next(), all.next()) {
@@ -80,28 +80,28 @@ impl Element {
         }
     }
 
-    /// The one child with this name.
+    /// Returns the single child with this name.
     pub(crate) fn one(&self, namespace: &'static str, local: &'static str) -> Result<&Self, Fault> {
         self.optional(namespace, local)?.ok_or(Fault::NotOne(local))
     }
 
-    /// Itself, and every element at any depth in it.
+    /// Returns this element and all its descendants.
     pub(crate) fn descendants(&self) -> impl Iterator<Item = &Self> {
         let mut waiting = vec![self];
         std::iter::from_fn(move || waiting.pop().inspect(|element| waiting.extend(element.children())))
     }
 
-    /// All text directly in it, without blanks around it.
+    /// Returns the element's direct text content, with surrounding whitespace trimmed.
     pub(crate) fn text(&self) -> String {
         let texts =
             self.nodes.iter().filter_map(|node| if let Node::Text(text) = node { Some(text.as_str()) } else { None });
         texts.collect::<String>().trim_matches([' ', '\t', '\n', '\r']).to_owned()
     }
 
-    /// Its text as `xs:base64Binary`.
+    /// Decodes the text content as `xs:base64Binary`.
     pub(crate) fn bytes(&self) -> Result<Vec<u8>, Fault> {
         let mut text = self.text();
         text.retain(|c| !c.is_ascii_whitespace());
-        BASE64_STANDARD.decode(text).map_err(|_| Fault::Xml(format!("{} is no base64", self.name.local)))
+        BASE64_STANDARD.decode(text).map_err(|_| Fault::Xml(format!("{} is not valid base64", self.name.local)))
     }
 }

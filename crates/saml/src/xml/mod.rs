@@ -1,4 +1,4 @@
-//! XML without document types: reading it as a stream or as a tree, and writing it in its canonical form.
+//! XML without document type declarations: a streaming and tree parser, and a writer for the canonical form.
 
 mod canonical;
 mod element;

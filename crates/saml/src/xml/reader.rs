@@ -1,4 +1,4 @@
-//! Reads XML in UTF-8 piece by piece, within limits.
+//! A streaming parser for UTF-8 XML, with resource limits.
 
 use std::borrow::Cow;
 use std::io::{BufRead, Take};
@@ -14,34 +14,35 @@ use crate::names::XML;
 
 const MAX_DEPTH: usize = 64;
 const MAX_ATTRIBUTES: usize = 64;
-/// Namespaces that hold at one element. A federation declares all of its members' at the top.
+/// Maximum number of namespaces in scope at one element. A federation declares those of all its members on the root.
 const MAX_NAMESPACES: usize = 128;
-const TOO_MANY: Fault = Fault::TooLarge("64 attributes and 128 namespaces of an element");
-/// Bytes of a namespace: the canonical form may repeat it at each element.
+const TOO_MANY: Fault = Fault::TooLarge("64 attributes and 128 namespaces per element");
+/// Maximum size of a namespace URI, because the canonical form may repeat it on every element.
 const MAX_NAMESPACE: usize = 256;
-/// Bytes of an element that is read whole, and of any other piece. Institutes put their logos into their metadata.
+/// Maximum size of an element that is read as a tree, and of any other token. It is large because identity providers
+/// embed their logos in their metadata.
 const MAX_PIECE: u64 = 4 * 1024 * 1024;
-/// Elements and texts in an element that is read whole.
+/// Maximum number of elements and text nodes in an element that is read as a tree.
 const MAX_NODES: usize = 20_000;
 
-/// A piece of a document.
+/// A token of an XML document.
 pub(crate) enum Token {
-    /// A start tag, as an element with nothing in it yet.
+    /// A start tag, as an element that has no content yet.
     Start(Element),
     Text(String),
     /// A processing instruction, in its canonical form.
     Instruction(String),
-    /// The end of the element that began last.
+    /// The end of the most recently started element.
     End,
 }
 
-/// See the module.
+/// A streaming XML parser that enforces limits on size, depth and namespaces.
 pub(crate) struct Reader<R> {
     inner: quick_xml::Reader<Take<R>>,
     buffer: Vec<u8>,
-    /// What holds outside the document.
+    /// The namespaces in scope outside the document.
     outer: Scope,
-    /// What holds at each open element.
+    /// The namespaces in scope at each open element.
     scopes: Vec<Scope>,
 }
 
@@ -49,7 +50,7 @@ fn malformed(why: impl std::fmt::Display) -> Fault {
     Fault::Xml(quoted(&why.to_string()))
 }
 
-/// With line ends as XML 1.0 §2.11 has them.
+/// Decodes UTF-8 and normalises line endings according to XML 1.0 §2.11.
 fn decoded(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
     let text = str::from_utf8(bytes).map_err(|_| malformed("it is not in UTF-8"))?;
     if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
@@ -58,12 +59,13 @@ fn decoded(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
     Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() })
 }
 
-/// `default` says whether a name without a prefix is in the default namespace: those of attributes are not.
+/// Resolves a qualified name. `default` says whether a name without a prefix is in the default namespace, which is not
+/// the case for attributes.
 fn resolved(scope: &Scope, written: &str, default: bool) -> Result<Name, Fault> {
     let (prefix, local) = written.split_once(':').unwrap_or(("", written));
     let is_letter = |c: char| c.is_alphanumeric() || "-._".contains(c);
     if local.is_empty() || written.starts_with(':') || !local.chars().chain(prefix.chars()).all(is_letter) {
-        return Err(malformed(format_args!("{written} is no name")));
+        return Err(malformed(format_args!("{written} is not a valid name")));
     }
     let (prefix, namespace) = match scope.get(prefix) {
         Some((known, namespace)) if default || !prefix.is_empty() => (Arc::clone(known), Arc::clone(namespace)),
@@ -82,14 +84,14 @@ fn element(start: &BytesStart<'_>, outer: Scope) -> Result<Element, Fault> {
         }
         let attribute = attribute.map_err(malformed)?;
         let name = decoded(attribute.key.0)?;
-        // XML 1.0 §3.3.3: blanks are normalised before references are replaced.
+        // XML 1.0 §3.3.3: whitespace is normalised before references are replaced.
         let value = unescape(&decoded(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
         match if name == "xmlns" { Some("") } else { name.strip_prefix("xmlns:") } {
             Some("xml") if value == XML => {}
             Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
-                return Err(malformed(format_args!("{name} can't be declared so")));
+                return Err(malformed(format_args!("{name} is not a valid namespace declaration")));
             }
-            Some(_) if value.len() > MAX_NAMESPACE => return Err(Fault::TooLarge("256 bytes of a namespace")),
+            Some(_) if value.len() > MAX_NAMESPACE => return Err(Fault::TooLarge("256 bytes in a namespace")),
             Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
             Some(prefix) => own.push((prefix.into(), value.into())),
             None => plain.push((name, value)),
@@ -105,27 +107,28 @@ fn element(start: &BytesStart<'_>, outer: Scope) -> Result<Element, Fault> {
     let is_twice =
         |pair: &[(Name, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
     if attributes.windows(2).any(is_twice) {
-        return Err(malformed("an attribute stands twice"));
+        return Err(malformed("an attribute is duplicated"));
     }
     let name = resolved(&scope, &decoded(start.name().0)?, true)?;
     Ok(Element { name, scope, declares, attributes, nodes: Vec::new() })
 }
 
 impl<R: BufRead> Reader<R> {
-    /// `outer` is what holds where a decrypted element stood; for a document it is empty.
+    /// Creates a reader. For a decrypted element, `outer` holds the namespaces in scope at its original position; for a
+    /// document it is empty.
     pub(crate) fn new(input: R, outer: Scope) -> Self {
         let mut inner = quick_xml::Reader::from_reader(input.take(MAX_PIECE));
         inner.config_mut().expand_empty_elements = true;
         Self { inner, buffer: Vec::new(), outer, scopes: Vec::new() }
     }
 
-    /// `None`: the input has ended.
+    /// Reads the next token, or returns `None` at the end of the input.
     fn token(&mut self) -> Result<Option<Token>, Fault> {
         loop {
             self.buffer.clear();
             let event = self.inner.read_event_into(&mut self.buffer);
             if self.inner.get_ref().limit() == 0 {
-                return Err(Fault::TooLarge("4 MiB of one entity"));
+                return Err(Fault::TooLarge("4 MiB per entity"));
             }
             return Ok(Some(match event.map_err(malformed)? {
                 Event::Start(_) if self.scopes.len() == MAX_DEPTH => {
@@ -152,14 +155,14 @@ impl<R: BufRead> Reader<R> {
                 }
                 Event::DocType(_) => return Err(Fault::Doctype),
                 Event::Eof => return Ok(None),
-                // The declaration's encoding is not looked at: what is not UTF-8 is refused anyway.
+                // The encoding in the declaration is ignored, because anything other than UTF-8 is rejected anyway.
                 Event::Comment(_) | Event::Decl(_) => continue,
                 Event::Empty(_) => return Err(malformed("an empty element was not expanded")),
             }));
         }
     }
 
-    /// The next start tag outside all elements.
+    /// Reads the next top-level start tag.
     fn outermost(&mut self) -> Result<Option<Element>, Fault> {
         loop {
             match self.token()? {
@@ -172,27 +175,28 @@ impl<R: BufRead> Reader<R> {
         }
     }
 
-    /// The start tag of the document's element.
+    /// Reads the start tag of the root element.
     pub(crate) fn root(&mut self) -> Result<Element, Fault> {
         self.outermost()?.ok_or_else(|| malformed("it is empty"))
     }
 
-    /// Checks that nothing follows the document's element.
+    /// Checks that nothing follows the root element.
     pub(crate) fn finish(mut self) -> Result<(), Fault> {
-        self.outermost()?.map_or(Ok(()), |_| Err(malformed("it has more than one outermost element")))
+        self.outermost()?.map_or(Ok(()), |_| Err(malformed("it has more than one root element")))
     }
 
     fn inner_token(&mut self) -> Result<Token, Fault> {
-        self.token()?.ok_or_else(|| malformed("it ends too early"))
+        self.token()?.ok_or_else(|| malformed("it is truncated"))
     }
 
-    /// The next piece within an element. What came before no longer counts against the limit of bytes.
+    /// Reads the next token inside an element, and resets the size limit so that earlier input no longer counts against
+    /// it.
     pub(crate) fn next(&mut self) -> Result<Token, Fault> {
         self.inner.get_mut().set_limit(MAX_PIECE);
         self.inner_token()
     }
 
-    /// Reads the rest of the element whose start tag came last.
+    /// Reads the rest of the element whose start tag was read last.
     pub(crate) fn whole(&mut self, mut current: Element) -> Result<Element, Fault> {
         let mut parents = Vec::new();
         for _ in 0..MAX_NODES {
@@ -216,7 +220,7 @@ impl<R: BufRead> Reader<R> {
     }
 }
 
-/// A whole document. See [`Reader::new`] for `outer`.
+/// Parses a whole document. See [`Reader::new`] for `outer`.
 pub(crate) fn parse(bytes: &[u8], outer: Scope) -> Result<Element, Fault> {
     let mut reader = Reader::new(bytes, outer);
     let root = reader.root()?;

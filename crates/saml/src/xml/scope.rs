@@ -1,4 +1,4 @@
-//! The namespaces that hold at an element.
+//! The namespaces in scope at an element.
 
 use std::sync::Arc;
 
@@ -11,17 +11,18 @@ struct Declarations {
     outer: Scope,
 }
 
-/// Each element that declares anything holds only that, and shares the rest: a copy at each would multiply a message's size.
+/// The namespaces in scope at an element. An element stores only its own declarations and shares the rest, because a
+/// copy per element would multiply a message's size.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scope(Option<Arc<Declarations>>);
 
 impl Scope {
-    /// With these declared as well.
+    /// Returns the scope extended with these declarations.
     pub(super) fn with(self, own: Vec<Binding>) -> Self {
         if own.is_empty() { self } else { Self(Some(Arc::new(Declarations { own, outer: self }))) }
     }
 
-    /// All declarations, the innermost first; those that are hidden by one of these too.
+    /// Returns all declarations, innermost first, including those that are shadowed.
     pub(super) fn all(&self) -> impl Iterator<Item = &Binding> {
         std::iter::successors(self.0.as_deref(), |inner| inner.outer.0.as_deref()).flat_map(|one| &one.own)
     }

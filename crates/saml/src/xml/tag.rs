@@ -1,10 +1,10 @@
-//! Writes our own documents. Values and texts are always escaped.
+//! Builds outgoing XML documents. Attribute values and text are always escaped.
 
 use std::fmt::{self, Write as _};
 
 use super::canonical::escape;
 
-/// An element that is being put together.
+/// An XML element under construction.
 #[derive(Clone, Debug)]
 #[must_use]
 pub(crate) struct Tag {
@@ -13,7 +13,7 @@ pub(crate) struct Tag {
     content: String,
 }
 
-/// XML 1.0 has no way to write the others.
+/// Removes the characters that XML 1.0 cannot represent.
 fn writable(text: &str) -> String {
     text.chars().filter(|c| (*c >= ' ' && !matches!(c, '\u{fffe}' | '\u{ffff}')) || "\t\n\r".contains(*c)).collect()
 }
@@ -23,7 +23,7 @@ impl Tag {
         Self { name, attributes: String::new(), content: String::new() }
     }
 
-    /// With an attribute, unless its value is empty.
+    /// Adds an attribute, unless its value is empty.
     pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
         if !value.is_empty() {
             let _ = write!(self.attributes, " {name}=\"");

@@ -1,4 +1,4 @@
-//! The settings of identity managers, and their presets. Every value is text; a list has one entry a line.
+//! The settings and presets of identity sources. Every value is a string; a list has one entry per line.
 
 mod presets;
 mod settings;
@@ -6,28 +6,28 @@ mod settings;
 pub use presets::{PRESETS, Preset};
 pub use settings::*;
 
-/// How an identity manager is spoken to. It never changes.
+/// The protocol of an identity source. It cannot be changed after creation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A directory, such as Active Directory.
+    /// An LDAP directory, such as Active Directory.
     Ldap,
     /// An OpenID Connect provider.
     Oidc,
-    /// A provider that has OAuth 2 and an address that tells who signed in, but no ID tokens.
+    /// An OAuth 2 provider that has a user info endpoint but issues no ID tokens.
     OAuth2,
     /// One SAML identity provider, or a federation of them.
     Saml,
-    /// A service that only sends people and groups by SCIM.
+    /// A service that only provisions users and groups through SCIM.
     Scim,
-    /// A web service that checks passwords and tells groups and attributes.
+    /// A web service that checks passwords and returns groups and attributes.
     Endpoint,
 }
 
 impl Kind {
-    /// All of them.
+    /// All kinds.
     pub const ALL: [Self; 6] = [Self::Ldap, Self::Oidc, Self::OAuth2, Self::Saml, Self::Scim, Self::Endpoint];
 
-    /// Its name in records and in the API.
+    /// Returns the name used in records and in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -40,65 +40,65 @@ impl Kind {
         }
     }
 
-    /// Whether browsers are sent there to sign in.
+    /// Returns whether browsers are redirected to the source to sign in.
     #[must_use]
     pub const fn is_provider(self) -> bool {
         matches!(self, Self::Oidc | Self::OAuth2 | Self::Saml)
     }
 
-    /// Whether it is a provider of which we are an OAuth client.
+    /// Returns whether Woad acts as an OAuth client of the source.
     #[must_use]
     pub const fn is_oauth(self) -> bool {
         matches!(self, Self::Oidc | Self::OAuth2)
     }
 
-    /// Whether it checks the passwords that people type here.
+    /// Returns whether the source checks the passwords that users enter in Woad.
     #[must_use]
     pub const fn checks_passwords(self) -> bool {
         matches!(self, Self::Ldap | Self::Endpoint)
     }
 }
 
-/// What a setting's text has to be.
+/// The format of a setting's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Type {
-    /// One line.
+    /// A single line of text.
     Text,
-    /// An https address.
+    /// An HTTPS URL.
     Url,
     /// `true` or `false`.
     Switch,
-    /// A whole number between these two.
+    /// An integer between these two bounds.
     Number(u32, u32),
-    /// A span of time, as `5m`.
+    /// A duration, such as `5m`.
     Span,
-    /// A day, as `2027-12-31`.
+    /// A date, such as `2027-12-31`.
     Day,
-    /// One of these words.
+    /// One of these values.
     Choice(&'static [&'static str]),
-    /// Words, between blanks, commas or line ends.
+    /// Words separated by spaces, commas or line breaks.
     Words,
-    /// One entry a line.
+    /// One entry per line.
     Lines,
     /// Certificates in PEM.
     Pem,
     /// SAML metadata.
     Xml,
-    /// A password or a private key: it is sealed, and never shown.
+    /// A password or a private key. It is stored sealed and never shown.
     Secret,
 }
 
-/// One setting.
+/// The definition of an identity source setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// Its name in the API; with hyphens, its option.
+    /// The setting's name in the API. With hyphens instead of underscores, it is also the `woadctl` option.
     pub name: &'static str,
-    /// Which identity managers have it.
+    /// The kinds of identity source that have this setting.
     pub kinds: &'static [Kind],
-    /// What its text has to be.
+    /// The format of the value.
     pub value: Type,
-    /// What holds where it is not set. A default never changes.
+    /// The value that applies if the setting is not set. A default must never change.
     pub default: &'static str,
-    /// What it is for.
+    /// The help text.
     pub help: &'static str,
 }

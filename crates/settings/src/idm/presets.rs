@@ -1,27 +1,29 @@
-//! What is known of products and services, so that an administrator fills in only what is their own.
+//! Presets for known products and services, so that an administrator enters only the site-specific settings.
 
 use super::Kind::{self, Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
 use super::Setting;
-#[cfg_attr(not(test), expect(clippy::wildcard_imports, reason = "it names most of them"))]
+#[cfg_attr(not(test), expect(clippy::wildcard_imports, reason = "the presets use most of the settings"))]
 use super::settings::*;
 
-/// Settings to begin with. They are copied when an identity manager is made, so a change here concerns no existing one.
+/// Initial settings for an identity source. They are copied when the source is created, so changing a preset does not
+/// affect existing sources.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Preset {
-    /// Its name in the API.
+    /// The preset's name in the API.
     pub id: &'static str,
-    /// What the product is called.
+    /// The product's name.
     pub title: &'static str,
-    /// How it is spoken to.
+    /// The protocol.
     pub kind: Kind,
-    /// What it sets.
+    /// The settings that the preset fills in.
     pub values: &'static [(&'static Setting, &'static str)],
-    /// What is left to fill in.
+    /// The settings that the administrator still has to enter.
     pub asks: &'static [&'static Setting],
 }
 
 impl Preset {
-    /// What people read of an identity manager that is this very service; `None`: many run the product.
+    /// Returns the display name for a source if the preset stands for one particular service, or `None` for a product
+    /// that many organisations run.
     #[must_use]
     pub fn name(&self) -> Option<&'static str> {
         ((self.kind.is_oauth() && !self.asks.contains(&ISSUER)) || self.id == "edugain").then_some(self.title)
@@ -33,7 +35,7 @@ const OF_CLIENT: &[&Setting] = &[CLIENT_ID, CLIENT_SECRET];
 const WITH_ISSUER: &[&Setting] = &[ISSUER, CLIENT_ID, CLIENT_SECRET];
 const DIRECTORY_PROFILE: &str =
     "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail\nphone=telephoneNumber";
-/// An institute may give a principal name to somebody else one day, so it comes last.
+/// A SAML identity provider may reassign a principal name to another user, so that attribute comes last.
 const SAML_IDS: &str =
     "subject-id pairwise-id eduPersonUniqueId eduPersonTargetedID persistentNameID eduPersonPrincipalName";
 const SAML_PROFILE: &str = "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail";

@@ -1,4 +1,4 @@
-//! Every setting of identity managers.
+//! All settings of identity sources.
 
 use super::Kind::{Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
 use super::Type::{Choice, Day, Lines, Number, Pem, Secret, Span, Switch, Text, Url, Words, Xml};
@@ -23,180 +23,180 @@ macro_rules! settings {
                 &Setting { name: $name, kinds: $kinds, value: $value, default: $default, help: $help.trim_ascii() };
         )+
 
-        /// All settings, in the order in which people read them.
+        /// All settings, in display order.
         pub const SETTINGS: &[&Setting] = &[$($constant),+];
     };
 }
 
 settings! {
-    /// What people read; its id if empty.
+    /// The display name; defaults to the source's ID.
     NAME "name" ANY Text, "";
-    /// Whether it is used. While it is not, none of its people sign in by it.
+    /// Whether the source is enabled. While it is disabled, its users cannot sign in through it.
     ENABLED "enabled" ANY Switch, "true";
 
-    /// Its servers, tried in turn: addresses with the scheme ldaps, or ldap for STARTTLS.
+    /// The LDAP server URLs, tried in order. Use the scheme ldaps, or ldap for STARTTLS.
     SERVERS "servers" DIRECTORY Words, "";
-    /// The account that searches; empty: anonymously.
+    /// The bind DN used for searches; if empty, searches are anonymous.
     BIND_DN "bind_dn" DIRECTORY Text, "";
-    /// The password of that account.
+    /// The password for the bind DN.
     BIND_PASSWORD "bind_password" DIRECTORY Secret, "";
-    /// Below which entry people are.
+    /// The base DN under which users are searched.
     BASE "base" DIRECTORY Text, "";
-    /// Which entries are people.
+    /// The LDAP filter that selects users.
     FILTER "filter" DIRECTORY Text, "";
-    /// Attributes with the names that people sign in by.
+    /// The attributes that hold the names users sign in with.
     LOGIN_ATTRIBUTES "login_attributes" DIRECTORY Words, "";
-    /// Below which entry groups are; empty: where people are.
+    /// The base DN under which groups are searched; defaults to the base DN for users.
     GROUP_BASE "group_base" DIRECTORY Text, "";
-    /// Which entries are groups; empty: groups are not searched.
+    /// The LDAP filter that selects groups; if empty, groups are not searched.
     GROUP_FILTER "group_filter" DIRECTORY Text, "";
-    /// The attribute with a group's members: member, uniquemember or memberuid.
+    /// The attribute that lists a group's members: member, uniquemember or memberuid.
     GROUP_MEMBER "group_member" DIRECTORY Text, "member";
-    /// The attribute with a group's name.
+    /// The attribute that holds a group's name.
     GROUP_NAME "group_name" DIRECTORY Text, "cn";
-    /// How many levels of groups within groups count.
+    /// The maximum depth of nested groups.
     NESTING "nesting" DIRECTORY Number(0, 32), "10";
-    /// Whether disabled and expired accounts and primary groups are read as Active Directory has them.
+    /// Whether to read disabled accounts, expired accounts and primary groups the way Active Directory stores them.
     ACTIVE_DIRECTORY "active_directory" DIRECTORY Switch, "false";
-    /// Entries that are asked for at once.
+    /// The number of entries requested per page.
     PAGE_SIZE "page_size" DIRECTORY Number(1, 5000), "500";
-    /// How often everybody is read, or SAML metadata are fetched; 0: only when somebody asks for it.
+    /// The interval between full syncs, or between SAML metadata downloads; 0 means only on request.
     SYNC_EVERY "sync_every" LOADED Span, "1h";
-    /// How often those are read who were changed; 0: never.
+    /// The interval between syncs of changed users; 0 disables them.
     CHANGES_EVERY "changes_every" DIRECTORY Span, "5m";
-    /// The attribute with the time of an entry's last change.
+    /// The attribute that holds an entry's last modification time.
     CHANGED_ATTRIBUTE "changed_attribute" DIRECTORY Text, "modifyTimestamp";
 
-    /// The provider's issuer, exactly as its tokens have it.
+    /// The provider's issuer URL, exactly as it appears in its tokens.
     ISSUER "issuer" OAUTH Url, "";
-    /// The tenants whose people may come, where the issuer has {tenantid} in it.
+    /// The tenants whose users may sign in, if the issuer contains {tenantid}.
     TENANTS "tenants" OPENID Words, "";
-    /// Our client's id there.
+    /// Woad's client ID at the provider.
     CLIENT_ID "client_id" OAUTH Text, "";
-    /// Its secret.
+    /// Woad's client secret at the provider.
     CLIENT_SECRET "client_secret" OAUTH Secret, "";
-    /// How it proves who it is. With federation, the provider knows us by our trust chain, and we know it by its own.
+    /// The client authentication method. With federation, Woad and the provider verify each other's trust chain.
     CLIENT_AUTH "client_auth" OAUTH Choice(&["basic", "post", "private-key", "apple", "federation"]), "basic";
-    /// For federation: the entity id of each trust anchor, alone or followed by its JSON Web Key Set.
+    /// For federation: the entity ID of each trust anchor, optionally followed by its JSON Web Key Set.
     TRUST_ANCHORS "trust_anchors" OPENID Lines, "";
-    /// For federation: the types of the trust marks that the provider needs.
+    /// For federation: the types of trust mark that the provider must have.
     TRUST_MARKS "trust_marks" OPENID Words, "";
-    /// Its private key in PEM (PKCS 8; RSA or P-256), for private-key and apple.
+    /// The client's private key in PEM (PKCS 8; RSA or P-256), for the methods private-key and apple.
     PRIVATE_KEY "private_key" OPENID Secret, "";
-    /// The id of that key.
+    /// The key ID of the private key.
     KEY_ID "key_id" OPENID Text, "";
-    /// The team's id, for apple.
+    /// The team ID, for the method apple.
     TEAM_ID "team_id" OPENID Text, "";
-    /// The scopes that are asked for.
+    /// The scopes to request.
     SCOPES "scopes" OAUTH Words, "openid profile email";
-    /// What may sign its ID tokens.
+    /// The signature algorithms accepted for the provider's ID tokens.
     ALGORITHMS "algorithms" OPENID Words, "RS256 ES256";
-    /// Where it answers: at an address of its own, or at INDIGO IAM's, with or without the parameter iss.
+    /// The redirect URI to use: the source's own, or that of INDIGO IAM with or without the iss parameter.
     CALLBACK "callback" OAUTH Choice(&["own", "indigo", "indigo-without-iss"]), "own";
-    /// Whether it posts its answer.
+    /// Whether the provider sends its authorization response as a form post.
     FORM_POST "form_post" OPENID Switch, "false";
-    /// Where browsers are sent; empty: all addresses are discovered.
+    /// The authorization endpoint; if empty, all endpoints are discovered.
     AUTHORIZATION_URL "authorization_url" OAUTH Url, "";
-    /// Where codes are redeemed, without discovery.
+    /// The token endpoint, if discovery is not used.
     TOKEN_URL "token_url" OAUTH Url, "";
-    /// Where it tells who signed in, without discovery.
+    /// The user info endpoint, if discovery is not used.
     USERINFO_URL "userinfo_url" OAUTH Url, "";
-    /// Where its keys are, without discovery.
+    /// The URL of the provider's JSON Web Key Set, if discovery is not used.
     KEYS_URL "keys_url" OPENID Url, "";
 
-    /// One institute's SAML metadata. They count until they are replaced.
+    /// The SAML metadata of a single identity provider. It stays valid until it is replaced.
     METADATA "metadata" SAML Xml, "";
-    /// Where metadata are fetched: an https address a line, optionally followed by the numbers of the certificates that may sign there.
+    /// HTTPS metadata URLs, one per line, each optionally followed by the numbers of the certificates that may sign it.
     METADATA_URLS "metadata_urls" SAML Lines, "";
-    /// A metadata query service (MDQ), which is asked for each of the listed institutes.
+    /// The URL of a metadata query service (MDQ), which is queried for each listed identity provider.
     MDQ_URL "mdq_url" SAML Url, "";
-    /// The certificates that sign these metadata, in PEM. A federation's have to be signed.
+    /// The certificates that sign the metadata, in PEM. A federation's metadata must be signed.
     METADATA_CERTIFICATES "metadata_certificates" SAML Pem, "";
-    /// Whether there are many institutes, among which people choose. It never changes.
+    /// Whether the source is a federation in which users choose their identity provider. It cannot be changed later.
     FEDERATION "federation" SAML Switch, "false";
-    /// The entity ids of the institutes that count; empty: all.
+    /// The entity IDs of the allowed identity providers; if empty, all are allowed.
     INSTITUTES "institutes" SAML Lines, "";
-    /// Categories that an institute must have: sirtfi, research-and-scholarship, or the address of any other.
+    /// The categories that an identity provider must have: sirtfi, research-and-scholarship, or any other category URI.
     CATEGORIES "categories" SAML Words, "";
-    /// Our entity id; empty: the address of our metadata.
+    /// Woad's entity ID; defaults to the URL of Woad's metadata.
     ENTITY_ID "entity_id" SAML Text, "";
-    /// Our RSA key with its certificate, in PEM; one is made if none is given. A second pair is published too, and only decrypts.
+    /// Woad's RSA key and certificate in PEM; generated if not set. A second pair is also published, but only decrypts.
     SAML_KEY "saml_key" SAML Secret, "";
-    /// The kind of name id that is asked for.
+    /// The name ID format to request.
     NAME_ID "name_id" SAML Choice(&["any", "persistent", "transient"]), "any";
-    /// Classes of authentication context of which one is asked for; empty: institutes decide.
+    /// The authentication context classes to request, any one of which suffices; if empty, the provider decides.
     AUTHN_CONTEXTS "authn_contexts" SAML Words, "";
-    /// Whether somebody who signs out here is signed out at their institute as well.
+    /// Whether signing out of Woad also signs the user out at their identity provider.
     SINGLE_LOGOUT "single_logout" SAML Switch, "true";
 
-    /// Whether the sign-in page has a button for it.
+    /// Whether the sign-in page shows a button for this source.
     BUTTON "button" PROVIDER Switch, "true";
-    /// What becomes of somebody unknown: an account, an application for one, or a refusal.
+    /// Just-in-time provisioning of unknown users: create an account, start a registration request, or reject them.
     NEWCOMERS "newcomers" PROVIDER Choice(&["create", "register", "refuse"]), "register";
-    /// Whether its users may get a first local password, which signs them in without this provider's checks.
+    /// Whether the source's users may set a first local password, which signs them in without this provider's checks.
     LOCAL_PASSWORDS "local_passwords" PROVIDER Switch, "false";
-    /// Values of acr or amr, or SAML's classes of context, by which it says that it has checked a second factor; empty: that counts for nothing.
+    /// The acr or amr values, or SAML context classes, accepted as proof of a second factor; if empty, none is.
     SECOND_FACTOR "second_factor" ASSERTING Words, "";
-    /// Whether introspection asks it about its own tokens.
+    /// Whether introspection of this provider's tokens is forwarded to the provider.
     INTROSPECTION "introspection" OPENID Switch, "false";
-    /// For how long its word counts before people have to sign in there again; 0: for ever. Not with SCIM.
+    /// How long a sign-in at the provider is trusted before users must repeat it; 0 means forever. Not used with SCIM.
     VOUCHES_FOR "vouches_for" PROVIDER Span, "30d";
-    /// Whether it sends people and groups by SCIM, which then alone decides on them.
+    /// Whether the source provisions users and groups through SCIM, which is then the only authority for them.
     SCIM "scim" PUSHING Switch, "false";
 
-    /// A web service that alone decides on groups and attributes.
+    /// The URL of a web service that is the only authority for groups and attributes.
     ENDPOINT "endpoint" ASKED Url, "";
-    /// The user name for that service.
+    /// The user name for the web service.
     ENDPOINT_USER "endpoint_user" ASKED Text, "";
-    /// The password for that service.
+    /// The password for the web service.
     ENDPOINT_PASSWORD "endpoint_password" ASKED Secret, "";
-    /// A client certificate and its key in PEM, for that service.
+    /// The client certificate and key for the web service, in PEM.
     ENDPOINT_IDENTITY "endpoint_identity" ASKED Secret, "";
-    /// The certificates of its servers, or of their authority, in PEM; empty: the authorities that the nodes trust.
+    /// The certificates of the source's servers or of their CA, in PEM; defaults to the CAs that the nodes trust.
     CERTIFICATE "certificate" ASKED Pem, "";
-    /// The last day of its secret, for a warning in time.
+    /// The expiry date of the source's secret, so that Woad can warn you in time.
     SECRET_ENDS "secret_ends" ASKED Day, "";
-    /// How old an answer of a directory or an endpoint may be before it is asked again; 0: it is always asked.
+    /// How long a response from a directory or web service is cached; 0 means that it is queried every time.
     MAX_AGE "max_age" ASKED Span, "5m";
-    /// For how long the last answer counts while it can't be asked; 0: people get no tokens then.
+    /// How long the last response is used while the source is unreachable; with 0, its users get no tokens then.
     KEEP_FOR "keep_for" ASKED Span, "24h";
 
-    /// The attribute or claim that stays the same for a person for ever. With SAML several, the most lasting first: any opens the account.
+    /// The attribute or claim with a user's permanent ID. For SAML, list several, most stable first; any one matches.
     ID_FROM "id_from" ASKED Text, "sub";
-    /// Attributes or claims with the user name; the first that is there counts.
+    /// The attributes or claims that hold the user name; the first one present is used.
     USER_NAME_FROM "user_name_from" ASKED Words, "preferred_username email";
-    /// FIELD=SOURCE for each field of the profile. These never give rights.
+    /// FIELD=SOURCE for each profile field. Profile fields never grant permissions.
     PROFILE "profile" ASKED Lines, "given_name=given_name\nfamily_name=family_name\ndisplay_name=name\nemail=email";
-    /// NAME=SOURCE for each attribute, optionally with |lower, |upper or |prefix:TEXT behind it.
+    /// NAME=SOURCE for each attribute, optionally followed by |lower, |upper or |prefix:TEXT.
     ATTRIBUTES "attributes" ASKED Lines, "";
-    /// The attribute or claim that says how well somebody's identity was checked; empty: none.
+    /// The attribute or claim that holds a user's identity assurance; if empty, none is read.
     ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
-    /// Whether its e-mail addresses count as proved also without the claim that says so.
+    /// Whether email addresses from this source count as verified even without a claim that says so.
     TRUST_ADDRESSES "trust_addresses" ASKED Switch, "false";
-    /// Who may come in, as in and(has(email), not(matches(affiliation, "guest"))); empty: everybody.
+    /// A condition that users must meet, such as and(has(email), not(matches(affiliation, "guest"))); empty allows all.
     REQUIRE "require" ASKED Text, "";
-    /// What the others are told.
+    /// The message shown to users who do not meet the condition.
     REQUIRE_MESSAGE "require_message" ASKED Text, "";
-    /// The attribute or claim with a person's groups; empty: none.
+    /// The attribute or claim that holds a user's groups; if empty, none is read.
     GROUPS_FROM "groups_from" ASKED Text, "";
-    /// What it means if that claim is absent: no groups, or the same as before.
+    /// The effect of a missing groups claim: the user has no groups, or keeps their previous groups.
     GROUPS_ABSENT "groups_absent" PROVIDER Choice(&["none", "keep"]), "none";
-    /// The group below which its groups are made, its id at first; empty: at the top.
+    /// The parent group for the source's groups, initially the source's ID; if empty, they are top-level groups.
     GROUP_PARENT "group_parent" ANY Text, "";
-    /// A regular expression: only groups whose whole name matches are taken.
+    /// A regular expression: only groups whose full name matches are imported.
     GROUPS_INCLUDE "groups_include" ASKED Text, "";
-    /// A regular expression: groups whose whole name matches are left out.
+    /// A regular expression: groups whose full name matches are skipped.
     GROUPS_EXCLUDE "groups_exclude" ASKED Text, "";
-    /// THEIRS=OURS: members of a group there join this group, which exists here.
+    /// THEIRS=OURS: members of a group in the source join an existing group in Woad.
     GROUP_MAP "group_map" ASKED Lines, "";
-    /// Whether groups are left out whose names look like personal data.
+    /// Whether to skip groups whose names look like personal data.
     STRICT_NAMES "strict_names" ANY Switch, "false";
-    /// Groups that its people join once, when their account is made.
+    /// The groups that the source's users join once, when their account is created.
     DEFAULT_GROUPS "default_groups" ANY Lines, "";
-    /// If a user name is taken: the manager's id is added to it, or there is no account.
+    /// The action if a user name is already taken: append the source's ID, or create no account.
     EQUAL_NAMES "equal_names" ANY Choice(&["suffix", "refuse"]), "suffix";
-    /// If an e-mail address is taken: no account, one without the address, or both have it where the realm allows that.
+    /// The action if an email address is taken: create no account, omit the address, or share it if the realm allows.
     EQUAL_ADDRESSES "equal_addresses" ASKED Choice(&["refuse", "omit", "share"]), "refuse";
-    /// An identity manager, or local, whose people come here if they have exactly the same user name.
+    /// An identity source, or local, whose users move to this source if their user name matches exactly.
     MOVE_FROM "move_from" ASKED Text, "";
 }

@@ -1,4 +1,4 @@
-//! One attempt to send a message.
+//! One attempt to deliver a message.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -16,9 +16,9 @@ use super::post::Post;
 use crate::jobs::Work;
 use crate::jobs::fence::SendPermit;
 
-/// Between two attempts to write down what became of a message.
+/// The delay between attempts to record a message's outcome.
 const AGAIN: Duration = Duration::from_millis(200);
-/// After the store failed. The message is due still, and would be begun again at once.
+/// The delay after a store error. The message is still due and would otherwise be restarted immediately.
 const REST: Duration = Duration::from_secs(1);
 
 pub(super) struct Attempt<'a> {
@@ -28,20 +28,21 @@ pub(super) struct Attempt<'a> {
     pub(super) kind: Kind,
 }
 
-/// How far an attempt came.
+/// How far a delivery attempt got.
 enum Came {
-    /// To an end of which the store does not know yet. `true`: the message was marked as under way.
+    /// The attempt has an outcome that is not recorded yet. The flag is `true` if the message was marked as in
+    /// progress.
     To(Outcome, bool),
-    /// Nowhere: the message is not to be sent now.
+    /// The message must not be sent now.
     Nowhere,
 }
 
 impl Attempt<'_> {
-    /// Sends the message, and returns once the store knows what became of it.
+    /// Sends the message, and returns once its outcome is recorded in the store.
     pub(super) async fn run(self) -> Outcome {
         let by = self.work.caller();
         let found = self.post.throttled(self.work.confirm(|view| outbox::show(view, self.at, &by))).await;
-        // It may have come to its end since its turn was found, and says nothing any more.
+        // The message may have been completed since it was selected, in which case its content is gone.
         let waits = |shown: &Shown| matches!(shown.message.row.state(), Ok(State::Waiting));
         let Ok((shown, permit)) = found else {
             self.rest().await;
@@ -51,15 +52,15 @@ impl Attempt<'_> {
             Some(Some(Content::Mail(mail))) => self.mail(&mail, permit).await,
             Some(Some(Content::Webhook(webhook))) => self.webhook(&webhook).await,
             Some(Some(Content::Logout(logout))) => self.logout(&logout).await,
-            Some(None) => Came::To(Outcome::Refused("what it says is deleted".to_owned()), false),
+            Some(None) => Came::To(Outcome::Refused("the message's content has been deleted".to_owned()), false),
             None => Came::Nowhere,
         };
         let Came::To(outcome, claimed) = came else { return Outcome::NotTried };
         self.end(&outcome, claimed).await;
         if matches!(outcome, Outcome::Refused(_) | Outcome::Unknown(_)) {
-            // The answer often has the receiver's address.
+            // The response is not logged, because it often contains the recipient's address.
             let (kind, id) = (self.kind.name(), self.at.1);
-            tracing::warn!(message_id = %id, "a message did not arrive, or nobody knows: woadctl {kind} show {id}");
+            tracing::warn!(message_id = %id, "a message was not delivered, or its outcome is unknown: woadctl {kind} show {id}");
         }
         outcome
     }
@@ -87,7 +88,7 @@ impl Attempt<'_> {
 
     async fn webhook(&self, webhook: &Webhook) -> Came {
         let Some(headers) = headers(&self.at.1.to_string(), webhook) else {
-            return Came::To(Outcome::Refused("it can't be signed".to_owned()), false);
+            return Came::To(Outcome::Refused("the webhook cannot be signed".to_owned()), false);
         };
         self.post(&webhook.url, headers, webhook.body.clone()).await
     }
@@ -100,7 +101,7 @@ impl Attempt<'_> {
                 let envelope = saml::logout::by_soap(view, &self.at.0, logout, random)?;
                 return Ok(envelope.map(|envelope| ("text/xml", envelope)));
             }
-            // A JWT has no character that a form would encode.
+            // A JWT contains no characters that need form encoding.
             let token = backchannel::token(view, &self.at.0, &services.keys, logout, random)?;
             Ok(token.map(|token| ("application/x-www-form-urlencoded", format!("logout_token={token}"))))
         });
@@ -110,7 +111,7 @@ impl Attempt<'_> {
                     .await
             }
             Ok(None) => {
-                let why = "the client is gone, has another address now, or has no key that signs its tokens";
+                let why = "the client was deleted, has a different logout URI now, or has no key that signs its tokens";
                 Came::To(Outcome::Refused(why.to_owned()), false)
             }
             Err(_) => {
@@ -126,7 +127,7 @@ impl Attempt<'_> {
         Came::To(of_webhook(done), true)
     }
 
-    /// Marks the message as under way; `None`: it must not be sent.
+    /// Marks the message as in progress. Returns `None` if it must not be sent.
     async fn claim(&self) -> Option<SendPermit<'_>> {
         let own = self.post.sender(self.work.node);
         if self.post.stop.is_cancelled() {
@@ -135,7 +136,7 @@ impl Attempt<'_> {
         match self.post.throttled(self.work.reserve(|tx| outbox::claim(tx, self.at, &own))).await {
             Ok(permit) => permit,
             Err(StoreError::Unknown { .. }) => {
-                // It may yet be marked, until the transaction's deadline.
+                // The transaction may still commit until its deadline.
                 sleep(DEFAULT_DEADLINE).await;
                 self.end(&Outcome::NotTried, true).await;
                 None
@@ -147,20 +148,20 @@ impl Attempt<'_> {
         }
     }
 
-    /// Keeps the place on the way to the receiver for a while, after the store failed.
+    /// Holds the connection slot for a while after a store error.
     async fn rest(&self) {
         self.work.failed();
         let _ = timeout(REST, self.post.stop.cancelled()).await;
     }
 
-    /// Writes down what became of the message, however long that takes.
+    /// Records the message's outcome, retrying for as long as necessary.
     async fn end(&self, outcome: &Outcome, claimed: bool) {
         let (own, request) = (self.post.sender(self.work.node), self.work.request());
         loop {
             let end = self.work.store().transact(&request, |tx| outbox::end(tx, self.at, &own, claimed, outcome));
             match self.post.throttled(end).await {
                 Ok(_) => return self.work.done(),
-                // This node ends: the next process settles it.
+                // This node is stopping. Its next process resolves the message.
                 Err(StoreError::Stopped) => return,
                 Err(_) => self.work.failed(),
             }
@@ -181,17 +182,18 @@ fn of_mail(fault: MailFault) -> Outcome {
 fn of_webhook(done: Result<(), FetchError>) -> Outcome {
     match done {
         Ok(()) => Outcome::Sent(String::new()),
-        // The receiver wants nothing any more, by the Standard Webhooks specification.
+        // The Standard Webhooks specification defines 410 as a request to stop sending.
         Err(error @ (FetchError::Address | FetchError::Status(StatusCode::GONE))) => {
             Outcome::Refused(error.to_string())
         }
-        // One that takes the connection and drops it may have the message, and is not to be asked every second for four days.
+        // A server that accepts the connection and then drops it may have received the message, and must not be retried
+        // every second for four days.
         Err(error @ (FetchError::Status(_) | FetchError::Http(_))) => Outcome::Later(error.to_string()),
         Err(error) => Outcome::Unreachable(error.to_string()),
     }
 }
 
-/// The headers of the Standard Webhooks specification, and `Idempotency-Key` for receivers that know that one.
+/// Returns the headers of the Standard Webhooks specification, plus `Idempotency-Key` for endpoints that support it.
 fn headers(id: &str, webhook: &Webhook) -> Option<HeaderMap> {
     let seconds = SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_secs();
     let mut headers = HeaderMap::new();

@@ -1,4 +1,4 @@
-//! How many messages are sent to one destination at once, and the backoff of a destination that can't be reached.
+//! Limits concurrent deliveries to each destination, and backs off from unreachable destinations.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,35 +8,36 @@ use woad_identity::outbox::{Kind, MessageKey, Priority, Queue};
 
 use super::pool::{ConnectionPool, TrafficClass};
 
-/// Emails that are sent at once, without those that are stalled.
+/// The maximum number of emails that are sent concurrently, not counting stalled ones.
 pub const MAILS_AT_ONCE: usize = 4;
-/// Connections to the mail server, including those of stalled emails.
+/// The maximum number of connections to the SMTP server, including those of stalled emails.
 pub const MAIL_CONNECTIONS: usize = 16;
-/// Webhooks that one realm sends to one server at once.
+/// The maximum number of webhooks that one realm sends to one server concurrently.
 pub const WEBHOOKS_PER_QUEUE: usize = 2;
-/// An email is stalled this long after the mail server accepted the sender, as when it waits for the recipient's name server.
+/// An email is considered stalled this long after the SMTP server accepted the sender, for example while the server
+/// waits for the recipient's name server.
 const STALLED_AFTER: Duration = Duration::from_secs(2);
-/// The backoff after a destination could not be reached once. It doubles with each failure.
+/// The backoff after the first failure to reach a destination. It doubles with each further failure.
 const MIN_BACKOFF: Duration = Duration::from_millis(500);
-/// The longest backoff: when the destination is back, nobody should have to wait long.
+/// The maximum backoff, kept short so that delivery resumes soon after the destination is back.
 const MAX_BACKOFF: Duration = Duration::from_secs(30);
 
-/// The key of the mail server's lane.
+/// The key of the SMTP server's lane.
 const MAIL_SERVER: Queue = Queue { realm: String::new(), kind: Kind::Mail, destination: String::new() };
 
 /// The connection of an attempt in progress.
 struct Connection {
     class: TrafficClass,
     began: Instant,
-    /// When the mail server accepted the sender.
+    /// When the SMTP server accepted the sender.
     reached: Option<Instant>,
 }
 
-/// The state of one destination.
+/// The delivery state of one destination.
 #[derive(Default)]
 struct Lane {
     attempts: BTreeMap<MessageKey, Connection>,
-    /// How often in a row the destination could not be reached.
+    /// The number of consecutive failures to reach the destination.
     failures: u32,
     backoff_until: Option<Instant>,
 }
@@ -60,7 +61,7 @@ impl Lane {
         self.backoff_until = None;
     }
 
-    /// Attempts that were in progress together count as one failure.
+    /// Records a failure. Attempts that were in progress together count as one failure.
     fn record_failure(&mut self, began: Instant) {
         if !self.backs_off_at(began) {
             let backoff = MIN_BACKOFF.saturating_mul(2_u32.saturating_pow(self.failures)).min(MAX_BACKOFF);
@@ -76,7 +77,8 @@ pub(super) struct Lanes {
     webhook_pool: ConnectionPool,
 }
 
-/// All realms share the lane of the mail server. For webhooks each has its own, because a server may hang on one realm's paths only.
+/// Returns the key of a queue's lane. All realms share the SMTP server's lane. For webhooks each realm has its own,
+/// because a server may hang on only one realm's paths.
 fn lane_key(queue: &Queue) -> Queue {
     match queue.kind {
         Kind::Mail => MAIL_SERVER,
@@ -100,7 +102,7 @@ impl Lanes {
         }
     }
 
-    /// Takes a connection for a message; `false`: there is none now.
+    /// Acquires a connection for a message. Returns `false` if none is available.
     pub(super) fn enter(&mut self, queue: &Queue, priority: Priority, message: &MessageKey) -> bool {
         let key = lane_key(queue);
         let lane = self.by_queue.get(&key);
@@ -117,7 +119,7 @@ impl Lanes {
         true
     }
 
-    /// Notes that the mail server works, however long it then takes for this email.
+    /// Records that the SMTP server works, however long it then takes to process this email.
     pub(super) fn reached_mail_server(&mut self, message: &MessageKey) {
         let Some(lane) = self.by_queue.get_mut(&MAIL_SERVER) else { return };
         lane.record_success();
@@ -126,11 +128,11 @@ impl Lanes {
         }
     }
 
-    /// Gives the connection back. Returns whether the destination could be reached before, and can't be now. `reached` is `None` if
-    /// nothing was sent, which leaves the backoff as it is.
+    /// Releases the connection. Returns whether the destination has just become unreachable. `reached` is `None` if
+    /// nothing was sent, which leaves the backoff unchanged.
     pub(super) fn leave(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
         let Some((key, mut lane)) = self.by_queue.remove_entry(&lane_key(queue)) else { return false };
-        // A mail server that serves other connections only limits their number.
+        // An SMTP server that is serving other connections is not down, but only limits their number.
         let is_serving = lane.attempts.values().any(|attempt| attempt.reached.is_some());
         let is_first_failure = reached == Some(false) && lane.failures == 0 && !is_serving;
         if let Some(Connection { class, began, .. }) = lane.attempts.remove(message) {

@@ -1,4 +1,4 @@
-//! Metrics of the outbox.
+//! Outbox metrics.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, IntGaugeVec, Opts};
 use woad_identity::outbox::{InOutbox, Kind, Outcome};
 
-/// Metrics of the outbox.
+/// The metrics of message delivery.
 #[derive(Clone, Debug)]
 pub struct OutboxMetrics {
     waiting: IntGaugeVec,
@@ -18,27 +18,29 @@ pub struct OutboxMetrics {
 const OUTCOMES: [&str; 5] = ["sent", "later", "unreachable", "refused", "unknown"];
 
 impl OutboxMetrics {
-    /// Nothing was sent yet.
+    /// Creates the metrics with zero values.
     ///
     /// # Errors
     /// Cannot fail: the metric names are constants.
     pub fn new() -> prometheus::Result<Self> {
         let waiting = Opts::new(
             "woad_messages_waiting",
-            "Messages that wait to be sent, by kind; counted by the leader, 0 elsewhere.",
+            "Messages waiting to be sent, by kind; counted by the leader, 0 elsewhere.",
         );
         let in_doubt = Opts::new(
             "woad_messages_in_doubt",
-            "Messages that may have been delivered or not, and wait for an operator's decision; counted by the leader, 0 elsewhere.",
+            "Messages that may or may not have been delivered and await an operator's decision; counted by the \
+             leader, 0 elsewhere.",
         );
         let attempts =
-            Opts::new("woad_message_attempts_total", "Attempts of this node to send a message, by kind and outcome.");
+            Opts::new("woad_message_attempts_total", "Delivery attempts by this node, by kind and outcome.");
         let new = Self {
             waiting: IntGaugeVec::new(waiting, &["kind"])?,
             in_doubt: IntGaugeVec::new(in_doubt, &["kind"])?,
             mail_stuck: IntGauge::new(
                 "woad_mail_stuck",
-                "Whether mails have waited for over five minutes and do not get out; found out by the leader, 0 elsewhere.",
+                "1 if emails have been waiting for over five minutes and are not being delivered; determined \
+                 by the leader, 0 elsewhere.",
             )?,
             attempts: IntCounterVec::new(attempts, &["kind", "outcome"])?,
         };
@@ -51,7 +53,7 @@ impl OutboxMetrics {
         Ok(new)
     }
 
-    /// The collectors to register.
+    /// Returns the collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
         vec![
@@ -62,7 +64,8 @@ impl OutboxMetrics {
         ]
     }
 
-    /// Notes how many messages there are, and whether mails get out; those of a kind that is not counted are none.
+    /// Sets the message counts and whether email delivery is stuck. A kind that is missing from `counted` is set to
+    /// zero.
     pub(in crate::jobs) fn count(&self, counted: &BTreeMap<Kind, InOutbox>, mail_stuck: bool) {
         self.mail_stuck.set(i64::from(mail_stuck));
         let number = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);

@@ -1,7 +1,7 @@
-//! Sends the messages of the outbox.
+//! Delivers the messages in the outbox.
 //!
-//! The node that leads finds out whose turn it is, and begins attempts. An attempt goes on if the node leads no more
-//! meanwhile: whether a message may be sent is decided by a transaction, and so is what became of it.
+//! The leader selects the messages that are due and starts delivery attempts. An attempt continues even if the node
+//! loses leadership, because transactions decide both whether a message may be sent and what its outcome is.
 
 mod attempt;
 mod lanes;
@@ -23,10 +23,10 @@ pub use lanes::{MAIL_CONNECTIONS, MAILS_AT_ONCE, WEBHOOKS_PER_QUEUE};
 pub use metrics::OutboxMetrics;
 pub use post::Post;
 
-/// Between two counts of what waits.
+/// The interval between counts of queued messages.
 const COUNT: Duration = Duration::from_secs(5);
 
-/// See the module.
+/// The job that starts delivery attempts for outbox messages.
 #[derive(Default)]
 pub(super) struct Outbox {
     counted: Option<Instant>,
@@ -36,7 +36,7 @@ pub(super) struct Outbox {
 
 impl Job for Outbox {
     const NAME: &'static str = "outbox";
-    // Somebody waits for a mail.
+    // Short, because a user may be waiting for an email.
     const EVERY: Duration = Duration::from_millis(250);
 
     async fn round(&mut self, work: &Work) {
@@ -47,7 +47,7 @@ impl Job for Outbox {
             if work.is_over() || work.post.is_idle() {
                 return;
             }
-            // As soon as an attempt has ended there is room for another.
+            // As soon as an attempt finishes, there is room for another.
             let _ = timeout(Self::EVERY, work.post.changed()).await;
         }
     }
@@ -56,7 +56,8 @@ impl Job for Outbox {
 impl Outbox {
     async fn look(&mut self, work: &Work) -> Result<(), StoreError> {
         let (own, request) = (work.post.sender(work.node), work.request());
-        // A look follows each attempt, and finding the interrupted ones reads all that are in progress.
+        // Rate-limited, because this function runs after every attempt, and finding interrupted attempts reads all that
+        // are in progress.
         let settles = self.settled.is_none_or(|settled| settled.elapsed() >= Self::EVERY);
         if settles {
             self.settled = Some(Instant::now());
@@ -79,7 +80,7 @@ impl Outbox {
     }
 }
 
-/// Counts what waits, for the metrics and for the limits of the queues.
+/// Counts the queued messages, for the metrics and for the queue limits.
 async fn count(work: &Work) -> Result<(), StoreError> {
     let request = work.request();
     let found = work.store().view(&request, Freshness::Local, |view| {
@@ -96,14 +97,15 @@ async fn count(work: &Work) -> Result<(), StoreError> {
             tracing::warn!(
                 realm = queue.realm,
                 priority = rejects.name(),
-                "so many emails of this realm wait that new ones of this priority are rejected; see woadctl mail list"
+                "so many emails of this realm are queued that new ones of this priority are rejected; see \
+                 woadctl mail list"
             );
         }
     }
     Ok(())
 }
 
-/// Settles messages whose sender ended without a word.
+/// Resolves messages whose sending process exited without recording an outcome.
 async fn settle(work: &Work, interrupted: &[MessageKey]) -> Result<(), StoreError> {
     let own = work.post.sender(work.node);
     for at in interrupted {
@@ -113,14 +115,15 @@ async fn settle(work: &Work, interrupted: &[MessageKey]) -> Result<(), StoreErro
     if !interrupted.is_empty() {
         tracing::warn!(
             attempts = interrupted.len(),
-            "messages were being sent when their node ended; webhooks are sent again, and emails are in doubt: woadctl mail list"
+            "messages were being sent when their node exited; webhooks are sent again, and emails are in \
+             doubt: woadctl mail list"
         );
     }
     Ok(())
 }
 
-/// Settles what this node was sending when its last process ended, whether it leads or not: others would have to wait until
-/// that process can't be at it any more.
+/// Resolves the messages that this node's previous process was sending when it exited, whether or not this node is the
+/// leader. Other nodes would have to wait until that process cannot possibly be sending any more.
 pub(super) async fn settle_own(work: Work) {
     const PAUSE: Duration = Duration::from_millis(200);
     let (own, request) = (work.post.sender(work.node), work.request());
@@ -146,7 +149,7 @@ mod tests {
     use super::*;
     use crate::leadership::Leadership;
 
-    /// A store with a mail that waits.
+    /// Creates a store with one queued email.
     fn world() -> (Arc<MemoryStore>, Work, MessageKey) {
         let memory = MemoryStore::new(Timestamp(1_000), woad_identity::tables());
         let work = Work::on(&memory, Outbox::NAME);
@@ -156,7 +159,7 @@ mod tests {
         (memory, work, (String::new(), id))
     }
 
-    /// As on a node that lacks the cluster key and leads all the same.
+    /// This happens on a node that is the leader although it lacks the cluster key.
     #[tokio::test(start_paused = true)]
     async fn a_message_that_cannot_be_read_keeps_no_processor_busy() {
         let (memory, work, at) = world();

@@ -1,10 +1,10 @@
-//! Shares a limited number of connections, so that attempts that hang leave some for other realms and priorities.
+//! Shares a limited number of connections, so that hanging attempts leave some for other realms and priorities.
 
 use std::collections::BTreeMap;
 
 use woad_identity::outbox::Priority;
 
-/// Attempts that share one allowance.
+/// A class of attempts that share one connection allowance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct TrafficClass {
     pub(super) realm: String,
@@ -13,8 +13,9 @@ pub(super) struct TrafficClass {
     pub(super) is_retry: bool,
 }
 
-/// A class gets another connection only while it has fewer than are free, so it leaves half of those that it finds, rounded down. The last
-/// quarter is reserved for urgent messages to destinations that are not known to be down.
+/// A pool in which a class gets another connection only while it holds fewer than are free, so it leaves half of those
+/// that it finds, rounded down. The last quarter is reserved for urgent messages to destinations that are not known to
+/// be down.
 pub(super) struct ConnectionPool {
     limit: usize,
     in_use: usize,
@@ -26,7 +27,7 @@ impl ConnectionPool {
         Self { limit, in_use: 0, by_class: BTreeMap::new() }
     }
 
-    /// Takes a connection, if the class may have another one.
+    /// Acquires a connection if the class is allowed another one.
     pub(super) fn acquire(&mut self, class: &TrafficClass) -> bool {
         let reserved = if class.is_retry || class.priority > Priority::Urgent { self.limit / 4 } else { 0 };
         let free = self.limit.saturating_sub(self.in_use + reserved);

@@ -1,4 +1,4 @@
-//! What this process sends messages with, and what it is sending.
+//! The dispatcher, which holds this process's delivery clients and its attempts in progress.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -17,26 +17,26 @@ use super::lanes::Lanes;
 use crate::jobs::Work;
 use crate::jobs::fence::Egress;
 
-/// Reads and transactions that all attempts make at once. Hundreds of attempts can begin or time out together, and must not fill the
-/// store's queue, which sign-ins share.
+/// The maximum number of concurrent reads and transactions across all attempts. Hundreds of attempts can start or time
+/// out together, and must not fill the store's queue, which sign-ins share.
 const STORE_CALLS: usize = 16;
 
-/// See the module. There is one for all the times that a node leads.
+/// Starts and tracks delivery attempts. One instance serves all of a node's terms as leader.
 pub struct Post {
     pub(in crate::jobs) egress: Egress,
-    /// Differs from that of the node's earlier processes.
+    /// An ID that differs from those of the node's earlier processes.
     process: u64,
     lanes: Mutex<Lanes>,
     store_calls: Semaphore,
-    /// An attempt has ended.
+    /// Notified when an attempt finishes.
     ended: Notify,
     attempts: TaskTracker,
-    /// Nothing is begun any more.
+    /// Cancelled when no new attempts may start.
     pub(super) stop: CancellationToken,
 }
 
 impl Post {
-    /// Without a mail server, mails wait.
+    /// Creates a dispatcher. Without an SMTP server, emails stay queued.
     #[must_use]
     pub fn new(mail: Option<MailServer>, outgoing: Arc<Outgoing>) -> Self {
         let started = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -56,7 +56,7 @@ impl Post {
         Sender { node, process: self.process }
     }
 
-    /// Begins to send a message, if there is a place on the way to its receiver. Returns whether it has begun.
+    /// Starts sending a message if a connection to its destination is available. Returns whether it started.
     pub(super) fn begin(self: &Arc<Self>, work: &Work, message: Stored<outbox::Outbox>) -> bool {
         let Ok(queue) = Queue::of(&message.key, &message.row) else { return false };
         if self.stop.is_cancelled() || !self.lanes.lock().enter(&queue, message.row.priority(), &message.key) {
@@ -74,7 +74,7 @@ impl Post {
                     kind = kind.name(),
                     host = queue.destination,
                     reason = why,
-                    "a receiver of messages can't be reached; they wait"
+                    "a message destination is unreachable; its messages stay queued"
                 );
             }
             post.ended.notify_one();
@@ -82,7 +82,7 @@ impl Post {
         true
     }
 
-    /// Makes one of the [`STORE_CALLS`].
+    /// Runs a store call within the [`STORE_CALLS`] limit.
     pub(super) async fn throttled<A>(&self, call: impl Future<Output = A>) -> A {
         // The semaphore is never closed.
         let _permit = self.store_calls.acquire().await;
@@ -97,18 +97,18 @@ impl Post {
         self.lanes.lock().is_empty()
     }
 
-    /// Waits until an attempt has ended.
+    /// Waits until an attempt finishes.
     pub(super) async fn changed(&self) {
         self.ended.notified().await;
     }
 
-    /// Begins nothing more, and lets those finish that the receiver may already have. Who has not answered by then is waited
-    /// for no longer: what became of it is settled as after a crash.
+    /// Stops starting attempts, and waits for those whose message the destination may already have. Attempts that have
+    /// not finished by the time limit are abandoned, and later resolved as after a crash.
     pub(in crate::jobs) async fn finish(&self, within: Duration) {
         self.stop.cancel();
         self.attempts.close();
         if timeout(within, self.attempts.wait()).await.is_err() {
-            tracing::warn!(attempts = self.attempts.len(), "messages are being sent while this node stops");
+            tracing::warn!(attempts = self.attempts.len(), "this node is stopping while messages are still being sent");
         }
     }
 }

@@ -1,14 +1,14 @@
-//! The order in which due messages get the free connections: the queues take turns, and each sends its most urgent message.
+//! The order in which due messages get free connections: the queues take turns, and each sends its most urgent message.
 
 use std::collections::BTreeMap;
 
 use raft_store_core::Stored;
 use woad_identity::outbox::{Outbox, Queue};
 
-/// Remembers which queue was served when.
+/// Tracks when each queue was last served.
 #[derive(Default)]
 pub(super) struct QueueRotation {
-    /// The number of each queue's last attempt, while it has due messages.
+    /// The sequence number of each queue's last attempt, kept while the queue has due messages.
     last_served: BTreeMap<Queue, u64>,
     attempts: u64,
 }

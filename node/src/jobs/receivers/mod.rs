@@ -17,13 +17,13 @@ use super::{Job, Work};
 use crate::leadership::FenceError;
 use provision::Passes;
 
-/// What this leader knows of a receiver.
+/// This leader's delivery state for a subscription.
 enum State {
     Idle(Passes),
     Sending(AbortOnDropHandle<Passes>),
 }
 
-/// See the module.
+/// The job that delivers events to subscriptions.
 #[derive(Default)]
 pub(super) struct Receivers(BTreeMap<Key, State>);
 
@@ -35,7 +35,7 @@ impl Job for Receivers {
         let Ok(due) = work.store().view(&work.request(), Freshness::Local, woad_events::due).await else {
             return work.failed();
         };
-        // The task of a deleted receiver ends with what is left here.
+        // Dropping the entries that remain here aborts the tasks of deleted subscriptions.
         let mut before = std::mem::take(&mut self.0);
         for (key, kind, waits) in due.answer {
             let passes = match before.remove(&key) {
@@ -57,7 +57,7 @@ impl Job for Receivers {
     }
 }
 
-/// Sends until the receiver has everything, or fails.
+/// Delivers events until the subscription is up to date or delivery fails.
 async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
     let mut pace = Pace::default();
     while !work.is_over() {
@@ -65,7 +65,7 @@ async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
             Ok(true) => pace.rest().await,
             Ok(false) | Err(FenceError::NotLeader) => break,
             Err(error) => {
-                tracing::warn!(%error, realm = %key.0, receiver = key.1, "events were not sent; it is tried again");
+                tracing::warn!(%error, realm = %key.0, receiver = key.1, "failed to deliver events; will retry");
                 work.failed();
                 break;
             }
@@ -74,7 +74,7 @@ async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
     passes
 }
 
-/// Sends for a second or so, and moves the bookmark. Says whether there may be more.
+/// Delivers events for about a second, then advances the cursor. Returns whether there may be more.
 async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, FenceError> {
     // The local views of this turn are at least as new as this one, and each request is confirmed again.
     let opened = work.confirm(|view| {
@@ -89,9 +89,9 @@ async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, Fence
     };
     if attempt.failure.is_some() {
         work.failed();
-        // The answer may name a person: it is shown to administrators, and not logged.
+        // The response may identify a user, so it is shown to administrators but not logged.
         if target.bookmark.failures == 0 {
-            tracing::warn!(realm = %key.0, receiver = key.1, "a receiver does not take events; woadctl receiver list shows why");
+            tracing::warn!(realm = %key.0, receiver = key.1, "event delivery for a subscription is failing; woadctl receiver list shows why");
         }
     }
     if attempt.is_idle(&target) {
@@ -99,7 +99,7 @@ async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, Fence
     }
     let (Ok(random), caller) = (work.services.random(), work.caller()) else { return Ok(false) };
     work.store().transact(&work.request(), |tx| woad_events::advance(tx, &target, &attempt, random, &caller)).await?;
-    // What was of no interest can wait for the next round, which saves writes in a busy realm.
+    // If no event was relevant, the rest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
         && (attempt.delivered != 0 || events.len() >= woad_events::EVENTS_AT_ONCE || passes.is_under_way()))
 }

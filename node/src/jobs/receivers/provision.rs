@@ -1,4 +1,5 @@
-//! Keeps a SCIM service up to date: the people whom events name at once, and everybody in passes between these.
+//! Keeps a SCIM target up to date. Users named in events are sent immediately; in between, reconciliation passes cover
+//! all users.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,31 +14,33 @@ use super::scim_client::Service;
 use super::send::TURN;
 use crate::jobs::Work;
 
-/// Between two passes, which find the memberships and roles that begin or end by themselves.
+/// The interval between passes, which detect memberships and roles that start or expire by time.
 const EVERY: Duration = Duration::from_secs(300);
-/// Between two passes that send everybody anew, and so mend what was changed at the service.
+/// The interval between full passes, which resend every user and so repair changes made at the target.
 const FULL_EVERY_MS: u64 = 86_400_000;
 
-/// The passes over everybody for one service. A new leader knows of none, and so begins with one.
+/// The state of the passes over all users for one SCIM target. A new leader has no such state, so it starts with a
+/// pass.
 #[derive(Default)]
 pub(super) struct Passes {
-    /// How far one has come, and when it began if it is a full one.
+    /// The progress of the current pass, with its start time if it is a full pass.
     under_way: Option<(Pass, Option<Timestamp>)>,
-    /// When the next one is due; `None`: at once.
+    /// When the next pass is due. `None`: immediately.
     next: Option<Instant>,
-    /// The last event that existed when this leader first served the service.
+    /// The last event that existed when this leader first served the target.
     inherited_until: Option<u64>,
-    /// The users that such events name and that were sent again already.
+    /// The users who are named in inherited events and have already been resent.
     resent: BTreeSet<UserId>,
 }
 
 impl Passes {
-    /// Notes the realm's last event, if this is the first turn of this leader.
+    /// Records the realm's last event, if this is this leader's first turn.
     pub(super) fn begin_at(&mut self, last_event: u64) {
         self.inherited_until.get_or_insert(last_event);
     }
 
-    /// Whether a user must be sent whatever the ledger says: a previous leader may have acted on this event without recording it.
+    /// Returns whether a user must be sent regardless of the ledger, because a previous leader may have acted on this
+    /// event without recording it.
     fn must_resend(&self, event: &Told, user: UserId) -> bool {
         self.inherited_until.is_some_and(|until| event.position <= until) && !self.resent.contains(&user)
     }
@@ -107,7 +110,8 @@ pub(super) async fn turn(
         if !send(&service, person, full.is_some(), &mut attempt).await? {
             return Ok(attempt);
         }
-        // Whoever has left the selection meanwhile must not wait for a slow service to take everybody.
+        // Yield, so that a user who has left the selection meanwhile need not wait until a slow target has received all
+        // users.
         if began.elapsed() >= TURN && attempt.delivered != 0 {
             passes.under_way = Some((pass.after(person), full));
             return Ok(attempt);

@@ -1,4 +1,4 @@
-//! Posts events one after the other: webhooks and Security Event Tokens.
+//! Posts events in order, as webhooks or Security Event Tokens.
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
@@ -10,7 +10,8 @@ use woad_outgoing::signature;
 use super::send::{SendError, TURN, headers, send, words};
 use crate::jobs::Work;
 
-/// With those of the Standard Webhooks specification, for a webhook. Receivers compare the time with their own wall clock.
+/// Returns the request headers. For a webhook they include those of the Standard Webhooks specification, whose
+/// timestamp the endpoint compares with its own wall clock.
 fn signed(target: &Target, message: &Message) -> HeaderMap {
     let mut all = headers(target, message.media);
     if target.kind == Kind::Webhook {

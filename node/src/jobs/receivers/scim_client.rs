@@ -1,4 +1,4 @@
-//! Makes a SCIM service have one person as wanted (RFC 7644).
+//! Brings one user at a SCIM target into the desired state (RFC 7644).
 
 use axum::http::{Method, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
@@ -10,7 +10,7 @@ use woad_outgoing::Answer;
 use super::send::{SendError, headers, send, words};
 use crate::jobs::Work;
 
-/// Answers that are about this person. Any other failure is the service's, and everybody waits.
+/// Statuses that concern only this user. Any other failure is attributed to the target, and holds up all users.
 const REFUSALS: [StatusCode; 4] =
     [StatusCode::BAD_REQUEST, StatusCode::CONFLICT, StatusCode::PAYLOAD_TOO_LARGE, StatusCode::UNPROCESSABLE_ENTITY];
 
@@ -53,21 +53,22 @@ impl Service<'_> {
         .await
     }
 
-    /// The id of the person whom we have sent before. Never by user name: that may be somebody else there.
+    /// Finds the remote ID of a user who was sent before. Never searches by user name, which may belong to a different
+    /// user at the target.
     async fn find(&self, task: &Task) -> Result<Option<String>, SendError> {
         let filter = encoded(&format!("externalId eq \"{}\"", task.external_id));
         let answer = self.ask(Method::GET, &format!("?filter={filter}"), None).await?;
-        // It can't search for that.
+        // The target does not support this filter.
         if [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED].contains(&answer.status) {
             return Ok(None);
         }
         let found = json(&answer)?;
-        // Some ignore the filter.
+        // Some targets ignore the filter.
         let is_meant = |one: &&Value| one.get("externalId").is_some_and(|id| *id == task.external_id);
         Ok(found.get("Resources").and_then(Value::as_array).into_iter().flatten().find(is_meant).and_then(id_of))
     }
 
-    /// `None`: the service has nobody of this id.
+    /// Replaces a user. Returns `None` if the target has no user with this ID.
     async fn replace(&self, id: String, resource: &Value) -> Result<Option<Outcome>, SendError> {
         let answer = self.ask(Method::PUT, &format!("/{}", encoded(&id)), Some(resource)).await?;
         if answer.status == StatusCode::NOT_FOUND { Ok(None) } else { outcome(&answer, Outcome::Taken(id)).map(Some) }
@@ -89,7 +90,8 @@ impl Service<'_> {
         outcome(&answer, Outcome::Absent)
     }
 
-    /// By GET and PUT, which every service has. Whoever has left gets none of their newer data there.
+    /// Deactivates a user with GET and PUT, which every target supports. None of the newer data of a user who has left
+    /// is sent.
     async fn switch_off(&self, id: String) -> Result<Outcome, SendError> {
         let answer = self.ask(Method::GET, &format!("/{}", encoded(&id)), None).await?;
         if answer.status == StatusCode::NOT_FOUND {
@@ -104,10 +106,10 @@ impl Service<'_> {
         Ok(self.replace(id, &resource).await?.unwrap_or(Outcome::Absent))
     }
 
-    /// What became of the person, or why the service does not work.
+    /// Synchronises one user. Returns the outcome for the user, or an error if the target is failing.
     pub(super) async fn run(&self, task: &Task) -> Result<Outcome, SendError> {
         let known = match &task.remote_id {
-            // An earlier attempt may have arrived.
+            // An earlier attempt may have reached the target.
             Some(id) if id.is_empty() => self.find(task).await?,
             known => known.clone(),
         };
@@ -122,7 +124,7 @@ impl Service<'_> {
                 let answer = self.ask(Method::DELETE, &format!("/{}", encoded(&id)), None).await?;
                 match answer.status {
                     StatusCode::NOT_FOUND => Ok(Outcome::Absent),
-                    // Some services delete nobody.
+                    // Some targets do not support deleting users.
                     StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED => {
                         self.switch_off(id).await.map(|_| Outcome::Absent)
                     }

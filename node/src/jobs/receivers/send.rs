@@ -1,4 +1,4 @@
-//! One request to a receiver.
+//! Sends one request to a subscription's endpoint.
 
 use std::time::Duration;
 
@@ -9,12 +9,12 @@ use woad_outgoing::{Answer, Call, FetchError, Purpose, Requester, Trust};
 
 use crate::jobs::Work;
 
-/// For how long a receiver is sent to before its bookmark is moved: what it may get twice after a crash.
+/// How long events are delivered before the cursor is advanced. This bounds what may be delivered twice after a crash.
 pub(super) const TURN: Duration = Duration::from_secs(1);
-/// Bytes of an answer.
+/// The maximum size of a response.
 const LONGEST: usize = 1024 * 1024;
 
-/// The headers of a request with a body of this type, and the receiver's token.
+/// Returns the headers for a request with the given content type, including the subscription's token.
 pub(super) fn headers(target: &Target, media: &'static str) -> HeaderMap {
     let accepted = HeaderValue::from_static("application/scim+json, application/json");
     let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(media)), (ACCEPT, accepted)]);
@@ -25,12 +25,12 @@ pub(super) fn headers(target: &Target, media: &'static str) -> HeaderMap {
     headers
 }
 
-/// Why a receiver did not accept a request.
+/// An error in sending a request to a subscription's endpoint.
 pub(super) enum SendError {
-    /// The request was not sent: this node could not confirm that it leads, or the receiver has changed since it was read. This
-    /// is no failure of the receiver.
+    /// The request was not sent, because this node could not confirm that it is the leader, or the subscription has
+    /// changed since it was read. This is not a failure of the endpoint.
     Fenced,
-    /// The receiver could not be reached, or responded with this error.
+    /// The endpoint could not be reached, or responded with this error.
     Destination(String),
 }
 
@@ -41,7 +41,7 @@ impl From<String> for SendError {
 }
 
 impl SendError {
-    /// The failure to record for the receiver, if it has one.
+    /// Returns the failure to record for the subscription, if any.
     pub(super) fn into_failure(self) -> Option<String> {
         match self {
             Self::Fenced => None,
@@ -66,7 +66,7 @@ pub(super) async fn send(
     })
 }
 
-/// The status and first line of an answer; of a SCIM error, its detail.
+/// Formats the status and first line of a response. For a SCIM error, uses its `detail`.
 pub(super) fn words(answer: &Answer) -> String {
     let detail = serde_json::from_slice::<serde_json::Value>(&answer.body)
         .ok()

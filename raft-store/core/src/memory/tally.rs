@@ -9,20 +9,20 @@ use crate::wire;
 /// Reads of the state by views and transactions, including those of the apply position. Reads by apply are not counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Reads {
-    /// Reads of one key.
+    /// The number of point reads.
     pub keys: u64,
-    /// Reads of a range of keys.
+    /// The number of range reads.
     pub ranges: u64,
 }
 
 /// The size of a transaction's log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Written {
-    /// Conditions that apply checks.
+    /// The number of guards that apply checks.
     pub guards: usize,
-    /// Writes, not counting audit events.
+    /// The number of mutations, excluding audit events.
     pub mutations: usize,
-    /// Audit events.
+    /// The number of audit events.
     pub events: usize,
     /// The length of the encoded entry, as it is sent to the leader.
     pub bytes: usize,
@@ -46,7 +46,7 @@ impl Tally {
     }
 }
 
-/// Counts what is read through it.
+/// A wrapper that counts the reads made through it.
 pub(super) struct Counted<'a, K> {
     pub(super) kv: &'a K,
     pub(super) tally: &'a Tally,

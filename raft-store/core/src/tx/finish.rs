@@ -1,4 +1,4 @@
-//! From an evaluation to an entry.
+//! Converts an evaluated transaction into a log entry.
 
 use prost::Message;
 
@@ -9,10 +9,10 @@ use crate::read::{Abort, Cause, Read};
 use crate::wire::{self, guard, mutation};
 
 impl Tx<'_> {
-    /// The finished entry; stamp and origin are the leader's to set.
+    /// Builds the log entry. The leader sets its timestamp and origin later.
     ///
     /// # Errors
-    /// When it breaks a limit of [`crate::limits`].
+    /// When the entry exceeds a limit in [`crate::limits`].
     pub fn finish(self, attempt: AttemptId, deadline: Timestamp) -> Result<wire::Entry, Abort> {
         let level = self.view.level();
         let reads = self.reads.into_inner();

@@ -1,4 +1,5 @@
-//! Removing what outlives records: the epochs of sets that are empty, and markers. Their keys may name somebody who is gone.
+//! Removes data that outlives records: the epochs of empty sets, and markers. Their keys can identify a user who has
+//! been erased.
 
 use super::Tx;
 use crate::ids::Level;
@@ -8,8 +9,9 @@ use crate::read::{Abort, Read as _};
 use crate::table::{Marker, Set};
 
 impl Tx<'_> {
-    /// Removes the epoch of a set without live records: a set that has no epoch is empty as well. If another transaction puts a
-    /// record into the set meanwhile, this one conflicts. Does nothing where there are records, nor below [`Level::PEOPLE`].
+    /// Removes the epoch of a set without live records; a set without an epoch also counts as empty. If another
+    /// transaction concurrently adds a record to the set, this one conflicts. Does nothing if the set has records, or
+    /// below [`Level::PEOPLE`].
     ///
     /// # Errors
     /// An [`Abort`], to be passed on with `?`.
@@ -22,8 +24,8 @@ impl Tx<'_> {
         Ok(())
     }
 
-    /// Removes a marker. Only where nothing that was issued before it could count again, because whom it was about is gone for
-    /// good. Does nothing below [`Level::PEOPLE`].
+    /// Removes a marker. Use this only if its subject is permanently gone, so that nothing issued before the marker can
+    /// become valid again. Does nothing below [`Level::PEOPLE`].
     pub fn forget_marker<M: Marker>(&mut self, key: &M::Key) {
         if self.level() >= Level::PEOPLE {
             let marker = layout::marker_key(M::ID, &key.to_bytes());

@@ -34,8 +34,8 @@ impl Read for Tx<'_> {
             own.clone()
         } else {
             let value = self.view.kv.get(Keyspace::State, &physical)?;
-            // An index entry changes only with its record, and `get` guards the record. Only a missing entry needs its
-            // own guard.
+            // An index entry changes only together with its record, and `get` guards the record. Only a missing entry
+            // needs its own guard.
             if value.is_none() {
                 self.guard(physical, None);
             }
@@ -62,7 +62,7 @@ impl Read for Tx<'_> {
         }
         debug_assert!(
             out.iter().all(|it| S::prefixes(&it.key, &it.row).iter().any(|prefix| prefix.to_bytes() == wanted)),
-            "set {}: a record lies where its prefixes do not say",
+            "set {}: a record is stored under a prefix that its `prefixes` function does not return",
             S::ID
         );
         Ok(out)

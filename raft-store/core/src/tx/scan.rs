@@ -1,4 +1,4 @@
-//! Reads a declared set, with this transaction's own writes.
+//! Reads a declared set, including this transaction's own writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,8 +11,8 @@ use crate::table::{Set, Table, Through, set_is_declared};
 use crate::view::distinct;
 
 impl Tx<'_> {
-    /// The typed keys of the set's records (see [`members`](Self::members)), guarded by the set's epoch: if another
-    /// transaction adds, removes or changes one of the records, this one conflicts.
+    /// Returns the typed keys of the set's records (see [`members`](Self::members)), guarded by the set's epoch: if
+    /// another transaction adds, removes or changes one of the records, this one conflicts.
     pub(super) fn guarded_members<S: Set>(&self, of: &[u8]) -> Result<Vec<Vec<u8>>, Abort> {
         const { assert!(set_is_declared::<S>(), "not a set of its table") }
         fill::set_readable::<S>(self)?;
@@ -22,8 +22,8 @@ impl Tx<'_> {
         self.members::<S>(of)
     }
 
-    /// The typed keys of the set's records, without duplicates, in the order of the table's key or of the index through
-    /// which the set is read. Records that this transaction deleted may be among them.
+    /// Returns the typed keys of the set's records without duplicates, ordered by the table's key or by the index
+    /// through which the set is read. They may include records that this transaction deleted.
     fn members<S: Set>(&self, of: &[u8]) -> Result<Vec<Vec<u8>>, Abort> {
         let base = self.view.pairs_of_set::<S>(of)?;
         match S::THROUGH {

@@ -1,4 +1,4 @@
-//! Audit chains: each can be computed again from its events, and only commits extend it.
+//! Tests that each audit chain can be recomputed from its events, and that only commits extend it.
 
 use raft_store_core::audit::{self, Base, Head, StoredEvent};
 use raft_store_core::{Chain, Event, Revision, Timestamp, Tx};
@@ -6,7 +6,7 @@ use raft_store_core::{Chain, Event, Revision, Timestamp, Tx};
 use crate::replica::{Replica, stamped};
 use crate::tables::{Accounts, REALM, account, key};
 
-/// Computes the realm's chain again from its events, and appends each event's log index and first body byte to `out`.
+/// Recomputes the realm's chain from its events, and appends each event's log index and first body byte to `out`.
 pub(crate) fn assert_chain_holds(replica: &Replica, out: &mut Vec<(u64, u8)>) {
     let (events, head) =
         replica.look(0, |view| Ok((view.audit_events(REALM, 1, usize::MAX)?, view.audit_head(REALM)?)));
@@ -71,7 +71,7 @@ fn a_chain_whose_body_was_erased_still_holds() {
     assert_eq!(events[0], erased[0]);
 }
 
-/// The head after the events, or the index of the first that does not follow.
+/// Returns the head after the events, or the log index of the first event that breaks the chain.
 fn first_broken(base: Head, events: &[StoredEvent]) -> Result<Head, u64> {
     events.iter().try_fold(base, |head, event| event.follows(head).ok_or(event.index.0))
 }

@@ -1,4 +1,4 @@
-//! Limits of a transaction, the cluster level, and what apply does not understand.
+//! Tests of transaction limits, the cluster level, and entries that apply does not support.
 
 use raft_store_core::apply::{Fatal, Position, Verdict, early_conflict};
 use raft_store_core::layout;
@@ -140,7 +140,7 @@ fn what_a_newer_version_wrote_stops_the_node_and_writes_nothing() {
 #[test]
 fn an_unknown_kind_survives_decoding_as_none() {
     use prost::Message;
-    // Field 15, a message: a kind that this version has not heard of.
+    // Field 15, a message: a kind unknown to this version.
     let guard = wire::Guard::decode([0x7a, 0x00].as_slice()).unwrap();
     assert_eq!(guard.kind, None);
     let change = wire::Mutation::decode([0x7a, 0x00].as_slice()).unwrap();

@@ -1,4 +1,4 @@
-//! Checks everything that is derived from the records against them: index entries, expiry index, epochs.
+//! Checks all derived data against the records: index entries, the expiry index and epochs.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! One attempt, one outcome, however often its bytes arrive.
+//! Tests that an attempt has exactly one outcome, however often it is sent.
 
 use raft_store_core::apply::{Applied, Verdict};
 use raft_store_core::limits::{OUTCOME_PURGE_STEP, OUTCOME_RETENTION_MS};
@@ -64,7 +64,7 @@ fn an_attempt_is_late_after_its_deadline_and_stays_so() {
     let mut replica = Replica::new();
     let entry = replica.entry(1, 1_000, 1_500, touch);
     assert_eq!(replica.apply_one(&stamped(&entry, 1_501)).verdict, Verdict::Late);
-    // A new leader may repeat the last stamp, but time never runs back.
+    // A new leader may repeat the last timestamp, but time never runs backwards.
     assert_eq!(replica.apply_one(&stamped(&entry, 1_400)).verdict, Verdict::Late);
     let other = replica.entry(2, 1_000, 1_500, touch);
     assert_eq!(replica.apply_one(&stamped(&other, 1_400)).verdict, Verdict::Late);

@@ -1,4 +1,4 @@
-//! Records that expire.
+//! Tests of record expiry.
 
 use raft_store_core::apply::Verdict;
 use raft_store_core::limits::{MAX_ENTRY_BYTES, SWEEP_STEP};

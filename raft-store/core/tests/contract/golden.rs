@@ -1,4 +1,4 @@
-//! The exact bytes of log entries and stored records. A change here is a change of format: it needs a cluster level,
+//! The exact bytes of log entries and stored records. A change here is a format change: it needs a new cluster level,
 //! not a new golden file.
 
 use data_encoding::HEXLOWER;
@@ -89,7 +89,7 @@ fn entries() {
         };
         assert_golden(name, &change.encode_to_vec());
     }
-    // Came later than the entry above, whose bytes stay.
+    // Added after the entry above, whose bytes must not change.
     let forget = Mutation { kind: Some(mutation::Kind::Forget(vec![3, 0, 7])) };
     assert_golden("mutation.forget", &forget.encode_to_vec());
     let bytes = entry.encode_to_vec();

@@ -1,4 +1,4 @@
-//! Keys lie in their own order, and a tuple's beginning is a prefix of it.
+//! Tests that the key encoding preserves order, and that a tuple's leading parts encode to a prefix of the tuple.
 
 use proptest::prelude::*;
 use raft_store_core::Key;

@@ -1,4 +1,5 @@
-//! An index that comes to a table with records: refused below its level and while it is filled, whole afterwards.
+//! Tests of an index added to a table with records: reads fail below its cluster level and during the backfill, and are
+//! complete afterwards.
 
 use prost::Message;
 use raft_store_core::fill::{self, Fillable, Filled};
@@ -70,7 +71,7 @@ impl World {
         }
     }
 
-    /// What both ways to read the index find, or why they are refused.
+    /// Reads the index both as a set and by a scan, and returns the common result or the error.
     fn of_colour(&self, colour: u32) -> Result<Vec<u32>, Abort> {
         let numbers = |found: Vec<Stored<Shirts>>| found.iter().map(|one| one.key).collect::<Vec<_>>();
         let (guarded, _) = self.replica.evaluate(0, NOW, NOW, |tx| tx.all::<OfColour>(&colour))?;
@@ -96,7 +97,7 @@ fn it_is_filled_while_records_change_and_read_when_it_is_whole() {
     });
     assert!(world.of_colour(1).unwrap_err().is_filling());
     assert_eq!(world.commit(|tx| fill::step(tx, &late)), Filled::Some);
-    // Before and behind the place that the job has come to.
+    // One record before and one after the position that the backfill has reached.
     world.dye([3, 390], 2);
     world.commit(|tx| tx.delete::<Shirts>(&4));
     world.commit(|tx| tx.delete::<Shirts>(&391));

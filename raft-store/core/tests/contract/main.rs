@@ -1,4 +1,4 @@
-//! The store's contract as tests: serialisability, dedup, expiry, equality of replicas, bytes on disk.
+//! Contract tests of the store: serialisability, deduplication, expiry, equality of replicas and the on-disk format.
 
 #[cfg(test)]
 mod audit;

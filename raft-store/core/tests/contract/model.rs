@@ -1,4 +1,4 @@
-//! What the store ought to be: maps, one script after the other.
+//! A reference model of the store: plain maps on which scripts run sequentially.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub(crate) struct Model {
 }
 
 impl Model {
-    /// Runs a script as the transaction at `index`: its clock says `now`, and it takes place at `stamp`.
+    /// Runs a script as the transaction at `index`. It is evaluated at `now` and commits at `stamp`.
     pub(crate) fn commit(&mut self, script: &Script, now: u64, stamp: u64, index: u64) -> Vec<Seen> {
         self.now = now;
         self.stamp = stamp;
@@ -37,17 +37,18 @@ impl Model {
         seen
     }
 
-    /// Runs a script that writes nothing.
+    /// Runs a script and discards its writes.
     pub(crate) fn answer(&self, script: &Script, now: u64) -> Vec<Seen> {
         self.clone().commit(script, now, now, u64::MAX)
     }
 
-    /// What a reader at `now` can see.
+    /// Returns the records that a reader sees at `now`.
     pub(crate) fn visible(&self, now: u64) -> Vec<Row> {
         Self { stamp: now, ..self.clone() }.live().collect()
     }
 
-    /// Records of others live or not at the stamp, own ones by the clock that made them.
+    /// Returns the live records. Expiry is checked at the commit timestamp for other transactions' records, and at the
+    /// evaluation time for this transaction's own.
     fn live(&self) -> impl Iterator<Item = Row> + '_ {
         let at = |revision| if revision == u64::MAX { self.now } else { self.stamp };
         let live = self
@@ -104,7 +105,7 @@ impl Subject for Model {
                 return Ok(Err(ByAlias::NAME));
             }
         }
-        // Whoever else holds one of its keys is expired, and gone.
+        // Any other record with one of these unique keys has expired, and is removed.
         let clash = |held: &Account| {
             (!row.email.is_empty() && held.email == row.email) || held.aliases.iter().any(|it| row.aliases.contains(it))
         };

@@ -1,4 +1,4 @@
-//! Whoever observes audit events is told of those that were committed, once.
+//! Tests that an audit observer is notified of committed events exactly once.
 
 use std::future::Future;
 use std::pin::pin;
@@ -12,7 +12,7 @@ use raft_store_core::{
     Backend, Chain, Done, Event, Freshness, Request, Revision, Store, StoreError, Timestamp, Tx, TxDecision,
 };
 
-/// Evaluates each transaction twice, as after a conflict.
+/// A backend that evaluates each transaction twice, as after a conflict.
 struct Twice(Arc<MemoryStore>);
 
 impl Backend for Twice {
@@ -31,7 +31,7 @@ impl Backend for Twice {
     }
 }
 
-/// The result of a future that never waits.
+/// Returns the result of a future that is immediately ready.
 fn now<T>(future: impl Future<Output = T>) -> T {
     match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,

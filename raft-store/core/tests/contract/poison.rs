@@ -1,5 +1,5 @@
-//! Whatever bytes come to stand in the log: every replica makes the same of them, and what the leader's check lets
-//! through never stops one (F59).
+//! Tests that every replica handles arbitrary bytes in the log identically, and that an entry that passes the leader's
+//! validation never stops a replica (F59).
 
 use proptest::prelude::*;
 use prost::Message;
@@ -14,7 +14,7 @@ use raft_store_core::{Chain, Event};
 use crate::replica::Replica;
 use crate::tables::{Accounts, REALM, account, key};
 
-/// Keys of every kind, whole and broken, of present and absent records.
+/// Generates keys of every kind, valid and malformed, for existing and missing records.
 fn keys() -> impl Strategy<Value = Vec<u8>> {
     let replica = state();
     let present: Vec<Vec<u8>> = replica.kv.dump().into_iter().map(|(_, key, _)| key).collect();
@@ -100,7 +100,8 @@ fn state() -> Replica {
     replica
 }
 
-/// Two replicas that apply the same make the same of it, and one opened again on its state goes on like the other.
+/// Asserts that two replicas get the same result from the entry, and that a reopened replica continues like the other.
+/// Returns whether the entry was applied.
 fn applied_alike(entry: &Entry) -> Result<bool, TestCaseError> {
     let (mut one, mut two) = (state(), state());
     let results = [&mut one, &mut two].map(|replica| {
@@ -162,7 +163,7 @@ proptest! {
 
 #[test]
 fn lengths_that_lie_allocate_nothing() {
-    // A field that says it is 2 GiB long, in an entry of a few bytes.
+    // A field with a declared length of 2 GiB, in an entry of a few bytes.
     let lie = [&[0x0a][..], &[0xff, 0xff, 0xff, 0xff, 0x07], &[1, 2, 3]].concat();
     assert_eq!(decode(&lie), None);
     assert!(MAX_ENTRY_BYTES < lie.len() << 20);

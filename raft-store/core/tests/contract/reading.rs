@@ -1,4 +1,4 @@
-//! Reads: own writes, entries of one batch, listings.
+//! Tests of reads: a transaction's own writes, entries within one batch, and listings.
 
 use raft_store_core::apply::Overlay;
 use raft_store_core::memory::{MemoryKv, PlainSealer};
@@ -60,7 +60,8 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
     assert_eq!(replica.look(0, |view| emails(view)), inside);
 }
 
-/// Orders every pair of: an old and a new row, an old and a new marker, and the epoch of the rows' set.
+/// Compares every pair among these revisions: an old and a new row, an old and a new marker, and the epoch of the rows'
+/// set.
 fn revision_order(read: &impl Read) -> Result<Vec<std::cmp::Ordering>, Abort> {
     let mut revisions = vec![read.epoch::<InRealm>(&(REALM.to_owned(),))?];
     for number in [1, 2] {

@@ -1,4 +1,4 @@
-//! One replica: a state, what it remembers, and how it applies.
+//! A test replica: a state, its recorded outcomes, and apply.
 
 use prost::Message;
 use raft_store_core::apply::{Applied, Fatal, Overlay, Position, apply};
@@ -18,7 +18,7 @@ impl Replica {
         Self::open(MemoryKv::default())
     }
 
-    /// What a start does: everything comes from the state.
+    /// Opens a replica as at startup: everything is loaded from the state.
     pub(crate) fn open(kv: MemoryKv) -> Self {
         let snapshot = kv.snapshot();
         let outcomes = Outcomes::load(&snapshot).unwrap();
@@ -26,7 +26,8 @@ impl Replica {
         Self { kv, outcomes, position }
     }
 
-    /// Applies entries in one batch; the first one stands right after what was applied. `None`: an entry of Raft's own.
+    /// Applies entries as one batch, starting after the last applied index. `None` represents one of Raft's own
+    /// entries.
     pub(crate) fn apply(&mut self, entries: &[Option<wire::Entry>]) -> Result<Vec<Option<Applied>>, Fatal> {
         if entries.is_empty() {
             return Ok(Vec::new());
@@ -51,7 +52,7 @@ impl Replica {
         Ok(out)
     }
 
-    /// Applies one entry that must be understood.
+    /// Applies one entry, which must be supported.
     pub(crate) fn apply_one(&mut self, entry: &wire::Entry) -> Applied {
         self.apply(&[Some(entry.clone())]).unwrap().remove(0).unwrap()
     }
@@ -60,7 +61,7 @@ impl Replica {
         self.kv.snapshot()
     }
 
-    /// Evaluates a transaction on the present state without sending it anywhere. The number names the attempt.
+    /// Evaluates a transaction on the current state without proposing it. `number` identifies the attempt.
     pub(crate) fn evaluate<A>(
         &self,
         number: u64,
@@ -75,7 +76,7 @@ impl Replica {
         Ok((answer, wire::Entry::decode(entry.encode_to_vec().as_slice()).unwrap()))
     }
 
-    /// The entry of such an evaluation, which succeeds.
+    /// Returns the entry from an evaluation that must succeed.
     pub(crate) fn entry<A>(
         &self,
         number: u64,
@@ -86,13 +87,13 @@ impl Replica {
         self.evaluate(number, now, deadline, f).unwrap().1
     }
 
-    /// Looks at the present state.
+    /// Reads the current state.
     pub(crate) fn look<A>(&self, now: u64, f: impl FnOnce(&View<'_>) -> Result<A, Abort>) -> A {
         let snapshot = self.kv.snapshot();
         f(&View::open(&snapshot, &PlainSealer, Timestamp(now)).unwrap()).unwrap()
     }
 
-    /// Evaluates, stamps with `now` and applies at once.
+    /// Evaluates a transaction, gives it the timestamp `now` and applies it immediately.
     pub(crate) fn commit<A>(
         &mut self,
         number: u64,

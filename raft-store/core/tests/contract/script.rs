@@ -1,4 +1,4 @@
-//! Closures as data, so that a transaction and the sequential model can run the same one.
+//! Transactions as data, so that the store and the sequential model can run the same one.
 
 use proptest::prelude::*;
 use raft_store_core::{Abort, Chain, Event, Read, Stored, Tx};
@@ -8,7 +8,7 @@ use crate::tables::{
     key,
 };
 
-/// What a new record holds; `ttl`: it expires so many ms after the evaluation's `now`.
+/// The fields of a new record. It expires `ttl` ms after the evaluation's `now`.
 #[derive(Clone, Debug)]
 pub(crate) struct Draft {
     pub(crate) email: u8,
@@ -31,13 +31,13 @@ pub(crate) enum Command {
     Insert(u8, Draft),
     Put(u8, Draft),
     Delete(u8),
-    /// Moves money from one to the other if both are there: what is written depends on what was read.
+    /// Transfers money between two accounts if both exist, so the writes depend on the reads.
     Pay(u8, u8),
-    /// Puts every member of a group into another one.
+    /// Moves every member of a group to another group.
     Merge(u8, u8),
-    /// Deletes whoever has this address.
+    /// Deletes the account with this email address.
     DeleteByEmail(u8),
-    /// Inserts only while the group is empty: the classical phantom.
+    /// Inserts only while the group is empty: the classic phantom read.
     FirstOfGroup(u8, Draft),
     Use(u8, u8),
     Touch(u8),
@@ -46,7 +46,7 @@ pub(crate) enum Command {
 
 pub(crate) type Script = Vec<Command>;
 
-/// What a command saw.
+/// The result that a command observed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Seen {
     Account(Option<Row>),
@@ -59,10 +59,10 @@ pub(crate) enum Seen {
     Nothing,
 }
 
-/// Key, fields, revision (`u64::MAX`: own write).
+/// Key, fields and revision (`u64::MAX` for the transaction's own write).
 pub(crate) type Row = (AccountKey, Account, u64);
 
-/// What a script needs of the thing it runs on.
+/// The operations that a script needs from the store or model it runs on.
 pub(crate) trait Subject {
     fn now(&self) -> u64;
     fn get(&self, number: u8) -> Result<Option<Row>, Abort>;
@@ -81,7 +81,7 @@ pub(crate) trait Subject {
     fn audit(&mut self, event: u8);
 }
 
-/// Names with bytes that an encoding might get wrong.
+/// Returns a name with bytes that an encoding might get wrong.
 fn name(number: u8) -> String {
     ["", "a", "a\0", "a\u{1}", "b"].get(usize::from(number)).map_or_else(|| format!("n{number}"), |it| (*it).to_owned())
 }
@@ -213,7 +213,7 @@ impl Subject for Tx<'_> {
     }
 }
 
-/// Few names, so that scripts meet each other.
+/// There are few names, so that scripts conflict with each other.
 const NAMES: u8 = 5;
 const GROUPS: u8 = 3;
 

@@ -1,4 +1,4 @@
-//! The committed history is one that a single thread could have made.
+//! Tests that the committed history is serialisable: a single thread could have produced it.
 
 use proptest::prelude::*;
 use raft_store_core::apply::Verdict;
@@ -9,7 +9,7 @@ use crate::script::{Command, Draft};
 use crate::simulation::{Step, World, steps};
 use crate::tables::{Account, Accounts, ByEmail, InGroup, REALM, account, key};
 
-/// Cases unless `PROPTEST_CASES` asks for more.
+/// The number of cases, unless `PROPTEST_CASES` requests more.
 const CASES: u32 = 400;
 
 fn config() -> ProptestConfig {
@@ -53,7 +53,7 @@ proptest! {
     }
 }
 
-/// That the property above means something: its worlds do commit and do conflict.
+/// Shows that the property above is not vacuous: its runs contain both commits and conflicts.
 #[test]
 fn simulated_worlds_commit_and_conflict() {
     use proptest::strategy::ValueTree;

@@ -1,4 +1,4 @@
-//! Simulates three origins that run transactions on stale states, and one log, whose entries arrive late, twice or
+//! Simulates three origin nodes that run transactions on stale states, and one log whose entries arrive late, twice or
 //! never.
 
 use std::collections::BTreeMap;
@@ -19,9 +19,9 @@ const ORIGINS: usize = 3;
 
 #[derive(Clone, Debug)]
 pub(crate) enum Step {
-    /// An origin runs a script on its state, its clock off by `skew` ms; the entry may be delivered later.
+    /// An origin runs a script on its state, with its clock off by `skew` ms. The entry may be delivered later.
     Evaluate { origin: usize, skew: i8, within: u8, script: Script },
-    /// One of the entries evaluated so far reaches the leader, perhaps not for the first time.
+    /// One of the entries evaluated so far reaches the leader, possibly as a resend.
     Deliver(prop::sample::Index),
     /// The newest entry reaches the leader.
     DeliverLast,
@@ -29,9 +29,9 @@ pub(crate) enum Step {
     CatchUp { origin: usize, entries: u8 },
     /// An origin restarts from its stored state.
     Restart(usize),
-    /// An origin catches up and runs a script that only answers and writes nothing.
+    /// An origin catches up and runs a script without committing it.
     Answer { origin: usize, script: Script },
-    /// The leader proposes a step of the sweep, delivered like any other entry.
+    /// The leader proposes a sweep step, which is delivered like any other entry.
     Sweep,
     /// An entry that Raft itself appends.
     Blank,
@@ -56,7 +56,7 @@ pub(crate) fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 1..90)
 }
 
-/// An entry, with its script and the time and results of its evaluation. A sweep has none of these.
+/// An evaluated entry with its script, evaluation time and results. A sweep entry has none of these.
 struct Evaluated {
     entry: wire::Entry,
     run: Option<(Script, u64, Vec<Seen>)>,
@@ -132,9 +132,9 @@ impl World {
         self.verdicts.push(applied);
     }
 
-    /// The entry evaluated as number `which` reaches the leader.
+    /// Delivers the evaluated entry at position `which` to the leader.
     pub(crate) fn deliver(&mut self, which: usize) {
-        // The clocks of successive leaders differ a little. Cluster time must not run back even so.
+        // The clocks of successive leaders differ slightly. Cluster time must still never run backwards.
         let stamp = self.clock - self.log.len() as u64 % 4;
         let entry = stamped(&self.evaluated[which].entry, stamp);
         self.append(Some(entry));
@@ -172,7 +172,8 @@ impl World {
         assert_eq!(applied, self.verdicts[from..to], "what an origin learns is what every replica says");
     }
 
-    /// All origins catch up. Then every replica must be equal, byte by byte, however its entries were batched.
+    /// Lets all origins catch up, then asserts that all replicas are equal byte by byte, however their entries were
+    /// batched.
     pub(crate) fn finish(mut self) -> (Model, Vec<(u64, u8)>) {
         for origin in 0..ORIGINS {
             self.catch_up(origin, usize::MAX);

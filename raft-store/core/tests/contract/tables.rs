@@ -1,4 +1,4 @@
-//! One table with everything a table can have, one blind, one marker.
+//! Test tables: one that uses every table feature, one for blind writes, and one marker.
 
 use prost::Message;
 use raft_store_core::{
@@ -46,7 +46,7 @@ impl Table for Accounts {
     }
 }
 
-/// The same table in the eyes of a newer version.
+/// The same table as a newer version declares it.
 pub(crate) struct NewerAccounts;
 impl Table for NewerAccounts {
     type Key = AccountKey;
@@ -120,7 +120,7 @@ impl Set for InGroup {
     }
 }
 
-/// Accounts with at least one alias; each stands under several keys of its index.
+/// Accounts with at least one alias. Each can appear under several keys of the index.
 pub(crate) struct Aliased;
 impl Set for Aliased {
     type Of = Accounts;

@@ -1,4 +1,4 @@
-//! Writes: what they replace, what they keep, what they refuse.
+//! Tests of writes: replacing records, preserving fields and rejecting duplicates.
 
 use raft_store_core::memory::MemoryStore;
 use raft_store_core::{Declared, Read, StoreError, Timestamp, TxDecision};

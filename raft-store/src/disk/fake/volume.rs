@@ -1,4 +1,4 @@
-//! The fake disk's folders.
+//! The directories of the fake disk.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -10,14 +10,14 @@ use bytes::Bytes;
 use super::{FakeDisk, FakeFrozen, Families, Map, gone};
 use crate::disk::engine::{Frozen, Reader, SortedRun, Volume};
 
-/// What lies at a path. All of it survives crashes.
+/// The content at a path. It always survives crashes.
 pub(super) enum File {
     Folder,
     Checkpoint(Families),
     Run(Map),
 }
 
-/// Takes a finished run away.
+/// Removes a finished sorted run and returns it.
 pub(super) fn take_run(files: &mut BTreeMap<PathBuf, File>, path: &Path) -> io::Result<Map> {
     match files.remove(path) {
         Some(File::Run(map)) => Ok(map),

@@ -1,4 +1,5 @@
-//! A new kernel boot ID, which is how a node tells a power cut from a crash (`docs/adr/0036-a-torn-end-after-a-power-cut.md`).
+//! Simulates a new kernel boot ID, which is how a node distinguishes a power failure from a crash
+//! (`docs/adr/0036-a-torn-end-after-a-power-cut.md`).
 
 use std::fs;
 use std::path::Path;
@@ -17,7 +18,7 @@ const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
 pub(crate) struct BootIdOverride(());
 
 impl BootIdOverride {
-    /// Mounts a file in `folder` that holds a random ID over the kernel's.
+    /// Writes a random ID to a file in `folder`, and mounts that file over the kernel's.
     pub(crate) fn mount(folder: &Path) -> Result<Self> {
         let (file, id) = (folder.join("boot_id"), fs::read(RANDOM_UUID)?);
         fs::write(&file, &id)?;

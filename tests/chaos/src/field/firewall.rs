@@ -1,7 +1,7 @@
-//! What nodes hear of each other.
+//! Injects network faults between nodes with firewall rules.
 //!
-//! Packets are dropped where they arrive: to a sender the network swallows them. Only isolation drops them where they are
-//! sent, too, so that it begins in one moment.
+//! Packets are dropped at the receiver, so to the sender they vanish in the network. Only isolation also drops them at
+//! the sender, so that it starts in both directions at the same instant.
 
 use std::fmt::Write as _;
 
@@ -10,12 +10,12 @@ use anyhow::{Context as _, Result};
 use super::{Field, PLACES, address, namespace};
 use woad_tests::tools::run;
 
-/// All nodes, and not the lab.
+/// Matches all nodes, but not the lab.
 const NODES: &str = "10.77.0.0/28";
-/// From here on ports are those of callers (Linux's default).
+/// Ports from here on are ephemeral client ports (Linux's default).
 const EPHEMERAL: u16 = 32_768;
 
-#[expect(clippy::unused_self, reason = "there has to be a field")]
+#[expect(clippy::unused_self, reason = "the receiver proves that the testbed exists")]
 impl Field {
     fn nft(place: usize, script: &str) -> Result<String> {
         run("nsenter", &[&format!("--net={}", namespace(place)), "nft", script])
@@ -28,23 +28,24 @@ impl Field {
         Self::nft(place, &script).map(drop)
     }
 
-    /// `place` no longer hears `from`.
+    /// Drops all packets from node `from` at node `place`.
     pub(crate) fn deafen(&self, place: usize, from: usize) -> Result<()> {
         Self::rule(place, &format!("ip saddr {} counter drop", address(from)))
     }
 
-    /// No other node can call `place`, which can call them: packets that come to its own ports are dropped.
+    /// Prevents other nodes from calling `place`, which can still call them, by dropping packets to its listening
+    /// ports.
     pub(crate) fn close(&self, place: usize) -> Result<()> {
         Self::rule(place, &format!("ip saddr {NODES} tcp dport < {EPHEMERAL} counter drop"))
     }
 
-    /// Neither hears the other.
+    /// Drops all packets between two nodes, in both directions.
     pub(crate) fn cut(&self, one: usize, other: usize) -> Result<()> {
         self.deafen(one, other)?;
         self.deafen(other, one)
     }
 
-    /// Nobody hears `place`, and it hears nobody; both from one moment on.
+    /// Drops all packets between `place` and the other nodes, starting in both directions at the same instant.
     pub(crate) fn isolate(&self, place: usize) -> Result<()> {
         let script = "add table inet chaos; add chain inet chaos heard { type filter hook input priority 0; }; \
              add chain inet chaos said { type filter hook output priority 0; }; ";
@@ -55,24 +56,24 @@ impl Field {
         Self::nft(place, &rules).map(drop)
     }
 
-    /// `place` loses that share of what other nodes send.
+    /// Drops the given percentage of the packets that other nodes send to `place`.
     pub(crate) fn lose(&self, place: usize, percent: u8) -> Result<()> {
         Self::rule(place, &format!("ip saddr {NODES} numgen random mod 100 < {percent} counter drop"))
     }
 
-    /// `place` hears everybody.
+    /// Removes all rules at `place`, and returns the number of packets that they dropped.
     pub(crate) fn heal_at(&self, place: usize) -> Result<u64> {
         let dropped = Self::dropped_at(place)?;
         Self::nft(place, "add table inet chaos; delete table inet chaos")?;
         Ok(dropped)
     }
 
-    /// Everybody hears everybody; how many packets were dropped before.
+    /// Removes the rules at all nodes, and returns the number of packets that they dropped.
     pub(crate) fn heal(&self) -> Result<u64> {
         (0..PLACES).map(|place| self.heal_at(place)).sum()
     }
 
-    /// How many packets were dropped since the last healing.
+    /// Returns the number of packets dropped since the rules were last removed.
     pub(crate) fn dropped(&self) -> Result<u64> {
         (0..PLACES).map(Self::dropped_at).sum()
     }
@@ -80,6 +81,6 @@ impl Field {
     fn dropped_at(place: usize) -> Result<u64> {
         let rules = Self::nft(place, "list ruleset")?;
         let counts = rules.split("counter packets ").skip(1);
-        counts.map(|rest| rest.split(' ').next().context("a count")?.parse::<u64>().context("a count")).sum()
+        counts.map(|rest| rest.split(' ').next().context("invalid packet counter")?.parse::<u64>().context("invalid packet counter")).sum()
     }
 }

@@ -1,6 +1,7 @@
-//! The ground that nodes stand on: a bridge, a network namespace and a disk for each, and the ways to break them.
+//! The infrastructure that the nodes run on: a bridge, a network namespace and a disk for each node, and the means to
+//! inject faults into them.
 //!
-//! The lab's own side of the bridge is never cut off: clients are where the load generator is.
+//! The lab's own side of the bridge is never cut off, because the clients run where the load generator does.
 
 pub(crate) mod bandwidth;
 pub(crate) mod boot_id;
@@ -18,36 +19,37 @@ use woad_tests::Site;
 use disk::Disk;
 use woad_tests::tools::line;
 
-/// The lab's own address; nodes are below 15, so that one rule names all of them.
+/// The lab's own IP address. Node addresses are below .15, so that one firewall rule matches all of them.
 pub(crate) const LAB: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
-/// Nodes of the largest cluster.
+/// Number of nodes in the largest cluster.
 pub(crate) const PLACES: usize = 5;
 
-/// The network inside the enclosure.
+/// The network inside the sandbox.
 pub(crate) struct Field {
     folder: PathBuf,
-    /// Clusters so far: each has ports of its own, so that one that is still dying is in nobody's way.
+    /// The number of clusters created so far. Each has its own ports, so that one that is still shutting down does not
+    /// block the next.
     clusters: AtomicU16,
 }
 
-/// The address of a node.
+/// Returns the IP address of a node.
 pub(crate) fn address(place: usize) -> Ipv4Addr {
     Ipv4Addr::new(10, 77, 0, u8::try_from(place + 1).unwrap_or(u8::MAX))
 }
 
-/// The network namespace of a node.
+/// Returns the path of a node's network namespace.
 fn namespace(place: usize) -> String {
     format!("/run/netns/node{}", place + 1)
 }
 
 impl Field {
-    /// Makes bridge and namespaces. The caller is inside the enclosure.
+    /// Creates the bridge and the namespaces. The caller must be inside the sandbox.
     ///
     /// # Errors
-    /// When this network is not a new one, or the kernel refuses.
+    /// When this network namespace is not a new one, or a kernel operation fails.
     pub(crate) fn make(folder: &Path) -> Result<Self> {
         let links = line("ip -o link")?;
-        ensure!(links.lines().all(|link| link.contains(": lo:")), "this network is not a new one: {links}");
+        ensure!(links.lines().all(|link| link.contains(": lo:")), "this network namespace is not a new one: {links}");
         line("mount --make-rprivate /")?;
         std::fs::create_dir_all("/run/netns")?;
         line("mount -t tmpfs tmpfs /run/netns")?;
@@ -67,15 +69,15 @@ impl Field {
         Ok(Self { folder: folder.to_owned(), clusters: AtomicU16::new(0) })
     }
 
-    /// The lab's folder.
+    /// Returns the lab's directory.
     pub(crate) fn folder(&self) -> &Path {
         &self.folder
     }
 
-    /// Sites of a new cluster, each with a new disk.
+    /// Creates the sites of a new cluster, each with a new disk.
     ///
     /// # Errors
-    /// When a disk can't be made.
+    /// When a disk cannot be created.
     pub(crate) fn sites(&self, nodes: usize, environment: &[(String, String)]) -> Result<(Vec<Site>, Vec<Disk>)> {
         let cluster = self.clusters.fetch_add(1, Ordering::Relaxed);
         let (mut sites, mut disks) = (Vec::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! Faults in system calls of a running node: strace, attached.
+//! Injects faults into the system calls of a running node, by attaching strace.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -6,20 +6,20 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail};
 
-/// Attaching to a process with some thirty threads takes a moment.
+/// Attaching to a process with about thirty threads takes some time.
 const ATTACH: Duration = Duration::from_secs(5);
 
-/// strace on a process, until dropped.
+/// An strace process that stays attached until this is dropped.
 pub(crate) struct Tracer {
     child: Child,
     log: PathBuf,
 }
 
 impl Tracer {
-    /// Traces these system calls (`fdatasync,fsync`) and injects `what` (`error=EIO:when=3`) into them.
+    /// Traces the given system calls (`fdatasync,fsync`) and injects `what` (`error=EIO:when=3`) into them.
     ///
     /// # Errors
-    /// When strace does not attach.
+    /// When strace fails to attach.
     pub(crate) fn attach(folder: &Path, process: u32, calls: &str, what: &str) -> Result<Self> {
         let log = folder.join(format!("strace-{process}"));
         let _ = std::fs::remove_file(&log);
@@ -36,24 +36,24 @@ impl Tracer {
         let start = Instant::now();
         while !traced(process) {
             if start.elapsed() > ATTACH {
-                bail!("strace does not attach to {process}");
+                bail!("strace failed to attach to process {process}");
             }
             std::thread::sleep(Duration::from_millis(10));
         }
         Ok(tracer)
     }
 
-    /// Ends the tracing of a process that was killed. An orderly detach from a dying process can wait for ever.
+    /// Stops tracing a process that was killed. An orderly detach from a dying process can hang forever.
     pub(crate) fn kill(mut self) {
         let _ = self.child.kill();
     }
 
-    /// Whether a traced call has begun. It need not have returned.
+    /// Returns whether a traced call has started. It need not have returned.
     pub(crate) fn has_seen_call(&self) -> bool {
         std::fs::read(&self.log).is_ok_and(|log| log.contains(&b'('))
     }
 
-    /// Into how many calls something was injected so far.
+    /// Returns the number of calls into which a fault has been injected so far.
     pub(crate) fn injected(&self) -> usize {
         let log = std::fs::read(&self.log).unwrap_or_default();
         let log = String::from_utf8_lossy(&log);
@@ -61,7 +61,7 @@ impl Tracer {
     }
 }
 
-/// Whether every thread of a process has a tracer.
+/// Returns whether every thread of a process is being traced.
 fn traced(process: u32) -> bool {
     let Ok(threads) = std::fs::read_dir(format!("/proc/{process}/task")) else { return true };
     threads.filter_map(Result::ok).all(|thread| {
@@ -72,7 +72,7 @@ fn traced(process: u32) -> bool {
 
 impl Drop for Tracer {
     fn drop(&mut self) {
-        // SIGTERM lets it detach; what it traced goes on.
+        // SIGTERM makes strace detach, and the traced process keeps running.
         if let Some(pid) = i32::try_from(self.child.id()).ok().and_then(rustix::process::Pid::from_raw) {
             let _ = rustix::process::kill_process(pid, rustix::process::Signal::TERM);
         }

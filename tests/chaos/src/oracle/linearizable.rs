@@ -1,7 +1,7 @@
-//! I3: what is read of a record was its value at some moment between question and answer.
+//! I3: the value read from a record was its value at some point between the request and the response.
 //!
-//! A register is one person's display name, written with values that are never used twice. An unknown write whose value
-//! nobody read is left out: it may as well have happened last.
+//! A register is one user's display name, written with values that are never reused. A write with an unknown outcome
+//! whose value was never read is omitted, because it may as well have happened last.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -13,19 +13,19 @@ use todc_utils::specifications::Specification;
 use super::{Known, Span};
 use crate::verdict::Violation;
 
-/// Operations of one register; the search grows with them.
+/// Maximum number of operations on one register. The cost of the search grows with their number.
 pub(crate) const MOST: usize = 200;
 
 /// One operation on a register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Access {
-    /// Writes a value, or tries to.
+    /// A write of a value, with its outcome.
     Write(u32, Known),
-    /// Read this value.
+    /// A read that returned this value.
     Read(u32),
 }
 
-/// What was done with one register, which began as 0.
+/// The operations on one register, whose initial value is 0.
 pub(crate) type Accesses = Vec<(Span, Access)>;
 
 struct Register;
@@ -51,7 +51,7 @@ fn actions(accesses: &Accesses) -> Vec<(usize, Action<Access>)> {
         .iter()
         .filter_map(|(_, access)| if let Access::Read(value) = access { Some(*value) } else { None })
         .collect();
-    // Calls come before answers of the same moment, unknown answers last.
+    // Calls sort before responses at the same instant, and unknown responses sort last.
     let mut moments: Vec<(Option<Instant>, u8, usize, Action<Access>)> = Vec::new();
     for (number, (span, access)) in accesses.iter().enumerate() {
         let end = match access {
@@ -67,13 +67,13 @@ fn actions(accesses: &Accesses) -> Vec<(usize, Action<Access>)> {
     moments.into_iter().map(|(_, _, number, action)| (number, action)).collect()
 }
 
-/// Checks one register's history.
+/// Checks that one register's history is linearizable.
 pub(crate) fn check(name: &str, accesses: &Accesses) -> Option<Violation> {
     let actions = actions(accesses);
     if actions.is_empty() || WGLChecker::<Register>::is_linearizable(History::from_actions(actions)) {
         return None;
     }
-    Some(Violation::new("I3", format!("{} operations on {name} have no order that explains them", accesses.len())))
+    Some(Violation::new("I3", format!("the {} operations on {name} are not linearizable", accesses.len())))
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
-//! Who judges what the workload has seen. Each file is one promise; all are pure functions over records with times from
-//! one clock, so that each is shown to fail in its own tests.
+//! Oracles, which check the operations that the workload recorded. Each file checks one guarantee. All are pure
+//! functions over records timed by one clock, so that each one's own tests can show that it detects violations.
 //!
-//! An outcome without an answer, or with a 5xx, is *unknown*: it may have happened, may yet, or never.
+//! An outcome without a response, or with a 5xx status, is *unknown*: the operation may have taken effect, may still do
+//! so, or may never.
 
 pub(crate) mod linearizable;
 pub(crate) mod single_use;
@@ -12,19 +13,19 @@ pub(crate) mod unique;
 
 use std::time::Instant;
 
-/// What a client knows of a write.
+/// The outcome of a write, as far as the client knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Known {
-    /// It happened.
+    /// The write took effect.
     Done,
-    /// It did not, and will not.
+    /// The write did not take effect, and never will.
     Refused,
-    /// Nobody said.
+    /// There was no conclusive response.
     Unknown,
 }
 
 impl Known {
-    /// What an answer says.
+    /// Derives the outcome from a response.
     pub(crate) fn of(answer: &anyhow::Result<woad_tests::Answer>) -> Self {
         match answer {
             Ok(answer) if answer.status < 400 => Self::Done,
@@ -34,7 +35,7 @@ impl Known {
     }
 }
 
-/// When something was asked, and when it was answered or given up.
+/// The interval from sending a request until its response arrived or it was abandoned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Span {
     pub(crate) start: Instant,
@@ -42,7 +43,7 @@ pub(crate) struct Span {
 }
 
 impl Span {
-    /// Whether this began after that was over.
+    /// Returns whether this interval started after the other one ended.
     pub(crate) fn after(self, other: Self) -> bool {
         self.start > other.end
     }

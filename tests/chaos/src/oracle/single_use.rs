@@ -1,41 +1,42 @@
-//! I6, I7 and I8: a refresh token, a code, a device code, an assertion, a proof of a key, a pushed request or the code of a second
-//! factor is good once. A confidential client that presents its refresh token again within the grace
-//! gets the same successor, and a device that polls again the same refresh token.
+//! I6, I7 and I8: a refresh token, authorization code, device code, assertion, proof of possession, pushed
+//! authorization request or second-factor code can be used only once. A confidential client that presents its refresh
+//! token again within the grace period gets the same successor, and a device that polls again gets the same refresh
+//! token.
 
 use std::collections::BTreeSet;
 
 use super::Span;
 use crate::verdict::Violation;
 
-/// What is presented.
+/// The kind of a single-use credential.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
     /// An authorization code.
     Code,
     /// A service's assertion.
     Assertion,
-    /// The code of an authenticator app, or a recovery code.
+    /// A code from an authenticator app, or a recovery code.
     Factor,
     /// A proof that a client holds a key.
     Proof,
-    /// The address of a pushed request.
+    /// The request URI of a pushed authorization request.
     Pushed,
     /// A public client's refresh token.
     Strict,
-    /// A confidential client's.
+    /// A confidential client's refresh token.
     Graceful,
-    /// The code of a device that its user allowed access.
+    /// A device code that its user has approved.
     Device,
 }
 
-/// How it was answered.
+/// The outcome of presenting a credential.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Answered {
-    /// By tokens: this refresh token among them.
+    /// Tokens were issued, including this refresh token.
     Given(String),
-    /// By a refusal.
+    /// The request was rejected.
     Refused,
-    /// Not.
+    /// There was no conclusive response.
     Unknown,
 }
 
@@ -47,17 +48,17 @@ pub(crate) struct Presented {
 }
 
 impl Presented {
-    /// Whether several were presented at once or again.
+    /// Returns whether the credential was presented more than once, concurrently or in sequence.
     pub(crate) fn contended(&self) -> bool {
         self.answers.len() > 1
     }
 
-    /// Whether it gave something at least once.
+    /// Returns whether the credential was accepted at least once.
     pub(crate) fn was_taken(&self) -> bool {
         self.answers.iter().any(|(_, answered)| matches!(answered, Answered::Given(_)))
     }
 
-    /// What was given too often.
+    /// Returns a violation if the credential was accepted too often.
     pub(crate) fn check(&self) -> Option<Violation> {
         let given: Vec<&str> = self
             .answers
@@ -73,27 +74,27 @@ impl Presented {
             }
             Kind::Strict if given.len() > 1 => Some(Violation::new(
                 "I6",
-                format!("a refresh token presented {times} times gave {} times", given.len()),
+                format!("a refresh token presented {times} times was accepted {} times", given.len()),
             )),
             Kind::Graceful if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I6", format!("a refresh token presented {times} times has several successors")))
             }
             Kind::Assertion if given.len() > 1 => Some(Violation::new(
                 "I7",
-                format!("an assertion presented {times} times was taken {} times", given.len()),
+                format!("an assertion presented {times} times was accepted {} times", given.len()),
             )),
             Kind::Factor if given.len() > 1 => Some(Violation::new(
                 "I7",
-                format!("a second factor's code presented {times} times signed in {} times", given.len()),
+                format!("a second-factor code presented {times} times was accepted {} times", given.len()),
             )),
             Kind::Proof if given.len() > 1 => {
-                Some(Violation::new("I7", format!("a proof presented {times} times was taken {} times", given.len())))
+                Some(Violation::new("I7", format!("a proof presented {times} times was accepted {} times", given.len())))
             }
             Kind::Pushed if given.len() > 1 => {
-                Some(Violation::new("I7", format!("a pushed request gave {} codes", given.len())))
+                Some(Violation::new("I7", format!("a pushed authorization request produced {} codes", given.len())))
             }
             Kind::Device if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
-                Some(Violation::new("I8", format!("a device code presented {times} times gave several refresh tokens")))
+                Some(Violation::new("I8", format!("a device code presented {times} times produced several refresh tokens")))
             }
             Kind::Code
             | Kind::Assertion

@@ -1,24 +1,25 @@
-//! I5: whoever is suspended gets nothing more, at any replica, until restored.
+//! I5: every replica rejects the tokens of a suspended user until the user is resumed.
 
 use super::{Known, Span};
 use crate::verdict::Violation;
 
-/// One suspension, and what was tried beside and after it with what the person held before.
+/// One suspension, and the attempts to use the user's earlier tokens during and after it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Suspension {
-    /// The suspending request.
+    /// The timing and outcome of the suspension request.
     pub(crate) suspended: Option<(Span, Known)>,
-    /// Uses: node, what, when, whether it worked. None is tried after the person was restored.
+    /// Attempts to use a token: the node, the kind of use, the timing, and whether it succeeded. None is made after the
+    /// user is resumed.
     pub(crate) used: Vec<(usize, &'static str, Span, bool)>,
 }
 
 impl Suspension {
-    /// What worked and may not.
+    /// Returns a violation if an attempt that began after the acknowledged suspension succeeded.
     pub(crate) fn check(&self) -> Option<Violation> {
         let (over, _) = self.suspended.filter(|(_, known)| *known == Known::Done)?;
         self.used.iter().find(|(_, _, span, worked)| *worked && span.after(over)).map(|(node, what, span, _)| {
             let late = span.start.duration_since(over.end);
-            Violation::new("I5", format!("{what} worked at node {} {late:?} after a suspension was answered", node + 1))
+            Violation::new("I5", format!("{what} was accepted at node {} {late:?} after a suspension was acknowledged", node + 1))
         })
     }
 }

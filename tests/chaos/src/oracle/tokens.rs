@@ -1,27 +1,27 @@
-//! I4: what was revoked is dead, at every replica, for good. And what nobody revoked is alive.
+//! I4: a revoked token stays inactive on every replica. A token that was never revoked is active.
 
 use super::{Known, Span};
 use crate::verdict::Violation;
 
-/// A token's life.
+/// The revocations and introspections of one token.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Life {
-    /// The token.
     pub(crate) token: String,
-    /// Attempts to revoke it.
+    /// The timing and outcome of each attempt to revoke the token.
     pub(crate) revoked: Vec<(Span, Known)>,
-    /// What nodes said: node, when, active or not.
+    /// Introspection results: the node, the timing, and whether the token was active.
     pub(crate) seen: Vec<(usize, Span, bool)>,
 }
 
 impl Life {
-    /// The first acknowledged revocation.
+    /// Returns the timing of the first acknowledged revocation.
     pub(crate) fn dead(&self) -> Option<Span> {
         let done = self.revoked.iter().filter(|(_, known)| *known == Known::Done);
         done.map(|(span, _)| *span).min_by_key(|span| span.end)
     }
 
-    /// What was seen and may not be.
+    /// Returns a violation if an introspection result contradicts the revocations. `name` identifies the token in the
+    /// message.
     pub(crate) fn check(&self, name: usize) -> Option<Violation> {
         let dead = self.dead();
         let tried = self.revoked.iter().filter(|(_, known)| *known != Known::Refused).map(|(span, _)| span.start).min();
@@ -31,13 +31,13 @@ impl Life {
                 let late = span.start.duration_since(dead.end);
                 return Some(Violation::new(
                     "I4",
-                    format!("node {node} calls token {name} active {late:?} after it was revoked"),
+                    format!("node {node} reports token {name} as active {late:?} after it was revoked"),
                 ));
             }
             if !active && tried.is_none_or(|tried| span.end < tried) {
                 return Some(Violation::new(
                     "I3",
-                    format!("node {node} calls token {name} inactive, which nobody revoked"),
+                    format!("node {node} reports token {name} as inactive although it was not revoked"),
                 ));
             }
         }

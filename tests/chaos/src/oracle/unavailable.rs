@@ -1,8 +1,9 @@
-//! How long nothing was acknowledged.
+//! Measures how long no write was acknowledged.
 
 use std::time::{Duration, Instant};
 
-/// The longest time between two neighbouring acknowledgements, the window's ends among them.
+/// Returns the longest gap between consecutive acknowledgements. The start and end of the window count as
+/// acknowledgements.
 pub(crate) fn longest(acknowledged: &[Instant], from: Instant, to: Instant) -> Duration {
     let mut moments: Vec<Instant> = acknowledged.iter().copied().filter(|at| (from..to).contains(at)).collect();
     moments.push(to);

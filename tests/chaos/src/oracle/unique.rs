@@ -1,24 +1,25 @@
-//! I9: of people made at several replicas with one name, one is. I1 and I2 rest on what is known here of each name.
+//! I9: of several users created with the same name at different replicas, exactly one exists. The checks of I1 and I2
+//! use the same per-name records.
 
 use std::collections::BTreeMap;
 
 use super::{Known, Span};
 use crate::verdict::Violation;
 
-/// All attempts to make somebody of a name: when, what is known, and the id where one was given.
+/// All attempts to create a user with one name: the timing, the outcome, and the user ID if one was returned.
 pub(crate) type Creations = Vec<(Span, Known, Option<String>)>;
 
-/// Checks the attempts of each name.
+/// Checks the creation attempts for each name.
 pub(crate) fn check(names: &BTreeMap<String, Creations>) -> Vec<Violation> {
     let mut found = Vec::new();
     for (name, creations) in names {
         let count = |known| creations.iter().filter(|(_, it, _)| *it == known).count();
         let (done, refused) = (count(Known::Done), count(Known::Refused));
         if done > 1 {
-            found.push(Violation::new("I9", format!("{done} people were made with the name {name}")));
+            found.push(Violation::new("I9", format!("{done} users were created with the name {name}")));
         }
         if refused == creations.len() && refused > 0 {
-            found.push(Violation::new("I9", format!("nobody got the name {name}, though all {refused} were refused")));
+            found.push(Violation::new("I9", format!("no user got the name {name}: all {refused} attempts were rejected")));
         }
     }
     found

@@ -1,5 +1,6 @@
-//! F57: deaths at chosen moments. Instead of fail-points in the code, strace kills a node as it enters a chosen system call:
-//! before a flush, between a write and its flush, before a rename. That reaches the same moments in what people run.
+//! F57: crashes at chosen points. Instead of using fail-points in the code, strace kills a node as it enters a chosen
+//! system call: before a flush, between a write and its flush, or before a rename. This reaches the same points in the
+//! binary that operators run.
 
 use std::time::Duration;
 
@@ -12,9 +13,9 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
-/// A system call that a node makes under load comes within this; another one is not waited for.
+/// A node under load makes the system call within this time. The scenario does not wait for a later one.
 const COMES: Duration = Duration::from_secs(8);
-/// Moments of a sample: which calls, and which one of them.
+/// A sample of crash points: the system calls, and the occurrence at which the node is killed.
 const SAMPLE: [(&str, u32); 3] =
     [("fdatasync,fsync", 2), ("write,pwrite64,writev", 40), ("rename,renameat,renameat2", 1)];
 const ALL: [(&str, u32); 10] = [
@@ -33,29 +34,29 @@ const ALL: [(&str, u32); 10] = [
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F57"],
-        name: "nodes die as they enter a flush, a write or a rename",
+        name: "nodes crash as they enter a flush, a write or a rename",
         profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(moments(act, &SAMPLE))),
     },
     Row {
         ids: &["F57"],
-        name: "leader and followers die at ten kinds of moments",
+        name: "the leader and followers crash at ten crash points",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(moments(act, &ALL))),
     },
-    // A row of its own: twenty deaths, some waited for in vain, take longer than one row may.
+    // A separate scenario: twenty crashes, some of them awaited in vain, would exceed the timeout of one scenario.
     Row {
         ids: &["F57"],
-        name: "the same ten, each at a node in the other role",
+        name: "the same ten crash points, with the roles swapped",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(turned(act))),
     },
     Row {
         ids: &["F01", "F02"],
-        name: "twelve nodes are killed at random moments",
+        name: "twelve nodes are killed at random times",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(random(act))),
@@ -69,9 +70,9 @@ async fn moments(act: &mut Act, moments: &[(&str, u32)]) -> Result<()> {
         if act.dies_at(place, calls, *when).await? {
             reached.push(format!("{calls} {when}"));
         }
-        act.flows().await.must("I14", "after a death")?;
+        act.flows().await.must("I14", "after a crash")?;
     }
-    act.note(format!("{} of {} moments: {}", reached.len(), moments.len(), reached.join("; ")));
+    act.note(format!("reached {} of {} crash points: {}", reached.len(), moments.len(), reached.join("; ")));
     Ok(())
 }
 
@@ -96,7 +97,8 @@ async fn random(act: &mut Act) -> Result<()> {
 }
 
 impl Act {
-    /// Whether the node came to that moment, and died of it; it runs again when this returns.
+    /// Kills a node when it reaches the crash point, and returns whether it did reach it. The node is running again on
+    /// return.
     async fn dies_at(&mut self, place: usize, calls: &str, when: u32) -> Result<bool> {
         let process = self.node(place)?.process()?;
         let tracer = Tracer::attach(self.field.folder(), process, calls, &format!("signal=KILL:when={when}"))?;

@@ -1,4 +1,5 @@
-//! Disks that forget or lie: torn, flipped, swapped, rolled back, gone.
+//! Disks that lose or corrupt data: torn writes, flipped bytes, and data directories that are swapped, rolled back or
+//! lost.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,12 +15,12 @@ use crate::scenario::Row;
 use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
 
-/// A log file with less than this may be all tail, and a damaged tail is a torn one.
+/// A smaller write-ahead log may consist only of its tail, and a corrupted tail counts as a torn write.
 const LOG: u64 = 48 * 1024;
 const GROWS: Duration = Duration::from_secs(20);
-/// How long a node may take to see that its store is not usable.
+/// The time allowed for a node to detect that its store is unusable.
 const NOTICES: Duration = Duration::from_secs(15);
-/// Positions of the manifest that are tried in the quick profile, and in the full one.
+/// The number of manifest positions to corrupt: this many in the quick profile, `MANY` in the full one.
 const FEW: u64 = 5;
 const MANY: u64 = 20;
 
@@ -47,7 +48,7 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F30"],
-        name: "a byte of the manifest is flipped, at few positions",
+        name: "a byte of the manifest is flipped, at a few positions",
         profile: Profile::Quick,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(manifest(act, FEW))),
@@ -61,42 +62,42 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F32"],
-        name: "a damaged log at a node that would lead next",
+        name: "the log of the node that would lead next is corrupted",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(damaged_heir(act))),
     },
     Row {
         ids: &["F33"],
-        name: "a data folder in use, and one that mixes two nodes",
+        name: "a data directory is already in use, or mixes two nodes",
         profile: Profile::Quick,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(mixed(act))),
     },
     Row {
         ids: &["F34"],
-        name: "a data folder restored to an older copy",
+        name: "a data directory is rolled back to an older copy",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(rolled_back(act))),
     },
     Row {
         ids: &["F34"],
-        name: "the database alone restored to an older copy",
+        name: "only the database is rolled back to an older copy",
         profile: Profile::Quick,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(older_database(act))),
     },
     Row {
         ids: &["F35"],
-        name: "everything a node had is lost",
+        name: "a node loses all its data",
         profile: Profile::Quick,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(lost(act))),
     },
 ];
 
-/// Copies a folder.
+/// Copies a directory recursively.
 pub(super) fn copy(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {
@@ -111,16 +112,16 @@ pub(super) fn copy(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Changes one byte of a file, at that share of its length.
+/// Corrupts one byte of a file, at the given fraction of its length.
 pub(super) fn flip(path: &Path, numerator: u64, denominator: u64) -> Result<()> {
     let mut bytes = fs::read(path)?;
     let at = usize::try_from(bytes.len() as u64 * numerator / denominator)?.min(bytes.len().saturating_sub(1));
-    let byte = bytes.get_mut(at).context("an empty file")?;
+    let byte = bytes.get_mut(at).context("the file is empty")?;
     *byte ^= 0x55;
     fs::write(path, bytes).context("damaging")
 }
 
-/// Files of a database whose names end so, the newest last.
+/// Lists the database files whose names match, the newest last.
 pub(super) fn files(data: &Path, is: impl Fn(&str) -> bool) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in fs::read_dir(data.join("db"))? {
@@ -138,57 +139,58 @@ fn newest_log(data: &Path) -> Result<PathBuf> {
 }
 
 impl Act {
-    /// Waits until the newest write-ahead log of a node is more than a tail, then kills the node.
+    /// Waits until a node's newest write-ahead log is longer than a tail, then kills the node. Returns the path of the
+    /// log.
     async fn kill_with_log(&mut self, place: usize) -> Result<PathBuf> {
         let data = self.node(place)?.data();
         let look = async || {
             let path = newest_log(&data).ok()?;
             (fs::metadata(&path).ok()?.len() > LOG).then_some(())
         };
-        eventually("there is a log to be damaged", GROWS, look).await?;
+        eventually("the write-ahead log is long enough to corrupt", GROWS, look).await?;
         self.node_mut(place)?.kill().await?;
         newest_log(&data)
     }
 
-    /// Starts a node that must end by itself, and say so in one of these words.
+    /// Starts a node that must exit on its own and log one of the given messages.
     pub(crate) async fn refuses(&mut self, place: usize, words: &[&str]) -> Result<()> {
         self.node_mut(place)?.start(None)?;
         let end = tokio::time::timeout(NOTICES, self.node_mut(place)?.exited()).await;
         let status =
-            end.map_err(anyhow::Error::from).and_then(|end| end).must("refusal", "a node runs on damaged data")?;
+            end.map_err(anyhow::Error::from).and_then(|end| end).must("refusal", "a node keeps running on corrupted data")?;
         let log = self.node(place)?.log();
         let said = log.rsplit("---- start").next().unwrap_or_default();
         if status.success() || !words.iter().any(|word| said.contains(word)) {
-            let seen = format!("node {} ended with {status} and did not say {words:?}", place + 1);
+            let seen = format!("node {} exited with {status} without logging any of {words:?}", place + 1);
             self.found.push(Violation::new("refusal", seen));
         }
         self.activated(1);
         Ok(())
     }
 
-    /// Replaces a node whose process does not run: the old member is removed, its data wiped, a new one joins.
+    /// Replaces a stopped node: wipes its data, removes the old member, and joins a new one.
     pub(crate) async fn replace(&mut self, place: usize) -> Result<()> {
         let survivors = self.world.running();
-        let first = *survivors.first().context("nobody is left")?;
+        let first = *survivors.first().context("no node is running")?;
         let address = self.node(place)?.peer_address.to_string();
         let status = self.node(first)?.status().await?;
         let members = status.get("members").and_then(serde_json::Value::as_array).context("members")?;
         let of = |member: &&serde_json::Value| member.get("peer_address").and_then(|at| at.as_str()) == Some(&address);
-        let old = members.iter().find(of).and_then(|member| member.get("id")?.as_u64()).context("the old member")?;
+        let old = members.iter().find(of).and_then(|member| member.get("id")?.as_u64()).context("the old member is not in the cluster")?;
         self.wipe(place)?;
         self.remove(first, old).await?;
-        self.world.cluster.join(place).await.must("I14", "a node joins in place of a lost one")
+        self.world.cluster.join(place).await.must("I14", "joining a replacement node")
     }
 
     /// Removes a member whose keys are known to be destroyed.
     pub(crate) async fn remove(&self, asked: usize, member: u64) -> Result<()> {
         let path = format!("/v1/cluster/members/{member}?destroyed=true");
         let removed = self.node(asked)?.admin.send("DELETE", &path, "", Vec::new().into()).await?;
-        ensure!(removed.status < 300, "removing: {} {}", removed.status, removed.body);
+        ensure!(removed.status < 300, "cannot remove the member: {} {}", removed.status, removed.body);
         Ok(())
     }
 
-    /// Forgets everything in a node's data folder.
+    /// Deletes a node's data directory.
     pub(crate) fn wipe(&self, place: usize) -> Result<()> {
         fs::remove_dir_all(self.node(place)?.data()).context("wiping")
     }
@@ -197,7 +199,7 @@ impl Act {
 async fn torn(act: &mut Act) -> Result<()> {
     let follower = act.world.follower().await?;
     let log = act.kill_with_log(follower).await?;
-    // A header that announces 500 bytes, of which 40 were written: nobody was told that this record is safe.
+    // A header that announces 500 bytes, of which 40 were written. This record was never acknowledged as durable.
     let mut bytes = fs::read(&log)?;
     bytes.extend([0x12, 0x34, 0x56, 0x78, 0xf4, 0x01, 0x01]);
     bytes.extend([0xaa; 40]);
@@ -214,7 +216,7 @@ async fn flipped_log(act: &mut Act) -> Result<()> {
     act.replace(follower).await
 }
 
-/// Whoever reads the damaged block must not be told that there is less than there is.
+/// Corrupts every table file. A read of a corrupted block must not return less data than there is.
 async fn flipped_table(act: &mut Act) -> Result<()> {
     let follower = act.world.follower().await?;
     let data = act.node(follower)?.data();
@@ -225,29 +227,29 @@ async fn flipped_table(act: &mut Act) -> Result<()> {
     }
     act.activated(tables.len());
     act.node_mut(follower)?.start(None)?;
-    let asked = *act.others(follower).first().context("another node")?;
+    let asked = *act.others(follower).first().context("no other node")?;
     let start = Instant::now();
     let mut compared = false;
     let out = loop {
         if !act.node_mut(follower)?.runs()? {
             let status = act.node_mut(follower)?.exited().await?;
-            ensure_refusal(act, status.success(), "a node ended as if nothing were wrong with its table files");
-            break format!("it ended with {status}");
+            ensure_refusal(act, status.success(), "a node with corrupted table files exited successfully");
+            break format!("the node exited with {status}");
         }
         let ready = act.node(follower)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
         if ready && !compared {
-            // Everything is read once.
+            // The comparison reads all data once.
             compared = agreement::round(act.node(asked)?).await.is_ok();
         } else if !ready && compared {
-            break "it has left service".to_owned();
+            break "the node left service".to_owned();
         }
         if start.elapsed() > NOTICES * 2 {
-            act.found.push(Violation::new("refusal", "a node with damaged table files is in service"));
-            break "it is in service".to_owned();
+            act.found.push(Violation::new("refusal", "a node with corrupted table files is in service"));
+            break "the node is in service".to_owned();
         }
         act.hold(Duration::from_millis(100)).await;
     };
-    act.note(format!("{} table files damaged: {out}", tables.len()));
+    act.note(format!("{} table files corrupted: {out}", tables.len()));
     if act.node_mut(follower)?.runs()? {
         act.node_mut(follower)?.kill().await?;
     }
@@ -271,16 +273,16 @@ async fn damaged_heir(act: &mut Act) -> Result<()> {
     act.replace(heir).await
 }
 
-/// With a damaged manifest a node ends, or it has everything: never less, never nothing.
+/// Corrupts the manifest. The node must either exit or have all its data; it must never open with less data or none.
 async fn manifest(act: &mut Act, positions: u64) -> Result<()> {
     let follower = act.world.follower().await?;
     act.node_mut(follower)?.terminate().await?;
     let data = act.node(follower)?.data();
-    // Kept away from the others it can't acknowledge anything, so that the copy stays true.
+    // While isolated, the node cannot acknowledge anything, so the copy stays up to date.
     act.field.isolate(follower)?;
     let kept = act.field.folder().join("kept");
     copy(&data, &kept)?;
-    let before = act.last_log_alone(follower).await?.context("a whole store opens")?;
+    let before = act.last_log_alone(follower).await?.context("the intact store failed to open")?;
     let mut opened = 0;
     for position in 0..positions {
         fs::remove_dir_all(&data)?;
@@ -291,11 +293,11 @@ async fn manifest(act: &mut Act, positions: u64) -> Result<()> {
         act.activated(1);
         opened += usize::from(last.is_some());
         if let Some(last) = last.filter(|last| *last < before) {
-            let seen = format!("with a damaged manifest the log ends at {last}, not at {before}");
+            let seen = format!("with a corrupted manifest the log ends at {last} instead of {before}");
             act.found.push(Violation::new("I1", seen));
         }
     }
-    act.note(format!("{positions} positions: opened whole {opened} times, refused otherwise"));
+    act.note(format!("{positions} positions: the store opened intact {opened} times and was rejected otherwise"));
     fs::remove_dir_all(&data)?;
     copy(&kept, &data)?;
     fs::remove_dir_all(&kept)?;
@@ -304,12 +306,12 @@ async fn manifest(act: &mut Act, positions: u64) -> Result<()> {
 }
 
 impl Act {
-    /// Starts a node nobody hears and ends it: where its log ends, or nothing when it refuses to open its store.
+    /// Starts an isolated node and kills it again. Returns its last log index, or `None` if it fails to open its store.
     async fn last_log_alone(&mut self, place: usize) -> Result<Option<u64>> {
         self.node_mut(place)?.start(None)?;
         let start = Instant::now();
         while self.node_mut(place)?.runs()? {
-            ensure!(start.elapsed() < NOTICES, "a node neither opens its store nor refuses to");
+            ensure!(start.elapsed() < NOTICES, "a node neither opens its store nor exits");
             let body = self.node(place)?.admin.get("/metrics").await.map(|answer| answer.body).unwrap_or_default();
             let last =
                 body.lines().find_map(|line| line.strip_prefix("woad_raft_last_log_index ")?.parse::<u64>().ok());
@@ -327,12 +329,12 @@ impl Act {
 async fn mixed(act: &mut Act) -> Result<()> {
     let follower = act.world.follower().await?;
     let places = act.world.running();
-    let other = places.into_iter().find(|place| *place != follower).context("another node")?;
+    let other = places.into_iter().find(|place| *place != follower).context("no other node")?;
     act.node_mut(follower)?.terminate().await?;
     let data = act.node(follower)?.data();
     let kept = act.field.folder().join("kept");
     copy(&data, &kept)?;
-    // A copy of a folder in use is not a clean one, but its name is what counts.
+    // A copy of a directory in use is not a clean one, but only the node that it belongs to matters here.
     fs::remove_dir_all(data.join("db"))?;
     let source = act.node(other)?.data();
     act.node_mut(other)?.terminate().await?;
@@ -343,10 +345,10 @@ async fn mixed(act: &mut Act) -> Result<()> {
     copy(&kept, &data)?;
     fs::remove_dir_all(&kept)?;
     act.restart(follower).await?;
-    // The same folder a second time, while it is used.
+    // Open the same directory a second time while it is in use.
     let second = act.second_process(follower)?;
     act.activated(1);
-    ensure!(!second.success(), "two processes use one data folder");
+    ensure!(!second.success(), "two processes use the same data directory");
     Ok(())
 }
 
@@ -379,7 +381,7 @@ async fn older_database(act: &mut Act) -> Result<()> {
     fs::remove_dir_all(data.join("db"))?;
     copy(&kept, &data.join("db"))?;
     fs::remove_dir_all(&kept)?;
-    // The others would know, too; it must know by itself.
+    // The other nodes would detect the rollback too, but the node must detect it on its own.
     act.field.isolate(follower)?;
     act.refuses(follower, &["rejoin"]).await?;
     act.field.heal()?;
@@ -390,12 +392,12 @@ async fn lost(act: &mut Act) -> Result<()> {
     let follower = act.world.follower().await?;
     act.node_mut(follower)?.kill().await?;
     act.activated(1);
-    act.flows().await.must("I14", "without a node")?;
+    act.flows().await.must("I14", "with one node down")?;
     act.replace(follower).await
 }
 
 impl Act {
-    /// The node ends by itself or is never ready: the others know that it forgot.
+    /// Checks that the node exits on its own or never becomes ready, because the other nodes know that it lost entries.
     async fn stays_out(&mut self, place: usize) -> Result<()> {
         let start = Instant::now();
         while start.elapsed() < Duration::from_secs(4) {
@@ -405,7 +407,7 @@ impl Act {
             }
             let ready = self.node(place)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
             if ready {
-                self.found.push(Violation::new("refusal", "a node that forgot acknowledged entries is ready"));
+                self.found.push(Violation::new("refusal", "a node that lost acknowledged entries is ready"));
                 break;
             }
             self.hold(Duration::from_millis(50)).await;
@@ -413,7 +415,7 @@ impl Act {
         self.node_mut(place)?.kill().await.map(drop)
     }
 
-    /// A second process with a node's own configuration; how it ended.
+    /// Runs a second process with a node's configuration, and returns its exit status.
     fn second_process(&self, place: usize) -> Result<std::process::ExitStatus> {
         let program = woad_tests::program("woad")?;
         let config = self.node(place)?.config();

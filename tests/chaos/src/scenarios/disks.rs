@@ -1,4 +1,4 @@
-//! Disks that are slow, full, broken or read-only.
+//! Disks that are slow, full, failing or read-only.
 
 use std::time::{Duration, Instant};
 
@@ -15,9 +15,8 @@ use woad_tests::tools::run;
 
 const FLUSHES: &str = "fdatasync,fsync";
 const SLOW: &str = "delay_enter=300000";
-/// How long a disk is bad.
 const BAD: Duration = Duration::from_secs(3);
-/// A node whose disk failed ends within this.
+/// The time allowed for a node to exit after its disk has failed.
 const ENDS: Duration = Duration::from_secs(10);
 
 pub(super) const ROWS: &[Row] = &[
@@ -37,15 +36,15 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F22"],
-        name: "the disk of a follower is full",
-        // With each change `tests/tests/faults/disk.rs` fills one.
+        name: "a follower's disk is full",
+        // Not in the gate profile: `tests/tests/faults/disk.rs` already fills a disk on every change.
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(full(act, Whose::Follower))),
     },
     Row {
         ids: &["F23"],
-        name: "the disk of the leader is full",
+        name: "the leader's disk is full",
         profile: Profile::Quick,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(full(act, Whose::Leader))),
@@ -66,7 +65,7 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F26"],
-        name: "the file system of a follower turns read-only",
+        name: "a follower's file system becomes read-only",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(read_only(act))),
@@ -83,7 +82,7 @@ async fn slow(act: &mut Act, leading: bool) -> Result<()> {
     let gap = act.gap(&running, start);
     act.activated(tracer.injected());
     drop(tracer);
-    act.note(format!("no write for {gap:.2?} at most"));
+    act.note(format!("longest gap between writes: {gap:.2?}"));
     if gap > BAD {
         act.found.push(Violation::new("I14", format!("a slow disk stopped all writes for {gap:?}")));
     }
@@ -97,7 +96,7 @@ enum Whose {
     All,
 }
 
-/// Full to the last block. Who ends by itself is started again when there is room.
+/// Fills disks to the last block. Nodes that exit are restarted once there is free space again.
 async fn full(act: &mut Act, whose: Whose) -> Result<()> {
     let (leader, follower) = (act.world.leader().await?, act.world.follower().await?);
     let places = match whose {
@@ -114,13 +113,13 @@ async fn full(act: &mut Act, whose: Whose) -> Result<()> {
         let runs = act.node_mut(*place)?.runs()?;
         let ready = act.node(*place)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
         act.activated(usize::from(!ready));
-        act.note(format!("node {} with a full disk {}", place + 1, if runs { "runs" } else { "has ended" }));
+        act.note(format!("node {} with a full disk {}", place + 1, if runs { "runs" } else { "has exited" }));
     }
     if whose != Whose::All {
         act.flows().await.must("I14", "while one disk is full")?;
         let others: Vec<usize> = act.world.running().into_iter().filter(|place| !places.contains(place)).collect();
         let gap = act.gap(&others, start);
-        act.note(format!("writes stood still for {gap:.2?} at the others"));
+        act.note(format!("writes stalled for {gap:.2?} at the other nodes"));
     }
     for place in &places {
         act.world.disk(*place)?.free()?;
@@ -139,10 +138,10 @@ async fn full(act: &mut Act, whose: Whose) -> Result<()> {
         }
         are_ready.then_some(())
     };
-    eventually("the nodes are ready", heals(), are_ready).await.map(drop).must("I14", "with room on the disks")
+    eventually("the nodes are ready", heals(), are_ready).await.map(drop).must("I14", "after freeing disk space")
 }
 
-/// After a failed flush nobody knows what is on the disk: the node must end, and not acknowledge anything more.
+/// Fails one flush. The contents of the disk are then unknown, so the node must exit and acknowledge nothing more.
 async fn failed_flush(act: &mut Act) -> Result<()> {
     let leader = act.world.leader().await?;
     let tracer = Tracer::attach(act.field.folder(), act.node(leader)?.process()?, FLUSHES, "error=EIO:when=1")?;
@@ -150,11 +149,11 @@ async fn failed_flush(act: &mut Act) -> Result<()> {
     act.activated(tracer.injected());
     drop(tracer);
     let status =
-        ended.map_err(anyhow::Error::from).and_then(|ended| ended).must("fail-stop", "it goes on after EIO")?;
+        ended.map_err(anyhow::Error::from).and_then(|ended| ended).must("fail-stop", "the node keeps running after EIO")?;
     if status.success() {
-        act.found.push(Violation::new("fail-stop", "after a failed flush the node ended as if nothing were wrong"));
+        act.found.push(Violation::new("fail-stop", "the node exited successfully after a failed flush"));
     }
-    act.flows().await.must("I14", "without it")?;
+    act.flows().await.must("I14", "without the failed node")?;
     act.restart(leader).await
 }
 
@@ -163,18 +162,18 @@ async fn read_only(act: &mut Act) -> Result<()> {
     let mount = act.world.disk(follower)?.mount().to_owned();
     run("mount", &["-o".as_ref(), "remount,errors=remount-ro".as_ref(), mount.as_os_str()])?;
     let source = run("findmnt", &["-n".as_ref(), "-o".as_ref(), "SOURCE".as_ref(), mount.as_os_str()])?;
-    let device = source.trim().rsplit('/').next().context("a device")?.to_owned();
+    let device = source.trim().rsplit('/').next().context("no device name")?.to_owned();
     std::fs::write(format!("/sys/fs/ext4/{device}/trigger_fs_error"), "a fault lab")?;
     let ended = tokio::time::timeout(ENDS, act.node_mut(follower)?.exited()).await;
-    // The mount's own flags tell of it in some kernels only.
+    // Only some kernels show this in the mount flags.
     let refused = std::fs::File::create(mount.join("anything")).err().map(|error| error.kind());
     act.activated(usize::from(refused == Some(std::io::ErrorKind::ReadOnlyFilesystem)));
     let status =
-        ended.map_err(anyhow::Error::from).and_then(|ended| ended).must("fail-stop", "it goes on without a disk")?;
+        ended.map_err(anyhow::Error::from).and_then(|ended| ended).must("fail-stop", "the node keeps running on a read-only disk")?;
     if status.success() {
-        act.found.push(Violation::new("fail-stop", "without a disk the node ended as if nothing were wrong"));
+        act.found.push(Violation::new("fail-stop", "the node exited successfully after its disk became read-only"));
     }
-    act.flows().await.must("I14", "without it")?;
+    act.flows().await.must("I14", "without the failed node")?;
     act.world.disk(follower)?.power_on()?;
     act.restart(follower).await
 }

@@ -1,4 +1,4 @@
-//! Processes that die.
+//! Nodes that are killed and restarted.
 
 use std::time::{Duration, Instant};
 
@@ -10,16 +10,16 @@ use crate::scenario::Row;
 use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
 
-/// What is promised is 2 s; development builds on a machine that does other things get more.
+/// The guarantee is 2 s. Development builds on a shared machine are allowed more.
 pub(crate) const WRITES_RESUME: Duration = Duration::from_secs(5);
-/// How long a survivor is watched.
+/// How long the surviving nodes are observed.
 const WATCHED: Duration = Duration::from_millis(2500);
 
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F01"],
-        name: "a follower is killed and starts again",
-        // With each change one is killed all the same: "nodes die as they enter…".
+        name: "a follower is killed and restarted",
+        // Not in the gate profile, which already kills a follower in "nodes crash as they enter…".
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(follower(act))),
@@ -34,7 +34,8 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F03"],
         name: "all nodes are killed at once",
-        // With each change they are all the same: "power cut of all nodes…", "a member proposes entries…".
+        // Not in the gate profile, which already kills all nodes in "power cut of all nodes…" and "a member proposes
+        // malformed entries".
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(all(act))),
@@ -42,26 +43,28 @@ pub(super) const ROWS: &[Row] = &[
 ];
 
 impl Act {
-    /// Starts a node again and waits until it is ready.
+    /// Restarts a node and waits until it is ready.
     pub(crate) async fn restart(&mut self, place: usize) -> Result<()> {
         let node = self.node_mut(place)?;
         node.start(None)?;
-        node.ready().await.map(drop).must("I14", "a node starts again")
+        node.ready().await.map(drop).must("I14", "restarting a node")
     }
 
-    /// The longest time without a write at these nodes since then, and that no token request there failed.
+    /// Checks that writes at the surviving nodes have not stalled for too long since `since`, and that no token request
+    /// failed there.
     pub(crate) fn survived(&mut self, survivors: &[usize], since: Instant) {
         let gap = self.gap(survivors, since);
         let (given, failed) = self.issues(survivors, since);
         let refused = failed.len();
         self.note(format!(
-            "writes stood still for {gap:.2?} at the survivors; {given} tokens given there, {refused} not"
+            "writes stalled for {gap:.2?} at the surviving nodes; {given} tokens issued there, {refused} \
+             requests failed"
         ));
         if gap > WRITES_RESUME {
-            self.found.push(Violation::new("I14", format!("no write for {gap:?} at the survivors")));
+            self.found.push(Violation::new("I14", format!("no write for {gap:?} at the surviving nodes")));
         }
         if refused > 0 {
-            let seen = format!("{refused} token requests failed at survivors, by status {failed:?}");
+            let seen = format!("{refused} token requests failed at the surviving nodes, with statuses {failed:?}");
             self.found.push(Violation::new("tokens", seen));
         }
     }
@@ -80,7 +83,7 @@ async fn leader(act: &mut Act) -> Result<()> {
     let survivors: Vec<usize> = places.into_iter().filter(|place| *place != leader).collect();
     let killed = Instant::now();
     act.node_mut(leader)?.kill().await?;
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "another leader")?;
+    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
     act.activated(usize::from(next != leader));
     act.hold(WATCHED).await;
     act.flows().await.must("I14", "without the old leader")?;
@@ -102,7 +105,7 @@ async fn all(act: &mut Act) -> Result<()> {
     }
     for place in &places {
         let ready = tokio::time::timeout(heals(), act.node_mut(*place)?.ready()).await;
-        ready.map_err(anyhow::Error::from).and_then(|ready| ready).must("I14", "all start again")?;
+        ready.map_err(anyhow::Error::from).and_then(|ready| ready).must("I14", "restarting all nodes")?;
     }
     Ok(())
 }

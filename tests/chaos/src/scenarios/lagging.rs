@@ -1,4 +1,4 @@
-//! Followers that fall behind what the log still holds.
+//! Followers that lag behind the oldest entry still in the log.
 
 use std::time::Duration;
 
@@ -18,14 +18,14 @@ const INSTALLS: Duration = Duration::from_secs(20);
 
 pub(super) const ROWS: &[Row] = &[Row {
     ids: &["F07", "F60"],
-    name: "a follower stands still until the log is purged, then installs a snapshot amid revocations",
+    name: "a follower is paused until the log is purged, then installs a snapshot during revocations",
     profile: Profile::Full,
     stage: Stage::Three,
     play: Ok(|act| Box::pin(paused(act))),
 }];
 
 impl Act {
-    /// Stops a follower until the others have purged what it would need.
+    /// Pauses a follower until the other nodes have purged the entries that it needs. The follower stays paused.
     pub(crate) async fn fall_behind(&mut self, place: usize) -> Result<()> {
         self.node(place)?.pause()?;
         // Entries reach the follower's socket buffer until the leader closes the connection, and it may append them when it wakes.
@@ -43,7 +43,7 @@ impl Act {
         eventually("the logs are purged", PURGES, purged).await.map(drop)
     }
 
-    /// Waits until a node has installed a snapshot since it had that many.
+    /// Waits until the node's count of installed snapshots exceeds `before`.
     pub(crate) async fn installed(&mut self, place: usize, before: f64) -> Result<()> {
         let look =
             async || self.metric(place, "woad_snapshot_installs_total").await.ok().filter(|count| *count > before);
@@ -63,5 +63,5 @@ async fn paused(act: &mut Act) -> Result<()> {
     act.fall_behind(follower).await?;
     act.node(follower)?.wake()?;
     act.installed(follower, before).await?;
-    act.flows().await.must("I14", "after the install").map(drop)
+    act.flows().await.must("I14", "after the snapshot is installed").map(drop)
 }

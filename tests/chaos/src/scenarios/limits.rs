@@ -1,4 +1,4 @@
-//! Machines that are too small, and crowds.
+//! Resource limits, and floods of connections and sign-ins.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -17,50 +17,49 @@ use woad_tests::tools::line;
 
 const LASTS: Duration = Duration::from_secs(5);
 const MIB: u64 = 1024 * 1024;
-/// Idle connections to each listener.
+/// The number of idle connections to each listener.
 const CROWD: usize = 5_000;
-/// Sign-ins at once.
 const STORM: usize = 200;
 
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F49"],
-        name: "the leader may use 256 MiB, then hardly anything",
+        name: "the leader is limited to 256 MiB, then to almost no memory",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(memory(act))),
     },
     Row {
         ids: &["F50"],
-        name: "the leader gets a fifth of a processor",
+        name: "the leader is limited to a fifth of a CPU",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(processor(act))),
     },
     Row {
         ids: &["F51"],
-        name: "5000 idle connections to https and as many to the peer port",
+        name: "5000 idle connections each to the HTTPS port and the peer port",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(crowd(act))),
     },
     Row {
         ids: &["F54"],
-        name: "the leader has few file descriptors left, and a crowd comes",
+        name: "the leader has few file descriptors left and is flooded with connections",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(descriptors(act))),
     },
     Row {
         ids: &["F55"],
-        name: "200 sign-ins with passwords at once",
+        name: "200 concurrent password sign-ins",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(passwords(act))),
     },
 ];
 
-/// A control group of the lab, gone when dropped.
+/// A control group created by the fault lab, which is removed when dropped.
 struct Group(PathBuf);
 
 impl Group {
@@ -68,7 +67,7 @@ impl Group {
         let name = std::env::var("WOAD_CHAOS_FOLDER").unwrap_or_default();
         let name = name.rsplit('/').next().unwrap_or_default().to_owned();
         let path = PathBuf::from(format!("/sys/fs/cgroup/{controller}/{name}-{place}"));
-        std::fs::create_dir(&path).with_context(|| format!("{} is not a controller here", path.display()))?;
+        std::fs::create_dir(&path).with_context(|| format!("cannot create the control group {}; is its controller mounted?", path.display()))?;
         Ok(Self(path))
     }
 
@@ -95,14 +94,14 @@ async fn memory(act: &mut Act) -> Result<()> {
     group.set("cgroup.procs", act.node(leader)?.process()?)?;
     act.hold(LASTS).await;
     if !act.node_mut(leader)?.runs()? {
-        act.found.push(Violation::new("I18", "a node died of 256 MiB"));
+        act.found.push(Violation::new("I18", "a node died under a memory limit of 256 MiB"));
     }
     act.activated(1);
-    // And now too little for anybody: the kernel kills it.
+    // Now lower the limit until the kernel kills the node.
     let mut limit = 200 * MIB;
     while act.node_mut(leader)?.runs()? && limit > 8 * MIB {
         limit -= 8 * MIB;
-        // Refused while more is in use and can't be given back.
+        // This fails while more memory is in use and cannot be reclaimed.
         let _ = group.set("memory.limit_in_bytes", limit);
         act.hold(Duration::from_millis(100)).await;
     }
@@ -135,7 +134,7 @@ async fn processor(act: &mut Act) -> Result<()> {
     let writes = act.book().open().acknowledged.iter().filter(|at| **at > start).count();
     act.note(format!("{writes} writes and {grown} new terms in {:?}", LASTS * 2));
     if grown > 3 || writes == 0 {
-        act.found.push(Violation::new("I14", format!("a slow leader brought {grown} new terms and {writes} writes")));
+        act.found.push(Violation::new("I14", format!("a slow leader resulted in {grown} new terms and {writes} writes")));
     }
     Ok(())
 }
@@ -145,10 +144,10 @@ fn many_files() -> Result<()> {
     let limit = getrlimit(Resource::Nofile);
     let current = limit.maximum.map_or(32_768, |most| most.min(32_768));
     setrlimit(Resource::Nofile, Rlimit { current: Some(current), maximum: limit.maximum })
-        .context("limit of open files")
+        .context("cannot raise the limit of open files")
 }
 
-/// Connections that say nothing.
+/// Opens connections that send nothing.
 async fn come(at: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
     let mut coming = JoinSet::new();
     for _ in 0..count {
@@ -169,17 +168,17 @@ async fn crowd(act: &mut Act) -> Result<()> {
     let (https, peer) = (act.node(leader)?.https_address, act.node(leader)?.peer_address);
     let (start, term) = (Instant::now(), act.world.monitor.term());
     let (one, two) = tokio::join!(come(https, CROWD), come(peer, CROWD));
-    act.note(format!("{} connections to https, {} to the peer port", one.len(), two.len()));
+    act.note(format!("{} connections to the HTTPS port, {} to the peer port", one.len(), two.len()));
     act.activated(one.len() + two.len());
     act.hold(LASTS).await;
     let others = act.others(leader);
     let (gap, grown) = (act.gap(&others, start), act.world.monitor.term() - term);
-    act.note(format!("writes stood still for {gap:.2?} at the others, {grown} new terms"));
+    act.note(format!("writes stalled for {gap:.2?} at the other nodes, {grown} new terms"));
     if grown > 0 {
-        act.found.push(Violation::new("F51", format!("a crowd brought {grown} new terms")));
+        act.found.push(Violation::new("F51", format!("idle connections caused {grown} new terms")));
     }
     drop((one, two));
-    act.flows().await.must("I14", "after the crowd").map(drop)
+    act.flows().await.must("I14", "after the connection flood").map(drop)
 }
 
 async fn descriptors(act: &mut Act) -> Result<()> {
@@ -194,7 +193,7 @@ async fn descriptors(act: &mut Act) -> Result<()> {
     let grown = act.world.monitor.term() - term;
     act.note(format!("{} connections with 24 descriptors left; {grown} new terms", here.len()));
     drop(here);
-    // What it can't do without descriptors is its own business; a restart gives them back.
+    // The node need not work without file descriptors; a restart resets the limit.
     if act.node_mut(leader)?.runs()? {
         act.node_mut(leader)?.kill().await?;
     } else {
@@ -206,8 +205,8 @@ async fn descriptors(act: &mut Act) -> Result<()> {
 async fn passwords(act: &mut Act) -> Result<()> {
     let parties = act.parties();
     let place = act.world.follower().await?;
-    let here = parties.places.iter().find(|it| it.number == place).context("a place")?.clone();
-    let (person, _) = parties.people.first().context("a person")?.clone();
+    let here = parties.places.iter().find(|it| it.number == place).context("the node is not part of the workload")?.clone();
+    let (person, _) = parties.people.first().context("no user")?.clone();
     let issuer = parties.realm.issuer.clone();
     let mut coming = JoinSet::new();
     for _ in 0..STORM {
@@ -222,6 +221,6 @@ async fn passwords(act: &mut Act) -> Result<()> {
         if done? { given += 1 } else { refused += 1 }
     }
     act.activated(given + refused);
-    act.note(format!("{given} signed in, {refused} refused in {:.2?}", start.elapsed()));
-    act.flows().await.must("I14", "after the storm").map(drop)
+    act.note(format!("{given} signed in, {refused} rejected in {:.2?}", start.elapsed()));
+    act.flows().await.must("I14", "after the sign-in flood").map(drop)
 }

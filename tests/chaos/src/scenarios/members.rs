@@ -1,4 +1,4 @@
-//! Members that come, go, and hand leadership on.
+//! Membership changes, rolling restarts and leadership transfers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -27,21 +27,22 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F58"],
-        name: "leadership is handed on over and over while refresh tokens rotate",
+        name: "leadership is transferred repeatedly while refresh tokens rotate",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(transfers(act))),
     },
     Row {
         ids: &["F43", "F44"],
-        name: "a node joins, the leader is removed, and comes back with its old folder",
+        name: "a node joins, then the leader is removed and comes back with its old data directory",
         profile: Profile::Full,
         stage: Stage::Spare,
         play: Ok(|act| Box::pin(membership(act))),
     },
 ];
 
-/// A careful caller: asks one node, and upon any failure another one, once.
+/// Requests tokens until stopped, and retries each failed request once at another node. Returns the number of requests,
+/// and how many of them failed twice.
 async fn caller(
     parties: Arc<Parties>,
     first: usize,
@@ -63,10 +64,9 @@ async fn caller(
     (done, failed)
 }
 
-/// What a stop may take.
 const STOP: Duration = Duration::from_secs(3);
 
-/// Careful callers at work.
+/// Background clients that retry each failed request once.
 pub(super) struct Callers {
     tasks: JoinSet<(usize, usize)>,
     stop: CancellationToken,
@@ -83,7 +83,7 @@ impl Callers {
         Self { tasks, stop, again }
     }
 
-    /// Ends them. That one of their requests failed twice is a violation of the fault's row.
+    /// Stops the clients. A request that failed twice is recorded as a violation under the given fault ID.
     pub(super) async fn end(mut self, act: &mut Act, row: &'static str) -> Result<()> {
         self.stop.cancel();
         let (mut done, mut failed) = (0, 0);
@@ -93,7 +93,7 @@ impl Callers {
             failed += counts.1;
         }
         act.note(format!(
-            "{done} careful requests, {} sent twice, {failed} failed",
+            "{done} requests by retrying clients, {} retried, {failed} failed",
             self.again.load(Ordering::Relaxed)
         ));
         if failed > 0 {
@@ -108,17 +108,17 @@ async fn rolling(act: &mut Act) -> Result<()> {
     for place in act.world.running() {
         let (status, took) = act.node_mut(place)?.terminate().await?;
         if !status.success() || took > STOP {
-            act.found.push(Violation::new("F41", format!("node {} ended with {status} after {took:?}", place + 1)));
+            act.found.push(Violation::new("F41", format!("node {} exited with {status} after {took:?}", place + 1)));
         }
         act.restart(place).await?;
-        act.world.leader().await.must("I14", "a leader")?;
+        act.world.leader().await.must("I14", "waiting for a leader")?;
         act.activated(1);
     }
     callers.end(act, "F41").await
 }
 
 impl Act {
-    /// Hands leadership to a node.
+    /// Transfers leadership to a node.
     async fn transfer(&self, from: usize, to: usize) -> Result<()> {
         let id = self.node(to)?.figure("node").await?;
         let answer = self.node(from)?.admin.post("/v1/cluster/transfer", &serde_json::json!({"to": id})).await?;
@@ -131,9 +131,9 @@ async fn transfers(act: &mut Act) -> Result<()> {
     let start = Instant::now();
     let mut refused = 0;
     while start.elapsed() < Duration::from_secs(6) {
-        let leader = act.world.leader().await.must("I14", "a leader")?;
+        let leader = act.world.leader().await.must("I14", "waiting for a leader")?;
         let others = act.others(leader);
-        let to = *others.get(act.figures.activated % 2).context("another node")?;
+        let to = *others.get(act.figures.activated % 2).context("no other node")?;
         match act.transfer(leader, to).await {
             Ok(()) => act.activated(1),
             Err(_) => refused += 1,
@@ -142,31 +142,31 @@ async fn transfers(act: &mut Act) -> Result<()> {
     }
     let running = act.world.running();
     let gap = act.gap(&running, start);
-    act.note(format!("{refused} transfers refused; no write for {gap:.2?} at most"));
+    act.note(format!("{refused} transfers rejected; longest gap between writes: {gap:.2?}"));
     Ok(())
 }
 
 async fn membership(act: &mut Act) -> Result<()> {
-    act.world.cluster.join(3).await.must("I14", "a fourth node joins")?;
+    act.world.cluster.join(3).await.must("I14", "joining a fourth node")?;
     act.activated(1);
     act.flows().await.must("I14", "with four nodes")?;
     let leader = act.world.leader().await?;
     let id = act.node(leader)?.figure("node").await?;
-    let other = *act.others(leader).first().context("another node")?;
+    let other = *act.others(leader).first().context("no other node")?;
     act.remove(other, id).await?;
     act.activated(1);
     act.gone.insert(leader);
     let rest = act.others(leader);
-    act.world.cluster.leader(&rest).await.must("I14", "a leader among the rest")?;
+    act.world.cluster.leader(&rest).await.must("I14", "electing a leader among the remaining nodes")?;
     act.flows().await.must("I14", "without the old leader")?;
-    // F44: it comes back as it was, and disturbs nobody.
+    // F44: the removed node comes back with its old data and must not disturb the cluster.
     let term = act.world.monitor.term();
     act.node_mut(leader)?.kill().await?;
     act.node_mut(leader)?.start(None)?;
     act.hold(Duration::from_secs(3)).await;
     let grown = act.world.monitor.term() - term;
     if grown > 0 {
-        act.found.push(Violation::new("I13", format!("a removed node moved the term by {grown}")));
+        act.found.push(Violation::new("I13", format!("a removed node raised the term by {grown}")));
     }
     let ready = act.node(leader)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
     if ready {
@@ -177,12 +177,13 @@ async fn membership(act: &mut Act) -> Result<()> {
     } else {
         act.node_mut(leader)?.exited().await?;
     }
-    // It joins again as a new one, and the spare one leaves, so that the next scenario finds what this one found.
+    // The node rejoins as a new member and the spare node leaves, so that the next scenario finds the cluster as this
+    // one did.
     act.wipe(leader)?;
-    act.world.cluster.join(leader).await.must("I14", "it joins again")?;
+    act.world.cluster.join(leader).await.must("I14", "rejoining the removed node")?;
     act.gone.remove(&leader);
     let spare = act.node(3)?.figure("node").await?;
-    let asked = *act.others(3).first().context("a node")?;
+    let asked = *act.others(3).first().context("no other node")?;
     act.remove(asked, spare).await?;
     act.node_mut(3)?.kill().await?;
     act.wipe(3)

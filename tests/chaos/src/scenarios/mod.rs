@@ -1,4 +1,4 @@
-//! The matrix: one file a family, one row a fault.
+//! The fault matrix: one file for each family of faults, one scenario for each fault.
 
 mod backups;
 mod clocks;
@@ -21,7 +21,7 @@ mod upgraded;
 
 use crate::scenario::Row;
 
-/// All rows, in the order in which they are played.
+/// Returns all scenarios in the order in which they run.
 pub(crate) fn rows() -> Vec<&'static Row> {
     let families = [
         killed::ROWS,

@@ -1,4 +1,4 @@
-//! Networks that lose, reset, flap and crawl.
+//! Network faults: packet loss, connection resets, flapping links and low bandwidth.
 
 use std::time::{Duration, Instant};
 
@@ -13,24 +13,24 @@ use crate::world::Stage;
 use woad_tests::eventually;
 use woad_tests::tools::line;
 
-/// Over this a snapshot takes some seconds, and what the lab writes still fits through.
+/// At this rate a snapshot takes a few seconds, and the link still keeps up with the workload's writes.
 const SLOW: &str = "600kbit";
-/// How long a follower may take to catch up over it.
+/// The time allowed for a follower to catch up over the slow link.
 const CATCHES_UP: Duration = Duration::from_secs(60);
-/// Entries that a follower may always lack while others write.
+/// The number of entries that a follower may lag behind at any time while writes continue.
 const LEVEL: u64 = 50;
 
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F11"],
-        name: "a follower can receive and not send",
+        name: "a follower can receive but not send",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(mute(act))),
     },
     Row {
         ids: &["F13"],
-        name: "a follower's link flaps, a second on, a second off",
+        name: "a follower's link flaps: one second up, one second down",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(flapping(act))),
@@ -51,9 +51,9 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F17"],
-        name: "a follower behind 600 kbit/s is sent a snapshot, and catches up",
+        name: "a follower catches up by snapshot over a 600 kbit/s link",
         profile: Profile::Full,
-        // The snapshot has the size that the line is made for.
+        // The link's rate is chosen for the snapshot size of a fresh cluster.
         stage: Stage::Alone,
         play: Ok(|act| Box::pin(narrow(act))),
     },
@@ -66,14 +66,14 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F19", "F10"],
-        name: "a follower hears nothing of the leader that it still reaches",
+        name: "a follower can send to the leader but receives nothing from it",
         profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(lost_answers(act))),
     },
     Row {
         ids: &["F12"],
-        name: "each of five nodes hears another majority",
+        name: "each of five nodes reaches a different majority",
         profile: Profile::Full,
         stage: Stage::Five,
         play: Ok(|act| Box::pin(ring(act))),
@@ -81,12 +81,12 @@ pub(super) const ROWS: &[Row] = &[
 ];
 
 impl Act {
-    /// The nodes but one.
+    /// Returns the running nodes except the given one.
     pub(crate) fn others(&mut self, place: usize) -> Vec<usize> {
         self.world.running().into_iter().filter(|other| *other != place).collect()
     }
 
-    /// A figure of `/metrics`, summed over its labels.
+    /// Reads a metric from a node's `/metrics`, summed over its labels.
     pub(crate) async fn metric(&self, place: usize, name: &str) -> Result<f64> {
         let body = self.node(place)?.admin.get("/metrics").await?.expect(200)?.body;
         let of = |line: &&str| line.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '{']));
@@ -94,7 +94,8 @@ impl Act {
     }
 }
 
-/// I13: no term inflation, so that the leader stays when the node is back.
+/// I13: a follower that cannot send must not inflate the term, so that the leader stays in place when the follower is
+/// back.
 async fn mute(act: &mut Act) -> Result<()> {
     let (leader, follower) = (act.world.leader().await?, act.world.follower().await?);
     let term = act.world.monitor.term();
@@ -105,17 +106,17 @@ async fn mute(act: &mut Act) -> Result<()> {
     act.dropped()?;
     for other in act.others(follower) {
         if act.metric(other, "woad_cluster_condition").await? < 1.0 {
-            let why = format!("node {} calls a cluster healthy in which node {} is not heard", other + 1, follower + 1);
+            let why = format!("node {} reports a healthy cluster although it receives nothing from node {}", other + 1, follower + 1);
             act.found.push(Violation::new("I14", why));
         }
     }
     act.field.heal()?;
     act.hold(Duration::from_secs(2)).await;
-    let after = act.world.leader().await.must("I14", "a leader")?;
+    let after = act.world.leader().await.must("I14", "waiting for a leader")?;
     let grown = act.world.monitor.term() - term;
     act.note(format!("the term grew by {grown}"));
     if after != leader || grown > 0 {
-        act.found.push(Violation::new("I13", format!("a node nobody heard moved the term by {grown}")));
+        act.found.push(Violation::new("I13", format!("a node that could not send raised the term by {grown}")));
     }
     Ok(())
 }
@@ -131,9 +132,9 @@ async fn flapping(act: &mut Act) -> Result<()> {
         act.hold(Duration::from_secs(1)).await;
     }
     let grown = act.world.monitor.term() - term;
-    act.note(format!("{grown} terms in 20 s"));
+    act.note(format!("{grown} new terms in 20 s"));
     if grown > 4 {
-        act.found.push(Violation::new("I13", format!("{grown} terms in 20 s of a flapping follower")));
+        act.found.push(Violation::new("I13", format!("a flapping follower caused {grown} new terms in 20 s")));
     }
     act.flows().await.must("I14", "while a link flaps").map(drop)
 }
@@ -183,7 +184,7 @@ async fn narrow(act: &mut Act) -> Result<()> {
         Ok(last.saturating_sub(act.node(follower)?.figure("applied").await?))
     };
     let caught_up = async || lacks().await.ok().filter(|lacks| *lacks <= LEVEL);
-    let took = eventually("it has caught up", CATCHES_UP, caught_up).await.must("I14", "behind a slow line")?.1;
+    let took = eventually("the follower has caught up", CATCHES_UP, caught_up).await.must("I14", "over a slow link")?.1;
     drop(limit);
     let installed = act.metric(follower, "woad_snapshot_installs_total").await? - installs;
     act.note(format!("{installed} snapshots in {took:.1?}"));
@@ -212,12 +213,12 @@ async fn lost_answers(act: &mut Act) -> Result<()> {
     for _ in 0..3 {
         act.field.deafen(follower, leader)?;
         act.hold(Duration::from_millis(900)).await;
-        ensure!(act.field.heal()? > 0, "nothing was dropped");
+        ensure!(act.field.heal()? > 0, "no packets were dropped");
         act.activated(1);
         act.hold(Duration::from_millis(500)).await;
     }
     let resent = act.dedup_hits().await - before;
-    act.note(format!("{resent} attempts were applied once though sent again"));
+    act.note(format!("{resent} attempts were resent and applied once"));
     Ok(())
 }
 
@@ -225,8 +226,8 @@ async fn ring(act: &mut Act) -> Result<()> {
     let places = act.world.running();
     ensure!(places.len() == 5, "five nodes are needed");
     for (at, place) in places.iter().enumerate() {
-        // Each hears itself and two neighbours: a majority, and another one at each node.
-        let far = places.get((at + 2) % 5).context("a node")?;
+        // Each node reaches itself and two neighbours, so every node sees a different majority.
+        let far = places.get((at + 2) % 5).context("no such node")?;
         act.field.cut(*place, *far)?;
     }
     act.hold(Duration::from_secs(6)).await;

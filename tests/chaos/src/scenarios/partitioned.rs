@@ -1,4 +1,4 @@
-//! Nodes that don't hear each other.
+//! Network partitions.
 
 use std::time::{Duration, Instant};
 
@@ -11,15 +11,14 @@ use crate::scenario::Row;
 use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
 
-/// How long a cut lasts.
 const CUT: Duration = Duration::from_secs(3);
-/// A heartbeat after the lease, and then some for a busy machine: from then on a cut-off node has nothing to say.
+/// The lease plus one heartbeat, plus a margin for a busy machine. After this, an isolated node must fail closed.
 const KNOWS: Duration = Duration::from_millis(1500);
 
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F08"],
-        name: "the leader is cut off from both others",
+        name: "the leader is cut off from both followers",
         profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(leader(act))),
@@ -33,14 +32,14 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F10"],
-        name: "the leader can send and not receive",
+        name: "the leader can send but not receive",
         profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(deaf_leader(act))),
     },
     Row {
         ids: &["F10"],
-        name: "the leader calls the others, and none of them can call it",
+        name: "the leader can connect to the followers, but they cannot connect to it",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(closed_leader(act))),
@@ -48,17 +47,18 @@ pub(super) const ROWS: &[Row] = &[
 ];
 
 impl Act {
-    /// I15: a node that is cut off answers nothing that a quorum has to confirm, and goes on with what needs none.
+    /// I15: checks that an isolated node answers no request that needs a quorum, and keeps serving those that do not.
     pub(crate) async fn fails_closed(&mut self, place: usize, cut: Instant) -> Result<()> {
         let parties = self.parties();
         let here = parties.places.iter().find(|it| it.number == place);
-        let Some(here) = here else { anyhow::bail!("node {} takes no part", place + 1) };
+        let Some(here) = here else { anyhow::bail!("node {} is not part of the workload", place + 1) };
         let token = {
             let book = self.book().open();
             let live = book.lives.iter().rev().find(|life| life.seen.iter().any(|(_, _, active)| *active));
             live.map(|life| life.token.clone()).unwrap_or_default()
         };
-        // What was given out elsewhere meanwhile is not known here: refusing it would be an answer, too.
+        // The node cannot know a code that was issued elsewhere during the partition. Rejecting it would be an answer
+        // too.
         let newer = {
             let book = self.book().open();
             let codes = book.presented.iter().filter(|(_, it)| it.kind == Kind::Code);
@@ -69,27 +69,27 @@ impl Act {
             let code = newer?;
             parties.public.redeem(&here.https, &code).await.ok()
         };
-        // At once: each may take as long as a client waits.
+        // Send both concurrently: each may take as long as the client's timeout.
         let (answer, redeemed) = tokio::join!(here.https.introspect(&parties.client, &token), redeemed);
         if let Ok(answer) = &answer {
             let closed = answer.status == 503 && !answer.header("retry-after").is_empty();
             if !closed {
-                let seen = format!("node {} is cut off and answers {} {}", place + 1, answer.status, answer.body);
+                let seen = format!("node {} is cut off but responds with {} {}", place + 1, answer.status, answer.body);
                 self.found.push(Violation::new("I15", seen));
             }
         }
         if let Some(status) = redeemed.map(|answer| answer.status).filter(|status| *status < 500) {
-            let seen = format!("node {} is cut off and answers {status} to a code it can't know", place + 1);
+            let seen = format!("node {} is cut off but responds with {status} to a code that it cannot know", place + 1);
             self.found.push(Violation::new("I15", seen));
         }
-        let keys = here.https.get("/jwk").await.must("I15", "keys at a cut-off node")?;
+        let keys = here.https.get("/jwk").await.must("I15", "fetching keys from a cut-off node")?;
         if keys.status != 200 {
-            self.found.push(Violation::new("I15", format!("node {} is cut off and has no keys", place + 1)));
+            self.found.push(Violation::new("I15", format!("node {} is cut off and does not serve its keys", place + 1)));
         }
         Ok(())
     }
 
-    /// That packets were dropped.
+    /// Counts the fault as activated if any packets were dropped, and returns their number.
     pub(crate) fn dropped(&mut self) -> Result<u64> {
         let dropped = self.field.dropped()?;
         self.activated(usize::from(dropped > 0));
@@ -104,7 +104,7 @@ async fn leader(act: &mut Act) -> Result<()> {
     act.field.isolate(leader)?;
     act.hold(KNOWS).await;
     act.fails_closed(leader, cut).await?;
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "another leader")?;
+    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
     ensure!(next != leader, "the leader was not cut off");
     act.hold(CUT.saturating_sub(cut.elapsed())).await;
     act.flows().await.must("I14", "without the old leader")?;
@@ -133,11 +133,11 @@ async fn deaf_leader(act: &mut Act) -> Result<()> {
         act.field.deafen(leader, *from)?;
     }
     act.hold(CUT).await;
-    let next = act.world.cluster.leader(&others).await.must("I14", "a leader that hears")?;
+    let next = act.world.cluster.leader(&others).await.must("I14", "electing a leader that can receive")?;
     if next == leader {
-        act.found.push(Violation::new("I14", "a leader that hears nobody was kept"));
+        act.found.push(Violation::new("I14", "a leader that cannot receive stayed leader"));
     }
-    act.flows().await.must("I14", "while the old leader is deaf")?;
+    act.flows().await.must("I14", "while the old leader cannot receive")?;
     act.dropped().map(drop)
 }
 
@@ -145,12 +145,12 @@ async fn closed_leader(act: &mut Act) -> Result<()> {
     let leader = act.world.leader().await?;
     let others = act.others(leader);
     act.field.close(leader)?;
-    // Three calls of a second each are missed before it hands over.
+    // The leader misses three calls of one second each before it hands over.
     act.hold(CUT + KNOWS).await;
-    let next = act.world.cluster.leader(&others).await.must("I14", "a leader that is reached")?;
+    let next = act.world.cluster.leader(&others).await.must("I14", "electing a reachable leader")?;
     if next == leader {
-        act.found.push(Violation::new("I14", "a leader that nobody reaches was kept"));
+        act.found.push(Violation::new("I14", "an unreachable leader stayed leader"));
     }
-    act.flows().await.must("I14", "while nobody reaches the old leader")?;
+    act.flows().await.must("I14", "while the old leader is unreachable")?;
     act.dropped().map(drop)
 }

@@ -1,4 +1,4 @@
-//! Processes that stand still and don't know it.
+//! Processes that are paused without noticing it.
 
 use std::time::Duration;
 
@@ -10,12 +10,11 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
-/// The longest election timeout.
 const ELECTION: Duration = Duration::from_millis(800);
 
 pub(super) const ROWS: &[Row] = &[Row {
     ids: &["F06"],
-    name: "the leader is stopped for one and for five election timeouts",
+    name: "the leader is paused for one and for five election timeouts",
     profile: Profile::Quick,
     stage: Stage::Three,
     play: Ok(|act| Box::pin(leader(act))),
@@ -30,11 +29,11 @@ async fn leader(act: &mut Act) -> Result<()> {
         let next = act.world.cluster.leader(&others).await;
         act.node(leader)?.wake()?;
         if timeouts > 1 {
-            ensure!(next.must("I14", "another leader")? != leader);
+            ensure!(next.must("I14", "electing a new leader")? != leader);
         }
         act.activated(1);
-        // The woken one has requests waiting that it may only answer as a follower would.
-        act.flows().await.must("I14", "after the leader woke")?;
+        // The resumed node has pending requests, which it may only answer as a follower would.
+        act.flows().await.must("I14", "after the leader resumed")?;
     }
     Ok(())
 }

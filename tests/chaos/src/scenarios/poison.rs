@@ -1,4 +1,4 @@
-//! F59: entries that no member of good faith sends, in the name of one.
+//! F59: malformed entries that no correct member would send, proposed with a member's identity.
 
 use anyhow::{Context as _, Result};
 use serde_json::Value;
@@ -12,13 +12,13 @@ use crate::world::Stage;
 
 pub(super) const ROWS: &[Row] = &[Row {
     ids: &["F59"],
-    name: "a member proposes entries that are none",
+    name: "a member proposes malformed entries",
     profile: Profile::Gate,
     stage: Stage::Three,
     play: Ok(|act| Box::pin(poison(act))),
 }];
 
-/// A field of a protobuf message with these bytes.
+/// Encodes the bytes as a length-delimited protobuf field.
 fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
     let mut all = vec![number << 3 | 2];
     let mut length = bytes.len();
@@ -31,7 +31,7 @@ fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
     all
 }
 
-/// `ProposeBatch` with one proposal of that entry.
+/// Encodes a `ProposeBatch` that proposes only this entry.
 fn proposal(entry: &[u8]) -> Vec<u8> {
     field(1, &field(1, entry))
 }
@@ -44,7 +44,7 @@ async fn poison(act: &mut Act) -> Result<()> {
     let entries: [(&str, Vec<u8>); 7] = [
         ("nothing", Vec::new()),
         ("noise", vec![0xa7; 300]),
-        ("an attempt id alone", field(1, &[7; 16])),
+        ("only an attempt ID", field(1, &[7; 16])),
         ("an unknown field of every number", (1..16).flat_map(|number| field(number, b"x")).collect()),
         (
             "a guard and a mutation of unknown kinds",
@@ -62,24 +62,24 @@ async fn poison(act: &mut Act) -> Result<()> {
             act.activated(usize::from(called != Called::CutOff));
         }
     }
-    act.flows().await.must("I14", "after poison")?;
+    act.flows().await.must("I14", "after the malformed entries")?;
     for place in act.world.running() {
         let node = act.node(place)?;
         let log = node.log();
         let word = ["unknown guard", "unknown mutation", "panicked"].into_iter().find(|word| log.contains(word));
         if let Some(word) = word {
-            act.found.push(Violation::new("I18", format!("node {} says {word:?}", place + 1)));
+            act.found.push(Violation::new("I18", format!("node {} logged {word:?}", place + 1)));
         }
     }
     let status: Value = act.node(leader)?.status().await?;
     let after = status.get("last_log").and_then(Value::as_u64).context("last_log")?;
     act.note(format!("the log went from {before} to {after}"));
-    // Each node starts again from what it has: nothing in the log stops it.
+    // Restart every node from its own data, to show that nothing in the log prevents a start.
     act.restart_all().await
 }
 
 impl Act {
-    /// Stops all nodes and starts them again.
+    /// Kills all nodes and restarts them.
     async fn restart_all(&mut self) -> Result<()> {
         let places = self.world.running();
         for place in &places {
@@ -89,7 +89,7 @@ impl Act {
             self.node_mut(*place)?.start(None)?;
         }
         for place in places {
-            self.node_mut(place)?.ready().await.must("I14", "all start again")?;
+            self.node_mut(place)?.ready().await.must("I14", "restarting all nodes")?;
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! Power cuts: what was not synced is gone.
+//! Power cuts, which lose all data that was not synced.
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ const FIRST_FLUSH: Duration = Duration::from_secs(20);
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F04"],
-        name: "power cut of one node, then the node that led is killed",
+        name: "power cut of one node, then the leader is killed",
         profile: Profile::Gate,
         stage: Stage::Alone,
         play: Ok(|act| Box::pin(one(act))),
@@ -40,7 +40,7 @@ pub(super) const ROWS: &[Row] = &[
 ];
 
 impl Act {
-    /// Cuts the power of these nodes in one moment, under load and with slow flushes, and starts them again.
+    /// Cuts the power of these nodes simultaneously, under load and with slow flushes, and restarts them.
     pub(crate) async fn cut_power(&mut self, places: &[usize]) -> Result<()> {
         self.cut_power_during(places, SLOW).await
     }
@@ -56,7 +56,7 @@ impl Act {
         let disks = places.iter().map(|place| self.world.disk(*place)).collect::<Result<Vec<&Disk>>>()?;
         Disk::cut_power(&disks)?;
         for place in places {
-            // It may have ended by itself: its disk is gone.
+            // The node may already have exited, because its disk is gone.
             let _ = self.node(*place)?.kill_now();
         }
         // A killed process does not exit while strace delays one of its calls.
@@ -80,12 +80,12 @@ impl Act {
 async fn one(act: &mut Act) -> Result<()> {
     let follower = act.world.follower().await?;
     act.cut_power(&[follower]).await?;
-    // Whatever the node has lost it may now be asked to decide.
+    // Kill the leader, so that the restarted node has to take part in decisions despite anything that it has lost.
     let leader = act.world.leader().await?;
     act.node_mut(leader)?.kill().await?;
     act.flows().await.must("I14", "without the old leader")?;
     act.restart(leader).await?;
-    act.flows().await.must("I14", "with it")?;
+    act.flows().await.must("I14", "after the old leader is back")?;
     let leader = act.world.leader().await?;
     act.cut_power(&[leader]).await
 }

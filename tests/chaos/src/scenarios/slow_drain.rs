@@ -122,7 +122,7 @@ async fn play_round(act: &mut Act, drain_start: Duration) -> Result<bool> {
         proxy(act, *follower)?.drop_requests(address(leader).into());
     }
     let cut = Instant::now();
-    act.world.cluster.leader(&followers).await.must("I14", "another leader")?;
+    act.world.cluster.leader(&followers).await.must("I14", "electing a new leader")?;
 
     let revoke = async || {
         let (span, response) = timed(at_follower.revoke(&client, &token)).await;
@@ -160,7 +160,7 @@ async fn play_round(act: &mut Act, drain_start: Duration) -> Result<bool> {
     Ok(was_exercised)
 }
 
-/// The proxy in front of a node's peer listener.
+/// Returns the proxy in front of a node's peer listener.
 fn proxy(act: &Act, place: usize) -> Result<&Middle> {
     act.world.middles.get(place).context("no proxy in front of the node")
 }
@@ -168,5 +168,5 @@ fn proxy(act: &Act, place: usize) -> Result<&Middle> {
 fn endpoint(act: &Act, place: usize) -> Result<Endpoint> {
     let parties = act.parties();
     let found = parties.places.iter().find(|it| it.number == place);
-    Ok(found.context("the node takes no part")?.https.clone())
+    Ok(found.context("the node is not part of the workload")?.https.clone())
 }

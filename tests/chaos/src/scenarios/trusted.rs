@@ -1,4 +1,4 @@
-//! Keys that change, and clusters that have lost more than they can bear.
+//! Rotation of the cluster key and CA, expiry of all peer certificates, and recovery from the loss of a quorum.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -15,31 +15,31 @@ use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
 use woad_tests::tools::line;
 
-/// Short, and long enough for the nodes to renew theirs meanwhile.
+/// Short, but long enough for the nodes to renew their certificates in time.
 const CERTIFICATE_LIFE: Duration = Duration::from_secs(15);
-/// How long nodes take to renew certificates that have ended, and to reach each other again.
+/// The time allowed for the nodes to renew expired certificates and reconnect.
 const RENEWS: Duration = Duration::from_secs(15);
-/// A rotation waits for every member, each of which looks about once a second.
+/// A rotation waits for every member, and each member checks about once a second.
 const ROTATES: Duration = Duration::from_secs(40);
 
 pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F48"],
-        name: "cluster key and authority are rotated under load",
+        name: "the cluster key and the CA are rotated under load",
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(rotation(act))),
     },
     Row {
         ids: &["F36"],
-        name: "two of three nodes are gone for ever, the third begins a new life",
+        name: "two of three nodes are lost for good, and the cluster is recovered from the third",
         profile: Profile::Full,
         stage: Stage::Alone,
         play: Ok(|act| Box::pin(lost_quorum(act))),
     },
     Row {
         ids: &["F47"],
-        name: "all certificates between nodes end while all nodes stand still",
+        name: "all peer certificates expire while all nodes are paused",
         profile: Profile::Full,
         stage: Stage::Alone,
         play: Ok(|act| Box::pin(all_expired(act))),
@@ -47,31 +47,32 @@ pub(super) const ROWS: &[Row] = &[
 ];
 
 impl Act {
-    /// No secret of a bundle may stand in a log.
+    /// Registers the secrets of a recovery bundle, none of which may appear in a log.
     fn keep_secret(&self, answer: &Value) {
         for part in ["/recovery_bundle/cluster_key", "/recovery_bundle/ca_private_key"] {
             self.world.cluster.secret(answer.pointer(part).and_then(Value::as_str).unwrap_or_default());
         }
     }
 
-    /// Whether no rotation is under way at a node.
+    /// Returns `Some` if no rotation is in progress at the node.
     async fn rotated(&self, place: usize) -> Option<()> {
         let status = self.node(place).ok()?.status().await.ok()?;
         status.get("rotations")?.as_array()?.is_empty().then_some(())
     }
 
-    /// Waits until no rotation is under way at a node.
+    /// Waits until no rotation is in progress at the node.
     async fn ends_rotation(&self, place: usize) -> Result<()> {
-        eventually("the rotation has ended", ROTATES, async || self.rotated(place).await).await.map(drop)
+        eventually("the rotation has finished", ROTATES, async || self.rotated(place).await).await.map(drop)
     }
 
-    /// A member of the old life comes back as it was and is nobody: `only` stays the one member of its cluster.
+    /// Starts a member of the previous incarnation with its old data. Checks that it does not become ready, and that
+    /// `only` remains the only member of its cluster.
     pub(super) async fn stays_alone(&mut self, only: usize, old: usize) -> Result<()> {
         self.node_mut(old)?.start(None)?;
         self.hold(Duration::from_secs(3)).await;
         let ready = self.node(old)?.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
         if ready {
-            self.found.push(Violation::new("I15", "a member of the old life is ready"));
+            self.found.push(Violation::new("I15", "a member of the previous incarnation is ready"));
         }
         let members = self.node(only)?.status().await?;
         ensure!(members.get("members").and_then(Value::as_array).is_some_and(|all| all.len() == 1), "{members}");
@@ -95,19 +96,19 @@ async fn rotation(act: &mut Act) -> Result<()> {
         }
         let running = act.world.running();
         let gap = act.gap(&running, start);
-        act.note(format!("{what} took {:.2?}; no write for {gap:.2?} at most", start.elapsed()));
+        act.note(format!("{what} took {:.2?}; longest gap between writes: {gap:.2?}", start.elapsed()));
         if gap > super::killed::WRITES_RESUME {
             act.found.push(Violation::new("F48", format!("no write for {gap:?} during {what}")));
         }
         act.flows().await.must("I14", "after a rotation")?;
     }
-    // What was rotated is what nodes start with.
+    // A node must be able to start with the rotated key and CA.
     let place = act.world.follower().await?;
     act.node_mut(place)?.terminate().await?;
     act.restart(place).await
 }
 
-/// Nobody has a certificate that anybody would take, and nobody was there to renew one in time.
+/// Pauses all nodes until every peer certificate has expired, so that no node can renew one in time.
 async fn all_expired(act: &mut Act) -> Result<()> {
     let places = act.world.running();
     for place in &places {
@@ -116,7 +117,7 @@ async fn all_expired(act: &mut Act) -> Result<()> {
         act.node_mut(*place)?.site.environment.push(life);
         act.restart(*place).await?;
     }
-    // The new authority's certificates are the first that live so short.
+    // The new CA's certificates are the first ones with the short lifetime.
     let asked = act.world.follower().await?;
     let answer = act.node(asked)?.admin.order("/v1/cluster/rotate-ca").await?;
     act.keep_secret(&answer.expect(202)?.json()?);
@@ -138,25 +139,25 @@ async fn all_expired(act: &mut Act) -> Result<()> {
     for place in &places {
         let node = act.node(*place)?;
         let look = async || node.admin.get("/readyz").await.ok().filter(|answer| answer.status == 200).map(drop);
-        eventually("it is ready again", RENEWS, look).await.must("F47", "renewed by itself, unrestarted")?;
+        eventually("the node is ready again", RENEWS, look).await.must("F47", "renewing certificates without a restart")?;
     }
-    act.note(format!("all ready {:.2?} after they went on", since.elapsed()));
+    act.note(format!("all nodes ready {:.2?} after they resumed", since.elapsed()));
     act.flows().await.must("I14", "with new certificates").map(drop)
 }
 
 async fn lost_quorum(act: &mut Act) -> Result<()> {
-    // So that all that was acknowledged is on the survivor: what else would be lost is lost for ever.
+    // Make sure that the survivor has every acknowledged write: anything it lacked would be lost for good.
     act.pause_traffic().await;
     act.agrees().await?;
     let survivor = act.world.follower().await?;
     let gone = act.others(survivor);
     let status = act.node(survivor)?.status().await?;
-    let cluster = status.get("cluster_id").and_then(Value::as_str).context("a cluster id")?.to_owned();
+    let cluster = status.get("cluster_id").and_then(Value::as_str).context("no cluster ID")?.to_owned();
     for place in &gone {
         act.node_mut(*place)?.kill().await?;
     }
     act.node_mut(survivor)?.terminate().await?;
-    let old = *gone.first().context("another node")?;
+    let old = *gone.first().context("no other node")?;
     let kept = act.field.folder().join("kept");
     copy(&act.node(old)?.data(), &kept)?;
     let bundle = act.field.folder().join("bundle.json");
@@ -177,7 +178,7 @@ async fn lost_quorum(act: &mut Act) -> Result<()> {
     fs::remove_dir_all(&kept)?;
     for place in gone {
         act.wipe(place)?;
-        act.world.cluster.join(place).await.must("I14", "a node joins the new life")?;
+        act.world.cluster.join(place).await.must("I14", "joining the recovered cluster")?;
     }
     act.world.monitor.forget();
     Ok(())

@@ -1,12 +1,12 @@
-//! Programs that ask for tokens, and verifiers that fetch keys.
+//! Clients that request tokens, and verifiers that fetch the signing keys.
 
 use std::time::Duration;
 
 use super::{Actor, Asked, timed};
 
-/// Between two tokens at a node.
+/// The interval between two token requests to a node.
 const TOKENS: Duration = Duration::from_millis(80);
-/// Between two looks at the keys of a node.
+/// The interval between two requests for a node's signing keys.
 const KEYS: Duration = Duration::from_millis(200);
 
 impl Actor {

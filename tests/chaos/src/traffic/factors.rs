@@ -1,4 +1,4 @@
-//! Somebody with a second factor, who signs in with one code in two browsers at once, at two nodes.
+//! A user with a second factor who signs in with the same code in two browsers at once, at two nodes.
 
 use std::time::Duration;
 
@@ -12,10 +12,11 @@ use crate::oracle::single_use::{Answered, Kind};
 
 /// Each round hashes a password.
 const PAUSE: Duration = Duration::from_millis(600);
-/// Each so-manieth code is the app's, which has a new one only twice a minute.
+/// Every nth code comes from the authenticator app, which produces a new one only twice a minute.
 const OF_APP: usize = 4;
 
-/// Adds an app for the person who is signed in in this browser; `None`: the cluster has no second factors yet.
+/// Enrols an authenticator app for the user who is signed in in this browser. Returns `None` if the cluster does not
+/// support second factors yet.
 pub(crate) async fn add_app(browser: &mut Browser) -> Result<Option<App>> {
     let page = browser.open("/account/factors/add").await?;
     let Some(app) = App::of_page(&page.answer()?.body) else { return Ok(None) };
@@ -23,7 +24,7 @@ pub(crate) async fn add_app(browser: &mut Browser) -> Result<Option<App>> {
     Ok(Some(app))
 }
 
-/// New recovery codes, in a browser that has just signed in.
+/// Generates new recovery codes in a browser that has just signed in.
 async fn renew(browser: &mut Browser) -> Result<Vec<String>> {
     let csrf = browser.open("/account").await?.form("factor")?.value("csrf").to_owned();
     let action = "/account/recovery-codes";
@@ -32,7 +33,8 @@ async fn renew(browser: &mut Browser) -> Result<Vec<String>> {
 }
 
 impl Actor {
-    /// A browser at this node that has given the password, and the form for the code.
+    /// Submits the password in a new browser at this node. Returns the browser and the form for the second factor's
+    /// code.
     async fn waits_for_code(&self, person: &Person, node: usize) -> Result<(Browser, Form)> {
         let mut browser = Browser::at(&self.place(node)?.https, &self.parties.realm.issuer);
         let page = browser.open("/login").await?;
@@ -40,7 +42,8 @@ impl Actor {
         Ok((browser, form))
     }
 
-    /// Sends a code from a browser that waits for one, and returns the browser if it is signed in now. One that was refused waits on.
+    /// Submits a code from a browser with a pending sign-in, and returns the browser if it is now signed in. If the
+    /// code is rejected, the sign-in stays pending.
     async fn shows(&self, waiting: &mut Option<(Browser, Form)>, code: &str) -> Option<Browser> {
         let (mut browser, form) = waiting.take()?;
         let fields = form.clone().with("code", code).fields;

@@ -1,4 +1,5 @@
-//! The workload: what an organisation's programs and people do all day, at every node, and what came of each request.
+//! The workload: the everyday requests of an organisation's clients and users, sent to every node, and the outcome of
+//! each request.
 
 mod asking;
 mod factors;
@@ -25,54 +26,54 @@ pub(crate) use people::person;
 use record::Asked;
 pub(crate) use record::{Book, Records, timed};
 
-/// What people sign in for.
+/// The scopes that users request when they sign in.
 pub(crate) const SCOPE: &str = "openid profile offline_access";
 
-/// A node as its users see it.
+/// The endpoints through which clients reach one node.
 #[derive(Clone, Debug)]
 pub(crate) struct Place {
     pub(crate) number: usize,
     pub(crate) https: Endpoint,
-    /// The provisioning program here.
+    /// The SCIM client connected to this node.
     pub(crate) scim: Scim,
 }
 
-/// Everybody who takes part.
+/// The nodes, clients and users that take part in the workload.
 #[derive(Clone, Debug)]
 pub(crate) struct Parties {
-    /// The nodes that serve.
+    /// The nodes that serve requests.
     pub(crate) places: Vec<Place>,
     pub(crate) realm: Realm,
-    /// Asks for tokens, revokes and inspects them.
+    /// The client that requests, revokes and introspects tokens.
     pub(crate) client: Client,
-    /// Its refresh tokens are good once.
+    /// A public client, whose refresh tokens are valid only once.
     pub(crate) public: Application,
-    /// Its refresh tokens may be presented again within a grace.
+    /// A confidential client, whose refresh tokens may be presented again within a grace period.
     pub(crate) confidential: Application,
-    /// Holds a key instead of a secret.
+    /// A client that authenticates with a key instead of a secret.
     pub(crate) service: Service,
-    /// Who is signed in, with a browser each.
+    /// The signed-in users, each with a browser.
     pub(crate) people: Vec<(Person, Browser)>,
-    /// Who has a second factor; `None`: the cluster has none yet.
+    /// The user who has a second factor, or `None` if the cluster does not support second factors yet.
     pub(crate) with_app: Option<(Person, App)>,
-    /// Counts runs of the workload, so that names are never used twice.
+    /// The number of this run of the workload, which keeps names unique across runs.
     pub(crate) run: usize,
 }
 
 impl Parties {
-    /// A node; numbers go round.
+    /// Returns the node at an index, which wraps around.
     fn place(&self, number: usize) -> Result<&Place> {
-        self.places.get(number % self.places.len().max(1)).context("no place")
+        self.places.get(number % self.places.len().max(1)).context("no node is running")
     }
 }
 
-/// What each task of the workload has.
+/// The state that each task of the workload holds.
 #[derive(Clone)]
 struct Actor {
     parties: Arc<Parties>,
     book: Arc<Book>,
     stop: CancellationToken,
-    /// A number for a name, given out once.
+    /// A counter for unique names.
     fresh: Arc<AtomicUsize>,
 }
 
@@ -81,7 +82,7 @@ impl Actor {
         self.parties.place(number)
     }
 
-    /// Waits, and says whether to go on.
+    /// Sleeps for `pause`. Returns `false` if the workload was stopped.
     async fn goes_on(&self, pause: Duration) -> bool {
         tokio::select! {
             () = self.stop.cancelled() => false,
@@ -90,7 +91,7 @@ impl Actor {
     }
 }
 
-/// A workload under way.
+/// A running workload.
 pub(crate) struct Traffic {
     tasks: JoinSet<()>,
     stop: CancellationToken,
@@ -99,7 +100,7 @@ pub(crate) struct Traffic {
 }
 
 impl Traffic {
-    /// Starts everything at every node.
+    /// Starts all tasks of the workload against every node.
     pub(crate) fn start(parties: Parties) -> Self {
         let (parties, book, stop) = (Arc::new(parties), Arc::new(Book::default()), CancellationToken::new());
         let actor =
@@ -131,12 +132,12 @@ impl Traffic {
         Self { tasks, stop, book, parties }
     }
 
-    /// How many writes were acknowledged so far.
+    /// Returns the number of writes acknowledged so far.
     pub(crate) fn acknowledged(&self) -> usize {
         self.book.open().acknowledged.len()
     }
 
-    /// Stops, and waits for what is under way.
+    /// Stops the workload and waits for requests in flight.
     pub(crate) async fn stop(&mut self) {
         self.stop.cancel();
         while self.tasks.join_next().await.is_some() {}

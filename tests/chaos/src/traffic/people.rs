@@ -1,4 +1,5 @@
-//! Provisioning programs that make people, sometimes two at two nodes under one name, and look whether they are there.
+//! SCIM clients that create users and read them back. Sometimes two clients create the same user name at two nodes at
+//! once.
 
 use std::time::Duration;
 
@@ -12,11 +13,12 @@ use crate::oracle::Known;
 use crate::verdict::Violation;
 
 const PAUSE: Duration = Duration::from_millis(60);
-/// Each so-manieth name is fought for.
+/// Every nth name is created at two nodes at once.
 const FOUGHT: usize = 3;
 const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 
-/// The body that makes somebody without a password: hashing is another test's load.
+/// Builds the body of a SCIM request that creates a user. It has no password, because hashing load belongs to another
+/// test.
 pub(crate) fn person(name: &str, display: &str) -> Value {
     json!({
         "schemas": [USER],
@@ -28,7 +30,7 @@ pub(crate) fn person(name: &str, display: &str) -> Value {
     })
 }
 
-/// The id in an answer.
+/// Returns the resource ID in a SCIM response.
 pub(super) fn id(answer: &Result<Answer>) -> Option<String> {
     let body = answer.as_ref().ok()?.json().ok()?;
     Some(body.get("id")?.as_str()?.to_owned())
@@ -51,7 +53,7 @@ impl Actor {
         }
     }
 
-    /// Makes somebody, and looks whether they are there: here and at the next node.
+    /// Creates a user, then reads it back at the same node and at the next one.
     async fn makes(&self, place: &Place, name: &str) {
         let body = person(name, "v0");
         let (span, answer) = timed(place.scim.send(Method::POST, "/Users", Some(&body))).await;
@@ -64,12 +66,12 @@ impl Actor {
         tokio::join!(self.finds(place, &id), self.finds(next, &id));
     }
 
-    /// I10, and more: who was made is found at every node that answers.
+    /// I10, extended to other nodes: checks that a node that responds at all finds a user who was just created.
     async fn finds(&self, place: &Place, id: &str) {
         let answer = place.scim.send(Method::GET, &format!("/Users/{id}"), None).await;
         self.book.read(&answer);
         if answer.is_ok_and(|answer| answer.status == 404) {
-            let seen = format!("node {} does not find somebody who was just made", place.number + 1);
+            let seen = format!("node {} does not find a user who was just created", place.number + 1);
             self.book.open().found.push(Violation::new("I10", seen));
         }
     }

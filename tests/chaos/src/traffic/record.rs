@@ -1,4 +1,4 @@
-//! Everything clients have seen, for the oracles to judge.
+//! Records everything that the clients observe, for the oracles to check.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,47 +14,47 @@ use crate::oracle::unique::Creations;
 use crate::oracle::{Known, Span};
 use crate::verdict::Violation;
 
-/// A request whose success alone matters.
+/// A request of which only the status matters.
 #[derive(Clone, Debug)]
 pub(crate) struct Asked {
-    /// At which node.
+    /// The index of the node that received the request.
     pub(crate) node: usize,
-    /// When.
+    /// The start and end of the request.
     pub(crate) span: Span,
-    /// The status, 0 where there was no answer.
+    /// The HTTP status, or 0 if there was no response.
     pub(crate) status: u16,
 }
 
 /// The records of one scenario.
 #[derive(Debug, Default)]
 pub(crate) struct Records {
-    /// Operations that ended, and how many of them without a known outcome.
+    /// The number of finished operations.
     pub(crate) operations: usize,
-    /// Of these, those nobody knows the outcome of.
+    /// The number of finished operations whose outcome is unknown.
     pub(crate) unknown: usize,
-    /// When each write was acknowledged.
+    /// The time at which each write was acknowledged.
     pub(crate) acknowledged: Vec<Instant>,
-    /// The same by node, for what depends on where one asks.
+    /// The same times by node, for checks that depend on which node was asked.
     pub(crate) at: BTreeMap<usize, Vec<Instant>>,
-    /// Tokens asked for by a client.
+    /// Token requests by a client.
     pub(crate) issues: Vec<Asked>,
-    /// Signing keys asked for.
+    /// Requests for the signing keys.
     pub(crate) keys: Vec<Asked>,
     /// Tokens and their revocations.
     pub(crate) lives: Vec<Life>,
-    /// Codes and refresh tokens.
+    /// Presentations of single-use credentials, such as codes and refresh tokens.
     pub(crate) presented: BTreeMap<String, Presented>,
-    /// People by name.
+    /// Attempts to create users, by user name.
     pub(crate) names: BTreeMap<String, Creations>,
-    /// Display names of one person each, by the person's id.
+    /// The reads and writes of one user's display name each, with the user's ID.
     pub(crate) registers: Vec<(String, Accesses)>,
-    /// People who were suspended.
+    /// Suspensions of users.
     pub(crate) suspensions: Vec<Suspension>,
-    /// What was seen to be wrong on the spot.
+    /// Violations that the workload detected immediately.
     pub(crate) found: Vec<Violation>,
 }
 
-/// Records that many tasks write.
+/// The records, shared between the tasks of the workload.
 #[derive(Debug, Default)]
 pub(crate) struct Book(Mutex<Records>);
 
@@ -63,7 +63,7 @@ impl Book {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Notes how a write at a node ended; gives that back.
+    /// Records the outcome of a write at a node, and returns it.
     pub(crate) fn wrote(&self, node: usize, span: Span, answer: &anyhow::Result<Answer>) -> Known {
         let known = Known::of(answer);
         let mut records = self.open();
@@ -79,7 +79,7 @@ impl Book {
         known
     }
 
-    /// Notes that something was read, or was not.
+    /// Records a read, whether or not it succeeded.
     pub(crate) fn read(&self, answer: &anyhow::Result<Answer>) {
         let mut records = self.open();
         records.operations += 1;
@@ -87,7 +87,7 @@ impl Book {
     }
 }
 
-/// Runs a request and tells when.
+/// Runs a request, and returns its start and end times with its result.
 pub(crate) async fn timed<T>(request: impl Future<Output = T>) -> (Span, T) {
     let start = Instant::now();
     let answer = request.await;

@@ -1,5 +1,5 @@
-//! Programs that change and read one person's display name at all nodes at once: histories for the linearizability
-//! checker.
+//! Clients that write and read one user's display name at all nodes concurrently, which produces histories for the
+//! linearizability checker.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use crate::oracle::linearizable::{Access, MOST};
 use crate::oracle::{Known, Span};
 
 const PAUSE: Duration = Duration::from_millis(25);
-/// Registers in use at a time: every node's program uses all of them.
+/// The number of registers in use at a time. The client of every node uses all of them.
 const REGISTERS: usize = 2;
 const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
@@ -27,7 +27,7 @@ impl Actor {
             }
             let slot = usize::try_from(number).unwrap_or_default() % REGISTERS;
             let Some(register) = self.register(place, slot).await else { continue };
-            // Each value is used by one write alone.
+            // Each value is used by only one write.
             let value = 1 + number * 16 + u32::try_from(node).unwrap_or_default();
             let done = if number % 4 < 2 {
                 self.writes(place, &register, value).await
@@ -42,7 +42,7 @@ impl Actor {
         }
     }
 
-    /// The id of the register in a slot; a new one when there is none or it has been used enough.
+    /// Returns the ID of the register in a slot. Creates a new register if the slot has none, or its history is full.
     async fn register(&self, place: &Place, slot: usize) -> Option<String> {
         {
             let book = self.book.open();
@@ -78,8 +78,8 @@ impl Actor {
     }
 }
 
-/// The value of a register, as SCIM shows it.
+/// Parses the value of a register from its SCIM resource.
 fn value(shown: &Value) -> Result<u32> {
     let text = shown.get("displayName").and_then(Value::as_str).context("no displayName")?;
-    text.strip_prefix('v').and_then(|digits| digits.parse().ok()).with_context(|| format!("not a value: {text}"))
+    text.strip_prefix('v').and_then(|digits| digits.parse().ok()).with_context(|| format!("not a register value: {text}"))
 }

@@ -1,4 +1,5 @@
-//! What a client makes for one use, presented at two nodes at once: a proof that it holds a key, and a request that it has pushed.
+//! Single-use values that a client creates, presented at two nodes at once: `DPoP` proofs and pushed authorization
+//! requests.
 
 use anyhow::{Context as _, Result};
 use http::Method;
@@ -9,7 +10,7 @@ use crate::oracle::Known;
 use crate::oracle::single_use::{Answered, Kind};
 
 impl Actor {
-    /// Asks for two tokens with one proof.
+    /// Requests two tokens with the same `DPoP` proof.
     pub(super) async fn proves(&self, number: usize) {
         let Ok(proof) = self.parties.service.proof(&format!("{}-{number}", self.parties.run)) else { return };
         let (proof, client) = (&proof, &self.parties.client);
@@ -30,7 +31,7 @@ impl Actor {
         tokio::join!(one, two);
     }
 
-    /// Pushes a request, and approves it in two tabs of a browser that is signed in.
+    /// Pushes an authorization request, and approves it in two tabs of a signed-in browser.
     pub(super) async fn pushes(&self, application: &Application, browser: &mut Browser, node: usize) -> Result<()> {
         let address = application.push(&self.place(node)?.https, SCOPE, &[("prompt", "consent")]).await?;
         let form = browser.open(&address).await?.form("abort").context("no consent page")?.without("abort");

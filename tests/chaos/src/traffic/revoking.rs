@@ -1,4 +1,4 @@
-//! Programs that revoke their tokens, and resource servers that ask about them.
+//! Clients that revoke their tokens, and resource servers that introspect them.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ const PAUSE: Duration = Duration::from_millis(25);
 impl Actor {
     pub(super) async fn revokes(self, node: usize) {
         while self.goes_on(PAUSE).await {
-            // Whoever finds a node down asks again a little later.
+            // If the node is down, try again in the next round.
             let _ = self.one_life(node).await;
         }
     }
@@ -39,7 +39,7 @@ impl Actor {
         one.and(two).and(three)
     }
 
-    /// Asks a node about a token, and notes what it says.
+    /// Introspects a token at a node and records the result.
     async fn inspect(&self, node: usize, token: &str, life: usize) -> Result<()> {
         let place = self.place(node)?;
         let (span, answer) = timed(place.https.introspect(&self.parties.client, token)).await;

@@ -1,5 +1,5 @@
-//! People's applications: they redeem codes, also those of devices, and rotate refresh tokens, and present some of them
-//! twice at once.
+//! Clients that act for users: they redeem authorization and device codes and rotate refresh tokens, and present some
+//! of them twice concurrently.
 
 use std::time::Duration;
 
@@ -11,11 +11,11 @@ use crate::oracle::single_use::{Answered, Kind, Presented};
 use crate::oracle::{Known, Span};
 
 const PAUSE: Duration = Duration::from_millis(60);
-/// Between two codes.
+/// The interval between two codes.
 const CODES: Duration = Duration::from_millis(150);
-/// Each so-manieth code is a device's.
+/// Every nth code is a device code.
 const DEVICES: usize = 3;
-/// Each so-manieth refresh token is presented at two nodes at once.
+/// Every nth refresh token is presented at two nodes at once.
 const TWICE: usize = 4;
 
 fn answered(answer: &Result<Answer>) -> Answered {
@@ -36,7 +36,7 @@ impl Actor {
         book.presented.entry(presented.to_owned()).or_insert(entry).answers.push((span, answered.clone()));
     }
 
-    /// Keeps a family going; begins another when it ended.
+    /// Keeps rotating the refresh tokens of a family, and starts a new family when a refresh fails.
     pub(super) async fn refreshes(self, application: Application, person: Person, mut browser: Browser, strict: bool) {
         let kind = if strict { Kind::Strict } else { Kind::Graceful };
         let mut token: Option<String> = None;
@@ -79,7 +79,7 @@ impl Actor {
         answered
     }
 
-    /// Presents an assertion at two nodes at once.
+    /// Presents a client assertion at two nodes at once.
     async fn asserts(&self, number: usize) {
         let service = &self.parties.service;
         let Ok(assertion) = service.assertion(&format!("{}-{number}", self.parties.run)) else { return };
@@ -98,7 +98,7 @@ impl Actor {
         tokio::join!(one, two);
     }
 
-    /// Connects a device, which then polls two nodes at once.
+    /// Authorizes a device, which then polls two nodes at once.
     async fn connects(&self, app: &Application, person: &Person, browser: &mut Browser, node: usize) -> Result<()> {
         let codes = app.device_codes(&self.place(node)?.https, SCOPE).await?;
         app.allow(browser, person, &codes).await?;

@@ -1,4 +1,4 @@
-//! An administrator who suspends somebody, while that person's programs go on trying at every node.
+//! An administrator who suspends a user, while the user's clients keep using their tokens at every node.
 
 use std::time::Duration;
 
@@ -10,14 +10,14 @@ use woad_tests::{Answer, Browser, Person, Tokens};
 use super::{Actor, SCOPE, timed};
 use crate::oracle::suspension::Suspension;
 
-/// Between two suspensions.
+/// The interval between two suspensions.
 const PAUSE: Duration = Duration::from_millis(300);
 const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
 impl Actor {
     pub(super) async fn suspends(self, person: Person) {
         for number in 0.. {
-            // Somebody a fault left suspended is restored by the next turn.
+            // If a fault leaves the user suspended, the next round resumes the user.
             let _ = self.one_suspension(&person, number).await;
             if !self.goes_on(PAUSE).await {
                 return;
@@ -33,7 +33,7 @@ impl Actor {
 
     async fn one_suspension(&self, person: &Person, number: usize) -> Result<()> {
         let restored = self.set_active(person, number, true).await?.status;
-        ensure!(restored < 300, "restoring is answered {restored}");
+        ensure!(restored < 300, "resuming the user returned status {restored}");
         let ends: Vec<_> = self.parties.places.iter().map(|place| place.https.clone()).collect();
         let mut browser = Browser::new(&ends, &self.parties.realm.issuer);
         let application = &self.parties.confidential;
@@ -43,7 +43,7 @@ impl Actor {
             book.suspensions.push(Suspension::default());
             book.suspensions.len() - 1
         };
-        // Beside it, and after it.
+        // Use the tokens during the suspension request, and after it.
         let suspend = async {
             let (span, answer) = timed(self.set_active(person, number + 1, false)).await;
             let known = self.book.wrote(self.place(number + 1)?.number, span, &answer);
@@ -60,7 +60,7 @@ impl Actor {
         Ok(())
     }
 
-    /// Uses what the person holds at a node.
+    /// Uses the user's tokens at a node and records the results.
     async fn tries(&self, tokens: &Tokens, at: usize, node: usize) {
         let Ok(place) = self.place(node) else { return };
         let (client, application) = (&self.parties.client, &self.parties.confidential);

@@ -1,5 +1,5 @@
-//! Calls the target that `WOAD_FUZZ_TARGET` names. `WOAD_FUZZ_SEEDS` and `WOAD_FUZZ_WORDS` name a folder and a file to
-//! write its seeds and its dictionary to.
+//! Runs the fuzz target named by `WOAD_FUZZ_TARGET`. If set, `WOAD_FUZZ_SEEDS` is a directory to write the target's
+//! seeds to, and `WOAD_FUZZ_WORDS` a file to write its dictionary to.
 #![no_main]
 
 use std::path::Path;

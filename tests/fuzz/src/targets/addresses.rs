@@ -1,4 +1,4 @@
-//! Where peers are, which cluster, which node: the small texts of the trust between nodes.
+//! Fuzzes the parsers of peer addresses, peer identities and cluster IDs.
 
 use raft_store::trust::address::PeerAddress;
 use raft_store::trust::cluster_id::ClusterId;
@@ -6,7 +6,7 @@ use raft_store::trust::peer_identity::PeerIdentity;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "addresses",
     run: target,
@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any text. What is understood is written in one form, and understood so again.
+/// Checks that a value parsed from arbitrary text has one canonical form, which parses to the same value.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if let Ok(address) = text.parse::<PeerAddress>() {

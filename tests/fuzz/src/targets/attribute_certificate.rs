@@ -1,10 +1,10 @@
-//! Attribute certificates of VOMS servers, as sites read and verify them.
+//! Fuzzes the parsing and verification of VOMS attribute certificates, as sites perform them.
 
 use woad_attribute_certificates::{AttributeCertificate, Name, Program, Site};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "attribute_certificate",
     run: target,
@@ -13,12 +13,13 @@ pub const TARGET: Target = Target {
     rounds: 4000,
 };
 
-/// From voms-api-java, with a generic attribute and targets.
+/// An attribute certificate from voms-api-java, with a generic attribute and targets.
 const SAMPLE: &[u8] = include_bytes!("../../fixtures/attribute.der");
-/// Somebody's certificate.
+/// A certificate to which the attribute certificate was not issued.
 const PERSON: &[u8] = include_bytes!("../../fixtures/node.der");
 
-/// Any bytes. What is read can be verified and shown, and no changed certificate keeps its signature.
+/// Checks that an attribute certificate parsed from arbitrary bytes can be displayed and verified, and that no modified
+/// certificate passes verification.
 pub fn target(data: &[u8]) {
     let Ok(read) = AttributeCertificate::read(data) else { return };
     for name in [read.holder, read.issuer] {

@@ -1,4 +1,4 @@
-//! Audit chains: what was changed is found, by the store's own reading and by `woadctl audit verify` alike.
+//! Fuzzes audit chains: both the store's own verification and `woadctl audit verify` must detect any tampering.
 
 use data_encoding::HEXLOWER;
 use raft_store_core::audit::{Head, StoredEvent, body_digest, digest};
@@ -7,15 +7,15 @@ use raft_store_core::{Revision, Timestamp};
 use crate::Target;
 use crate::script::Script;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "audit_chain", run: target, seeds, words: &[], rounds: 4000 };
 
-// woadctl is a program and no library: its verifier is taken in as it stands there.
+// `woadctl` is a binary, not a library, so its verifier is included as a source file.
 #[path = "../../../../cluster-tools/src/chain.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
 mod chain;
 
-/// Events of one input.
+/// The limit on the number of events in one input.
 const MOST: u8 = 8;
 
 fn seeds() -> Vec<Vec<u8>> {
@@ -27,7 +27,7 @@ fn seeds() -> Vec<Vec<u8>> {
     ]
 }
 
-/// A chain as it is kept: numbers and stored values.
+/// Builds a chain in its stored form: event numbers and encoded values.
 fn written(script: &mut Script<'_>) -> (Vec<(u64, Vec<u8>)>, Head) {
     let mut head = Head::EMPTY;
     let mut events = Vec::new();
@@ -42,7 +42,7 @@ fn written(script: &mut Script<'_>) -> (Vec<(u64, Vec<u8>)>, Head) {
     (events, head)
 }
 
-/// What somebody does to it with the files in hand; whether that is allowed.
+/// Modifies the chain as an attacker with access to the files could. Returns whether the modification is legitimate.
 fn altered(script: &mut Script<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> bool {
     if events.is_empty() {
         return true;
@@ -76,7 +76,7 @@ fn altered(script: &mut Script<'_>, events: &mut Vec<(u64, Vec<u8>)>) -> bool {
     erasure || *events == before
 }
 
-/// The store's own reading.
+/// Verifies the chain with the store's own code.
 fn holds(events: &[(u64, Vec<u8>)], end: Head) -> bool {
     let mut head = Head::EMPTY;
     for (number, value) in events {
@@ -86,7 +86,7 @@ fn holds(events: &[(u64, Vec<u8>)], end: Head) -> bool {
     head == end
 }
 
-/// woadctl's.
+/// Verifies the chain with the verifier of `woadctl`. Returns `None` if an event cannot be passed to it.
 fn verified(events: &[(u64, Vec<u8>)], end: Head) -> Option<bool> {
     let anchors = chain::Anchors {
         chain: "vo".into(),
@@ -105,7 +105,7 @@ fn verified(events: &[(u64, Vec<u8>)], end: Head) -> Option<bool> {
             at_ms: event.stamp.0,
             body_digest: HEXLOWER.encode(&event.body_digest),
             head: HEXLOWER.encode(&event.head),
-            // What is no text can't be shown, and is not compared here.
+            // A body that is not UTF-8 cannot be displayed, so such a chain is not compared here.
             body: if event.body.is_empty() { None } else { Some(String::from_utf8(event.body).ok()?) },
         };
         if verifier.take(&record).is_err() {
@@ -120,7 +120,8 @@ fn any_text(data: &[u8]) {
     let _ = chain::Verifier::begin(&anchors);
 }
 
-/// A chain that is read out of the bytes, and what is done to it then.
+/// Builds a chain from the input, modifies it as the input dictates, and checks that both verifiers detect exactly the
+/// illegitimate changes.
 pub fn target(data: &[u8]) {
     any_text(data);
     let _ = StoredEvent::parse(1, data).map(|event| event.follows(Head { count: u64::MAX - 1, digest: [0; 32] }));

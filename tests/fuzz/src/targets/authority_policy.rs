@@ -1,4 +1,4 @@
-//! Files that say whom an authority may name.
+//! Fuzzes the policy files that restrict the subjects for which a CA may issue certificates.
 
 use woad_grid_certificates::fuzz::permits;
 
@@ -8,7 +8,7 @@ use crate::Target;
 const ALICE: &[u8] =
     b"\x30\x2b1\x0b0\x09\x06\x03U\x04\x06\x13\x02IT1\x0c0\x0a\x06\x03U\x04\x0a\x13\x03Lab1\x0e0\x0c\x06\x03U\x04\x03\x13\x05Alice";
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "authority_policy",
     run: target,
@@ -22,7 +22,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any text in both formats. Nobody is permitted by a file that doesn't say so.
+/// Parses arbitrary text in both policy formats, and checks that a file permits a subject only if it contains a
+/// permitting keyword.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     assert!(permits(true, "", ALICE).is_some_and(|permits| !permits), "the name is one");

@@ -1,11 +1,11 @@
-//! The query of an authorization request.
+//! Fuzzes the query string of an authorization request.
 
 use woad_http::form::pairs;
 use woad_identity::authorize::AuthorizationRequest;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "authorize_query",
     run: target,
@@ -19,7 +19,8 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-/// Any bytes: refused, or a request that comes back the same from the browser it travels with.
+/// Checks that arbitrary bytes are either rejected, or parse to a request that survives the round trip through the
+/// browser unchanged.
 pub fn target(data: &[u8]) {
     let Ok(pairs) = pairs(data) else { return };
     let Ok(parsed) = AuthorizationRequest::parse(&pairs) else { return };

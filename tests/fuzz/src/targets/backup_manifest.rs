@@ -1,4 +1,4 @@
-//! The manifest of a backup, from a folder or bucket that others can write to.
+//! Fuzzes the backup manifest, which is read from a directory or bucket that others can write to.
 
 use std::sync::OnceLock;
 
@@ -7,7 +7,7 @@ use woad_backup::{About, BackupKey, KeyRing, Manifest, Packer};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "backup_manifest",
     run: target,
@@ -16,7 +16,7 @@ pub const TARGET: Target = Target {
     rounds: 5000,
 };
 
-/// What seals and signs the seeds.
+/// Returns the keys that seal and sign the seeds.
 pub(super) fn keys() -> KeyRing {
     KeyRing { sealing: BackupKey::from_secret(&[7; 32]).unwrap(), earlier: Vec::new() }
 }
@@ -47,7 +47,8 @@ fn made() -> Vec<u8> {
     packer.finish().unwrap().pop().unwrap().bytes.to_vec()
 }
 
-/// Any bytes. What is understood names no object outside its backup, and only the one that was signed is believed.
+/// Checks that a manifest parsed from arbitrary bytes names no object outside its backup, and that only the signed
+/// manifest passes verification.
 pub fn target(data: &[u8]) {
     let Ok(manifest) = Manifest::parse(&Bytes::copy_from_slice(data)) else { return };
     for part in &manifest.parts {

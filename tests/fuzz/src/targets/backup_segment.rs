@@ -1,4 +1,4 @@
-//! A segment of the log, from a folder or bucket that others can write to.
+//! Fuzzes shipped log segments, which are read from a directory or bucket that others can write to.
 
 use bytes::Bytes;
 use woad_backup::{Segment, SegmentAbout, open_segment, pack_segment};
@@ -6,7 +6,7 @@ use woad_backup::{Segment, SegmentAbout, open_segment, pack_segment};
 use super::backup_manifest::keys;
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "backup_segment",
     run: target,
@@ -34,7 +34,7 @@ fn seeds() -> Vec<Vec<u8>> {
     vec![pack_segment(&keys(), &[], about, PLAIN, [7; 8]).unwrap().bytes.to_vec()]
 }
 
-/// Any bytes. What opens holds the entries that were shipped, and no others.
+/// Checks that any input that opens as a segment holds exactly the entries that were shipped.
 pub fn target(data: &[u8]) {
     let segment = Segment {
         cluster: CLUSTER.to_owned(),

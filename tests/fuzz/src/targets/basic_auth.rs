@@ -1,4 +1,4 @@
-//! Client credentials in a header and a form.
+//! Fuzzes client credentials in the `Authorization` header and the form body.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -8,7 +8,7 @@ use woad_http::{Credentials, Form};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "basic_auth",
     run: target,
@@ -17,7 +17,8 @@ pub const TARGET: Target = Target {
     rounds: 15_000,
 };
 
-/// A line with the header's value, then a form. What is understood is one client's, from one place.
+/// The input is a line with the header value, followed by a form body. Checks that accepted credentials belong to one
+/// client and come from one source.
 pub fn target(data: &[u8]) {
     let at = data.iter().position(|byte| *byte == b'\n').unwrap_or(data.len());
     let (header, body) = (&data[..at], data.get(at + 1..).unwrap_or_default());

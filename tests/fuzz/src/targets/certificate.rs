@@ -1,4 +1,4 @@
-//! Certificates and certificate requests of nodes.
+//! Fuzzes node certificates and certificate signing requests.
 
 use raft_store::fuzz::csr;
 use raft_store::trust::ca::{CaPin, ClusterCa};
@@ -11,7 +11,7 @@ const CERTIFICATE: &[u8] = include_bytes!("../../fixtures/node.der");
 const REQUEST: &[u8] = include_bytes!("../../fixtures/node.csr");
 const KEY: &[u8] = include_bytes!("../../fixtures/es256.p8");
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "certificate",
     run: target,
@@ -20,8 +20,8 @@ pub const TARGET: Target = Target {
     rounds: 4000,
 };
 
-/// Any bytes as a certificate and as a request. Of requests, only the one whose key signed it proves anything; no
-/// certificate is the authority of a key that is not its own.
+/// Parses arbitrary bytes as a certificate and as a signing request. Checks that a request is accepted only if its key
+/// signed it, and that no certificate forms a CA with a key that is not its own.
 pub fn target(data: &[u8]) {
     let certificate = CertificateDer::from(data);
     if let Ok(identity) = PeerIdentity::of_certificate(&certificate) {

@@ -1,4 +1,4 @@
-//! Certificates and proxies that a client of a research grid presents.
+//! Fuzzes the chains of certificates and proxy certificates that grid clients present.
 
 use std::fs;
 use std::sync::LazyLock;
@@ -11,7 +11,7 @@ use woad_grid_certificates::{Authorities, EndedLists, MAX_PROXIES};
 use crate::Target;
 
 const AUTHORITY: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
-/// All that authority has issued.
+/// All certificates that the CA has issued.
 const ISSUED: [&[u8]; 4] = [
     include_bytes!("../../../voms/pki/user.cert.pem"),
     include_bytes!("../../../voms/pki/user2.cert.pem"),
@@ -24,7 +24,7 @@ const PROXIES: [&[u8]; 4] = [
     include_bytes!("../../../voms/proxies/proxy_draft_gt3.pem"),
     include_bytes!("../../../voms/proxies/vomsproxy_cserver.pem"),
 ];
-/// 2027.
+/// A time in 2027.
 const NOW: UnixTime = UnixTime::since_unix_epoch(Duration::from_secs(1_800_000_000));
 
 static AUTHORITIES: LazyLock<Authorities> = LazyLock::new(|| {
@@ -33,7 +33,7 @@ static AUTHORITIES: LazyLock<Authorities> = LazyLock::new(|| {
     Authorities::load(folder.path(), EndedLists::Refuse, NOW).unwrap()
 });
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "certificate_chain",
     run: target,
@@ -46,7 +46,8 @@ fn certificates(pem: &[u8]) -> Vec<Vec<u8>> {
     CertificateDer::pem_slice_iter(pem).map(|one| one.unwrap().to_vec()).collect()
 }
 
-/// Any bytes, as one certificate behind the other. Whoever gets in has a certificate that the authority has issued.
+/// Splits arbitrary bytes into consecutive certificates. Checks that an accepted chain has a subject for which the CA
+/// issued a certificate.
 pub fn target(data: &[u8]) {
     let mut chain = Vec::new();
     let mut rest = data;

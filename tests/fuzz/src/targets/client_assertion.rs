@@ -1,4 +1,4 @@
-//! What a client presents instead of a secret, and the keys that it published.
+//! Fuzzes the JWT assertions with which clients authenticate, and the key sets that clients publish.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -7,7 +7,7 @@ use woad_identity::client::{Assertion, KeySet};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "client_assertion",
     run: target,
@@ -29,10 +29,11 @@ fn seeds() -> Vec<Vec<u8>> {
     ]
 }
 
-/// Lines with a header, claims and a key set. What can be read is about a client, and nobody has signed it.
+/// The input is three lines: a header, claims and a key set. Checks that a parsed assertion has a valid client ID, and
+/// that an all-zero signature never verifies.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
-    // As it may come, undecoded.
+    // First parse the raw input, as it might arrive.
     drop(Assertion::parse(text));
     let mut lines = text.splitn(3, '\n');
     let [header, claims, keys] = [(); 3].map(|()| lines.next().unwrap_or_default());

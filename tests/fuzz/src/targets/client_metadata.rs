@@ -1,4 +1,4 @@
-//! The client metadata in requests that create or change a client, including its key set.
+//! Fuzzes the client metadata in requests that create or update a client, including its key set.
 
 use raft_store_core::TxDecision;
 use serde_json::Value;
@@ -11,7 +11,7 @@ use woad_identity::{Caller, ClientId};
 use crate::Target;
 use crate::world::{root, world};
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "client_metadata",
     run: target,
@@ -66,7 +66,7 @@ fn check(client: &Client) {
     client.auth_method().expect("a kept method can be read");
 }
 
-/// A program that registers itself gets nothing that only an operator can give.
+/// Checks that a dynamically registered client gets nothing that only an operator can grant.
 fn register(metadata: &Metadata) {
     let (store, realm) = (&world().store, &world().realm);
     let fresh = Fresh { secret: ClientSecret::from_random(&[1; 64]), token: OpaqueToken::from_random(&[1; 32]) };
@@ -80,7 +80,8 @@ fn register(metadata: &Metadata) {
     assert!(!made.client.allow_introspection && !made.client.grant_types.contains(&"client_credentials"));
 }
 
-/// The input is any JSON. It is either refused, or makes a client whose record is as all code that reads it expects.
+/// Checks that arbitrary JSON is either rejected, or creates a client record that meets the expectations of all code
+/// that reads it.
 pub fn target(data: &[u8]) {
     if let Ok(metadata) = serde_json::from_slice(data) {
         register(&metadata);
@@ -89,7 +90,7 @@ pub fn target(data: &[u8]) {
     let (store, realm) = (&world().store, &world().realm);
     let new = NewClient { id: ClientId::parse("robot").unwrap(), fields, dynamically_registered: false };
     let secret = ClientSecret::from_random(&[1; 64]);
-    // Run the creation, but write nothing, so that the next input finds the same realm.
+    // Run the creation but write nothing, so that the next input sees the same realm.
     let made = store.run(|tx| match client::create(tx, realm, &new, &secret, &root())? {
         TxDecision::Commit(made) | TxDecision::NoWrite(made) => Ok(TxDecision::NoWrite(made)),
     });

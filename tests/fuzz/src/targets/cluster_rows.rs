@@ -1,4 +1,4 @@
-//! The cluster's own rows (cluster record, keyring and join tokens) in a state that this node did not write.
+//! Fuzzes the cluster's own rows (cluster record, keyring and join tokens) in a state that this node did not write.
 
 use prost::Message;
 use raft_store::trust::cluster_key::ClusterKey;
@@ -13,7 +13,7 @@ use raft_store_core::{Key, Revision, Sealed, Sealer, Keyspace, Table, Timestamp,
 use crate::Target;
 use crate::script::Script;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "cluster_rows", run: target, seeds, words: &[], rounds: 5000 };
 
 fn cluster_key() -> ClusterKey {
@@ -45,7 +45,7 @@ fn seeds() -> Vec<Vec<u8>> {
 }
 
 /// The input holds rows, each preceded by its length. A keyring that can be unsealed must open what it has sealed; a
-/// damaged one opens nothing.
+/// corrupted one opens nothing.
 pub fn target(data: &[u8]) {
     let mut script = Script::new(data);
     let mut row = |key: Vec<u8>| {

@@ -1,11 +1,11 @@
-//! Settings in the environment.
+//! Fuzzes configuration through environment variables.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "config_environment",
     run: target,
@@ -14,7 +14,8 @@ pub const TARGET: Target = Target {
     rounds: 1500,
 };
 
-/// Lines, each a variable: settings, or an error of one line that shows no secret.
+/// Each line of the input is a variable. Checks that loading yields either a configuration, or an error that reveals no
+/// secret.
 pub fn target(data: &[u8]) {
     let variables = data.split(|byte| *byte == b'\n').take(16).filter_map(|line| {
         let at = line.iter().position(|byte| *byte == b'=')?;

@@ -1,8 +1,8 @@
-//! The configuration file.
+//! Fuzzes the configuration file.
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "config_file",
     run: target,
@@ -16,7 +16,8 @@ pub const TARGET: Target = Target {
 
 const SECRET: &str = "secret-secret";
 
-/// Any text: refused without a word of what a secret setting holds, or settings that are shown without it.
+/// Checks that arbitrary text yields either an error or a configuration, and that the output of neither reveals the
+/// value of a secret setting.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let file = FOLDER.with(|folder| {

@@ -1,4 +1,4 @@
-//! Cookies: ours alone, and only when there is one of them.
+//! Fuzzes cookie parsing, which must accept only Woad's own cookies, and only if they are not duplicated.
 
 use http::header::COOKIE;
 use http::{HeaderMap, HeaderValue};
@@ -6,7 +6,7 @@ use woad_http::cookie::{DEVICE, PRE_LOGIN, SESSION};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "cookie",
     run: target,
@@ -15,7 +15,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Lines, each a header. What is found stands there once under its whole name.
+/// Each line of the input is a `Cookie` header. Checks that an accepted cookie appears exactly once, under its full
+/// name.
 pub fn target(data: &[u8]) {
     let mut headers = HeaderMap::new();
     for line in data.split(|byte| *byte == b'\n').take(16) {

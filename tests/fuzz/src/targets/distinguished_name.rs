@@ -1,10 +1,10 @@
-//! X.509 names as people write them (RFC 2253).
+//! Fuzzes X.509 distinguished names in their string form (RFC 2253).
 
 use woad_identity::user::DistinguishedName;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "distinguished_name",
     run: target,
@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any text. A name that is understood has one form, and is understood so again.
+/// Checks that a name parsed from arbitrary text has one canonical form, which parses to the same name.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let Ok(name) = DistinguishedName::parse(text) else { return };

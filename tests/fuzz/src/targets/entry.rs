@@ -1,4 +1,4 @@
-//! A proposal from another node: what the leader lets pass, every replica applies, and to the same effect.
+//! Fuzzes proposals from other nodes: every replica must apply an entry that the leader accepts, with the same effect.
 
 use prost::Message;
 use raft_store_core::check::check;
@@ -8,7 +8,7 @@ use raft_store_core::{IndexId, MarkerId, SetId, TableId, layout};
 use crate::Target;
 use crate::replica::Replica;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "entry", run: target, seeds, words: &[], rounds: 3000 };
 
 fn row(key: &[u8]) -> Vec<u8> {
@@ -28,7 +28,7 @@ fn entry(attempt: u8, guards: Vec<guard::Kind>, mutations: Vec<mutation::Kind>) 
     }
 }
 
-/// What the state holds before.
+/// Returns the entry that sets up the initial state.
 fn first() -> Entry {
     let put = |key: &[u8], expires_ms| mutation::Kind::Put(Put { key: row(key), fields: b"old".to_vec(), expires_ms });
     let touch = mutation::Kind::Touch(layout::epoch_key(SetId(3), b"s"));
@@ -56,7 +56,8 @@ fn seeds() -> Vec<Vec<u8>> {
     .to_vec()
 }
 
-/// Any bytes: no entry, one that the leader refuses, or one that applies equally everywhere and once.
+/// Checks that arbitrary bytes either fail to decode, are rejected by the leader, or are applied exactly once and
+/// identically on every replica.
 pub fn target(data: &[u8]) {
     let Ok(entry) = Entry::decode(data) else { return };
     let again = Entry::decode(entry.encode_to_vec().as_slice()).expect("an entry decodes from its own bytes");

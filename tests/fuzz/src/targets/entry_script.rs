@@ -1,5 +1,5 @@
-//! Many log entries over a few keys, so that entries touch each other's records, attempts are repeated, and records
-//! expire.
+//! Fuzzes sequences of log entries over a few keys, so that entries touch each other's records, attempts are repeated,
+//! and records expire.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,11 +15,11 @@ use crate::Target;
 use crate::replica::Replica;
 use crate::script::Script;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "entry_script", run: target, seeds, words: &[], rounds: 1500 };
 
 const TABLE: TableId = TableId(7);
-/// Most entries of one input.
+/// The maximum number of entries in one input.
 const MOST: usize = 64;
 
 fn seeds() -> Vec<Vec<u8>> {

@@ -1,10 +1,10 @@
-//! Forms (`application/x-www-form-urlencoded`), against a parser of somebody else.
+//! Fuzzes the form parser (`application/x-www-form-urlencoded`) against the parser of the `url` crate.
 
 use woad_http::form::{Form, pairs};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "form",
     run: target,
@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any bytes: refused, or read as the URL standard reads them.
+/// Checks that arbitrary bytes are either rejected, or parsed as the URL standard specifies.
 pub fn target(data: &[u8]) {
     let Ok(ours) = pairs(data) else {
         assert!(Form::parse(data).is_err(), "what has no pairs is no form");

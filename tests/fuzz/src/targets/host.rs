@@ -1,10 +1,10 @@
-//! The Host header, and what an issuer may be.
+//! Fuzzes the parsers of the `Host` header and of issuer URLs.
 
 use woad_identity::realm::{HostName, Issuer};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "host",
     run: target,
@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-/// Any text. A host has one form; an issuer is a URL of a host, and kept byte for byte.
+/// Checks that a host has one canonical form, and that an issuer is a URL with a host and is preserved byte for byte.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if let Ok(host) = HostName::parse(text) {

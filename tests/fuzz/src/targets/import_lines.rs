@@ -1,4 +1,4 @@
-//! Lines of `woadctl import`.
+//! Fuzzes the line parser of `woadctl import`.
 
 use std::io::Read as _;
 
@@ -6,7 +6,7 @@ use woad_text_file::Utf8;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "import_lines",
     run: target,
@@ -19,15 +19,15 @@ pub const TARGET: Target = Target {
     rounds: 4000,
 };
 
-// woadctl is a program and no library: its parser is taken in as it stands there.
+// `woadctl` is a binary, not a library, so its parser is included as a source file.
 #[path = "../../../../cluster-tools/src/import/records/line.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
 mod line;
 #[path = "../../../../cluster-tools/src/strict.rs"]
 mod strict;
 
-/// Any bytes in any encoding: every line that is not empty is a record or a complaint, in order and numbered, unless the
-/// whole is refused.
+/// The input is arbitrary bytes in any encoding. Unless it is rejected as a whole, every non-empty line must yield a
+/// record or an error, in order and with its line number.
 pub fn target(data: &[u8]) {
     let mut text = Vec::new();
     if Utf8::new(data).read_to_end(&mut text).is_err() {

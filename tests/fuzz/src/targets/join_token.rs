@@ -1,10 +1,10 @@
-//! A join token as an operator types it.
+//! Fuzzes the text form of a join token, as an operator enters it.
 
 use raft_store::trust::join_token::{JoinToken, MAX_ADDRESSES, TokenId};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "join_token",
     run: target,
@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any text. A token that is understood is understood equally after it was written again.
+/// Checks that a token parsed from arbitrary text is unchanged after it is formatted and parsed again.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if let Ok(id) = text.parse::<TokenId>() {

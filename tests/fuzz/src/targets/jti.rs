@@ -1,11 +1,11 @@
-//! Ids that travel in tokens and addresses: one text each.
+//! Fuzzes the IDs that appear in tokens and URLs, each of which must have only one text form.
 
 use woad_identity::token::Jti;
 use woad_identity::{ClientId, GroupId, Kid, RealmId, UserId};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "jti",
     run: target,
@@ -14,7 +14,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Any text: an id that is understood is written as it came.
+/// Checks that an ID parsed from arbitrary text is formatted back to the same text.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if let Ok(jti) = Jti::parse(text) {

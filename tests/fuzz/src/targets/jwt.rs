@@ -1,4 +1,4 @@
-//! A token as anybody may present it.
+//! Fuzzes the verification of tokens presented by arbitrary callers.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -8,7 +8,7 @@ use woad_identity::token::{verify, verify_id_token};
 use crate::Target;
 use crate::world::{REFUSED, TOKENS, world};
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "jwt",
     run: target,
@@ -26,7 +26,7 @@ fn ours() -> &'static BTreeSet<&'static str> {
     OURS.get_or_init(|| TOKENS.lines().collect())
 }
 
-/// Any text: refused, unless it is one of the tokens that the realm signed, byte for byte.
+/// Checks that arbitrary text is rejected unless it is, byte for byte, one of the tokens that the realm signed.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let world = world();

@@ -1,4 +1,5 @@
-//! Claims under a good signature: what stands between a fault elsewhere and an accepted token.
+//! Fuzzes the claims of a validly signed token. Their validation is the last defence between a bug elsewhere and an
+//! accepted token.
 
 use serde_json::Value;
 use woad_identity::token::verify;
@@ -6,7 +7,7 @@ use woad_identity::token::verify;
 use crate::Target;
 use crate::world::{TOKENS, signer, world};
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "jwt_claims",
     run: target,
@@ -21,7 +22,8 @@ fn seeds() -> Vec<Vec<u8>> {
     TOKENS.lines().filter_map(claims).collect()
 }
 
-/// Any bytes as claims: accepted only when times are whole numbers, the issuer is the realm, each name stands once.
+/// Signs arbitrary bytes as claims. Checks that they are accepted only if the timestamps are integers, the issuer is
+/// the realm, and no claim is duplicated.
 pub fn target(data: &[u8]) {
     let Ok(token) = signer().sign_jwt(data) else { return };
     let world = world();
@@ -37,7 +39,7 @@ pub fn target(data: &[u8]) {
     assert_eq!(verified.user.is_none(), claims["sub"] == claims["client_id"]);
 }
 
-/// Members of the outermost object, counted by its colons.
+/// Counts the members of the outermost JSON object by its colons.
 fn members(data: &[u8]) -> usize {
     let (mut depth, mut quoted, mut escaped, mut count) = (0_i32, false, false, 0);
     for byte in data {

@@ -1,11 +1,11 @@
-//! Typed keys of records: in order as their values, and read again only from their own bytes.
+//! Fuzzes typed record keys: encodings must sort like their values, and each key must have only one encoding.
 
 use raft_store_core::{Key, KeyReader};
 
 use crate::Target;
 use crate::script::Script;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "keys", run: target, seeds, words: &["\0", "\u{1}", "\0\u{1}"], rounds: 20_000 };
 
 type Several = (String, u32, [u8; 4]);
@@ -26,7 +26,7 @@ fn reads<K: Key>(data: &[u8]) {
     }
 }
 
-/// Any bytes as keys of several shapes, and texts as keys that keep their order.
+/// Decodes arbitrary bytes as keys of several types, and checks that string keys keep their order when encoded.
 pub fn target(data: &[u8]) {
     reads::<Several>(data);
     reads::<(String, String)>(data);

@@ -1,18 +1,18 @@
-//! Records of the log, as they come off the disk.
+//! Fuzzes the decoding of log records read from disk.
 
 use prost::Message;
 use raft_store::fuzz::log_record;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "log_record", run: target, seeds, words: &[], rounds: 20_000 };
 
 fn seeds() -> Vec<Vec<u8>> {
     super::peer_message::records().iter().map(Message::encode_to_vec).collect()
 }
 
-/// A record that is understood is understood equally after it was written again.
+/// Checks that a decoded record is unchanged after it is encoded and decoded again.
 pub fn target(data: &[u8]) {
     if let Some(once) = log_record(data) {
         assert_eq!(log_record(&once).as_ref(), Some(&once), "a record is the same after a journey");

@@ -1,17 +1,17 @@
-//! One file a target.
+//! The fuzz targets, one per file.
 
 macro_rules! declare {
     ($($name:ident),*) => {
         $(pub mod $name;)*
 
-        /// All of them.
+        /// All fuzz targets.
         pub static TARGETS: &[&crate::Target] = &[$(&$name::TARGET),*];
     };
 }
 
 crate::for_each_target!(declare);
 
-/// The target of this name.
+/// Returns the target with the given name.
 #[must_use]
 pub fn by_name(name: &str) -> Option<&'static crate::Target> {
     TARGETS.iter().find(|target| target.name == name).copied()

@@ -1,4 +1,4 @@
-//! Hashes of passwords that are imported: none that takes more to compute than is ever spent.
+//! Fuzzes imported password hashes. No hash that exceeds the cost limits may be accepted.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use woad_identity::password::PasswordHash;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "password_hash",
     run: target,
@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-/// Any text: a hash that is taken is cheap to compute.
+/// Checks that a hash parsed from arbitrary text is within the cost limits.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if PasswordHash::parse(text).is_err() {
@@ -31,7 +31,7 @@ pub fn target(data: &[u8]) {
             "p" => 4,
             _ => continue,
         };
-        // Of two the last counts, here and where it is computed.
+        // If a parameter is repeated, the last value applies, both here and when the hash is computed.
         last.insert(name, value <= most);
     }
     assert!(last.values().all(|cheap| *cheap), "no hash takes more than is ever spent");

@@ -1,10 +1,10 @@
-//! Path scopes (WLCG profile): nothing outside a held path is ever given, however it is written.
+//! Fuzzes path scopes (WLCG profile): no path outside a held path is ever granted, however it is spelled.
 
 use woad_identity::scope::{Held, Scope, ScopeList};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "path_scope",
     run: target,
@@ -13,8 +13,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// What a storage makes of a path: backslash as slash, parameters cut off, steps taken, names decoded. With `decode`, the whole
-/// path is first decoded as often as it changes.
+/// Resolves a path as a storage service would: backslashes count as slashes, parameters are dropped, dot segments are
+/// applied, and names are decoded. With `decode`, the whole path is first decoded repeatedly until it stops changing.
 fn resolved(path: &str, decode: bool) -> Vec<String> {
     let mut text = path.to_owned();
     for next in std::iter::successors(decode.then(|| decoded(path)), |text| Some(decoded(text))) {
@@ -46,7 +46,7 @@ pub(super) fn decoded(text: &str) -> String {
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// Two lines: the path that is held, and the one that is asked for.
+/// The input is two lines: the held path and the requested path. Checks that a granted path is inside the held one.
 pub fn target(data: &[u8]) {
     let Some((held, asked)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
     if held.contains(' ') {

@@ -1,11 +1,11 @@
-//! Messages of other nodes: every call's decoding and conversion.
+//! Fuzzes the decoding and conversion of every kind of peer message.
 
 use raft_store::fuzz::{PEER_MESSAGES, peer_message};
 use raft_store::proto::{self, append_response, log_record::Payload};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "peer_message", run: target, seeds, words: &[], rounds: 20_000 };
 
 pub(super) fn log_id(index: u64) -> proto::LogId {
@@ -48,7 +48,8 @@ fn seeds() -> Vec<Vec<u8>> {
     (0..).zip(messages).map(|(kind, bytes)| [vec![kind], bytes].concat()).collect()
 }
 
-/// The first byte names the call. What is taken in is written again as it was understood, and understood so again.
+/// The first byte selects the kind of message. Checks that an accepted message is unchanged after it is encoded and
+/// decoded again.
 pub fn target(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     let kind = kind % PEER_MESSAGES;

@@ -1,4 +1,4 @@
-//! Scopes of policies: what a policy speaks of, and in what time.
+//! Fuzzes scope policies: which scopes a policy matches, and how long matching takes.
 
 use woad_identity::fuzz::{Matching, Rule, policy_matches};
 use woad_identity::scope::{Held, Scope, ScopeList, canonical};
@@ -6,7 +6,7 @@ use woad_identity::scope::{Held, Scope, ScopeList, canonical};
 use super::path_scope::decoded;
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "policy_scope",
     run: target,
@@ -15,10 +15,11 @@ pub const TARGET: Target = Target {
     rounds: 1500,
 };
 
-/// Two lines: a policy's scope, and one that is asked for.
+/// The input is two lines: a policy's scope and a requested scope. Checks that the policy matches no scope that it
+/// should not.
 pub fn target(data: &[u8]) {
     let Some((of_policy, asked)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
-    // What is asked for reaches a policy in its normal form.
+    // A requested scope is in canonical form when it reaches a policy.
     let Ok(asked) = Scope::parse(asked).and_then(|asked| canonical(&asked, &[])) else { return };
     for rule in [Rule::Permit, Rule::Deny] {
         let equal = policy_matches(Matching::Equal, rule, of_policy, &asked);

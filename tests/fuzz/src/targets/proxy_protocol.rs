@@ -1,10 +1,10 @@
-//! The header by which a proxy says whom it connects for.
+//! Fuzzes the PROXY protocol header, in which a proxy passes on the client's address.
 
 use woad_http::server::announced;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "proxy_protocol",
     run: target,
@@ -22,8 +22,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// A header ends within the bytes that there are, and what follows it changes nothing. As long as it is not whole, its first
-/// bytes are no header either.
+/// Checks that a header ends within the input, and that the bytes after it make no difference. No prefix of an
+/// incomplete header may parse as a header.
 pub fn target(data: &[u8]) {
     match announced(data) {
         Ok(Some(found)) => {

@@ -1,4 +1,4 @@
-//! The recovery bundle, out of an operator's safe.
+//! Fuzzes the parser of the recovery bundle that operators keep.
 
 use std::sync::OnceLock;
 
@@ -10,7 +10,7 @@ use rustls_pki_types::CertificateDer;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "recovery_bundle",
     run: target,
@@ -39,7 +39,7 @@ fn seeds() -> Vec<Vec<u8>> {
     vec![good().as_bytes().to_vec()]
 }
 
-/// Any text. What is understood is whole: it comes back as it was written.
+/// Checks that a bundle parsed from arbitrary text is complete: it is unchanged after it is written and parsed again.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let Ok(bundle) = RecoveryBundle::from_text(text) else { return };

@@ -1,12 +1,12 @@
-//! The redirect URI that is sent, against those that are registered: the same text, or a loopback address that
-//! differs in its port alone (RFC 8252 §7.3). Told a second time by a URL parser, the slow way.
+//! Fuzzes redirect URI matching. The URI in a request must equal a registered one, or be a loopback URI that differs
+//! only in its port (RFC 8252 §7.3). A slow reference implementation, based on a URL parser, checks the result.
 
 use url::{Host, Url};
 use woad_identity::fuzz::registered_redirect;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "redirect_uri",
     run: target,
@@ -35,7 +35,7 @@ fn may_be(known: &str, sent: &str) -> bool {
     plain(&one) && plain(&other) && one.set_port(None).is_ok() && other.set_port(None).is_ok() && one == other
 }
 
-/// Two lines: what is registered, and what is sent.
+/// The input is two lines: the registered URI and the URI in the request.
 pub fn target(data: &[u8]) {
     let Some((known, sent)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
     let all = [known.to_owned()];

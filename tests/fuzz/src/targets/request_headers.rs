@@ -1,4 +1,4 @@
-//! Headers that say what a body is, and that it is sent again.
+//! Fuzzes the `Content-Type`, `Content-Encoding` and `Idempotency-Key` headers.
 
 use http::header::{CONTENT_ENCODING, CONTENT_TYPE};
 use http::{HeaderMap, HeaderName, HeaderValue};
@@ -7,7 +7,7 @@ use woad_http::media::Media;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "request_headers",
     run: target,
@@ -16,7 +16,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Three lines: type, encoding, idempotency key.
+/// The input is three lines: the content type, the content encoding and the idempotency key.
 pub fn target(data: &[u8]) {
     let mut headers = HeaderMap::new();
     let names = [CONTENT_TYPE, CONTENT_ENCODING, HeaderName::from_static("idempotency-key")];

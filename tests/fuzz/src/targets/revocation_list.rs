@@ -1,4 +1,4 @@
-//! Lists of certificates that an authority has revoked.
+//! Fuzzes certificate revocation lists.
 
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
@@ -9,7 +9,7 @@ use crate::Target;
 const AUTHORITY: &[u8] = include_bytes!("../../../voms/pki/ca.cert.pem");
 const LIST: &[u8] = include_bytes!("../../../voms/pki/crl-revokes-user2.pem");
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "revocation_list",
     run: target,
@@ -22,12 +22,12 @@ fn list() -> Vec<u8> {
     CertificateRevocationListDer::from_pem_slice(LIST).unwrap().to_vec()
 }
 
-/// Any bytes. Only what the authority has signed is its list.
+/// Checks that arbitrary bytes are accepted as the CA's revocation list only if the CA signed them.
 pub fn target(data: &[u8]) {
     let authority = CertificateDer::from_pem_slice(AUTHORITY).unwrap();
     if let Some(count) = revocation_list(&authority, data) {
         let list = list();
-        // All but the algorithm and the signature behind it.
+        // Everything except the trailing algorithm and signature.
         let signed = &list[4..7 + usize::from(list[6])];
         assert!(count == 1 && data.windows(signed.len()).any(|part| part == signed), "a list that nobody signed");
     }

@@ -1,4 +1,4 @@
-//! An older version rewrites a record of a newer one: the fields that it does not know must stay as they were.
+//! Fuzzes an older version rewriting a record of a newer one: the fields that it does not know must be preserved.
 
 use prost::Message;
 use raft_store_core::kv::{Batch, Kv, Write};
@@ -8,7 +8,7 @@ use raft_store_core::{AttemptId, Key, Read, Revision, Keyspace, Table, TableId, 
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "rewritten_row", run: target, seeds, words: &[], rounds: 15_000 };
 
 #[derive(Clone, PartialEq, Message)]
@@ -78,7 +78,7 @@ fn seeds() -> Vec<Vec<u8>> {
     vec![newer.encode_to_vec(), Newer { part: Some(Part::default()), ..Newer::default() }.encode_to_vec()]
 }
 
-/// The input is the record of the newer version. Bytes that can't be decoded are skipped.
+/// The input is the record of the newer version. Inputs that cannot be decoded are skipped.
 pub fn target(data: &[u8]) {
     let (Ok(newer), Ok(older)) = (Newer::decode(data), Older::decode(data)) else { return };
     let kv = MemoryKv::default();

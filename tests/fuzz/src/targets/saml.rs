@@ -1,4 +1,4 @@
-//! SAML's XML: metadata of both sides, and an application's request.
+//! Fuzzes SAML XML: the metadata of identity providers and service providers, and authentication requests.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -17,7 +17,7 @@ protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol"/></m:EntityDes
 const REQUEST: &str = r#"<AuthnRequest xmlns="urn:oasis:names:tc:SAML:2.0:protocol" ID="_1" IssueInstant="2027-01-01T00:00:00Z">
 <Issuer xmlns="urn:oasis:names:tc:SAML:2.0:assertion">urn:<![CDATA[a]]></Issuer></AuthnRequest>"#;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "saml",
     run: target,
@@ -26,7 +26,8 @@ pub const TARGET: Target = Target {
     rounds: 3_000,
 };
 
-/// Nothing counts as signed by a key that there is not, and a request counts only under its own application's name.
+/// Checks that nothing verifies against a key that does not exist, and that a request is accepted only if its issuer is
+/// the service provider.
 pub fn target(data: &[u8]) {
     assert!(metadata::verify(data, &[vec![0]], NOW).is_err());
     let _ = metadata::read(data, NOW, |found| {

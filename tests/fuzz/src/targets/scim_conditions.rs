@@ -1,4 +1,4 @@
-//! `If-Match` and `If-None-Match`.
+//! Fuzzes the `If-Match` and `If-None-Match` headers of SCIM requests.
 
 use http::header::{IF_MATCH, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue};
@@ -6,7 +6,7 @@ use woad_scim::fuzz::conditions;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scim_conditions",
     run: target,
@@ -15,7 +15,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// Two lines: `If-Match`, `If-None-Match`. A change is let through only when the tag asked for is the resource's.
+/// The input is two lines: `If-Match` and `If-None-Match`. Checks that a change is allowed only if the requested entity
+/// tag is the resource's.
 pub fn target(data: &[u8]) {
     let mut lines = data.splitn(2, |byte| *byte == b'\n');
     let mut headers = HeaderMap::new();

@@ -1,4 +1,4 @@
-//! SCIM filters: parsed, written, parsed again, and tried on people and groups.
+//! Fuzzes SCIM filters, which are parsed, formatted, parsed again, and evaluated against users and groups.
 
 use std::sync::OnceLock;
 
@@ -7,7 +7,7 @@ use woad_scim::fuzz::{MAX_FILTER_BYTES, Resource, filter, filter_matches};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scim_filter",
     run: target,
@@ -38,11 +38,12 @@ fn people() -> &'static [(Resource, Map<String, Value>); 4] {
     })
 }
 
-/// Any text: refused, or a filter that is the same after a journey, and holds of the same resources.
+/// Checks that arbitrary text is either rejected, or a filter that survives a round trip and still matches the same
+/// resources.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let Some(once) = filter(text) else { return };
-    // A fraction is read to the last digit but one; no attribute is compared with one.
+    // Fractional numbers may lose their last digit when parsed, and no attribute is compared with one.
     let fraction = |word: &str| word.parse::<f64>().is_ok() && word.parse::<i64>().is_err();
     if once.len() > MAX_FILTER_BYTES || once.split([' ', '(', ')', '[', ']']).any(fraction) {
         return;

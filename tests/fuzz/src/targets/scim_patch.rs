@@ -1,11 +1,12 @@
-//! SCIM PATCH: operations over a person or a group; what comes out is what could have been sent whole.
+//! Fuzzes SCIM PATCH operations on a user and a group. The result must be a resource that a client could have sent in
+//! full.
 
 use serde_json::{Map, Value, json};
 use woad_scim::fuzz::{Resource, names_attribute, patched, read_only, resource};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scim_patch",
     run: target,
@@ -50,8 +51,8 @@ fn schemas(of: Resource) -> Value {
     }
 }
 
-/// Any bytes as a PATCH of a person and of a group: refused, or a resource that could have been sent whole, and that
-/// the same PATCH understands once more.
+/// Applies arbitrary bytes as a PATCH to a user and to a group. Checks that the PATCH is either rejected, or yields a
+/// resource that could have been sent in full, and the same one when it is repeated.
 pub fn target(data: &[u8]) {
     for of in [Resource::User, Resource::Group] {
         let Ok(after) = patched(of, data, before(of)) else { continue };
@@ -71,7 +72,7 @@ pub fn target(data: &[u8]) {
     }
 }
 
-/// Equal whatever the order of its members.
+/// Converts an object to a form whose equality does not depend on the order of its members.
 fn sorted(fields: &Map<String, Value>) -> std::collections::BTreeMap<String, String> {
     fields.iter().map(|(name, value)| (name.clone(), ordered(value))).collect()
 }

@@ -1,11 +1,11 @@
-//! People and groups as SCIM clients send them.
+//! Fuzzes user and group resources as SCIM clients send them.
 
 use serde_json::{Map, Value, json};
 use woad_scim::fuzz::{Resource, read_only, resource};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scim_resource",
     run: target,
@@ -42,7 +42,8 @@ fn has_null(fields: &Map<String, Value>) -> bool {
     })
 }
 
-/// Any bytes: refused, or a resource in the form that everything behind relies on.
+/// Checks that arbitrary bytes are either rejected, or parse to a resource in the normal form that later code relies
+/// on.
 pub fn target(data: &[u8]) {
     for of in [Resource::User, Resource::Group] {
         let Ok(taken) = resource(of, data) else { continue };

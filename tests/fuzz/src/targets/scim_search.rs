@@ -1,11 +1,11 @@
-//! `.search` bodies and the cursors in them.
+//! Fuzzes the bodies of SCIM `.search` requests, including their cursors.
 
 use serde_json::json;
 use woad_scim::fuzz::search;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scim_search",
     run: target,
@@ -27,7 +27,7 @@ fn seeds() -> Vec<Vec<u8>> {
     .to_vec()
 }
 
-/// Any bytes: refused, or the same twice.
+/// Checks that parsing arbitrary bytes twice gives the same result.
 pub fn target(data: &[u8]) {
     assert_eq!(search(data), search(data));
 }

@@ -1,10 +1,10 @@
-//! Lists of scopes.
+//! Fuzzes scope lists.
 
 use woad_identity::scope::{Held, MAX_SCOPE_LEN, MAX_SCOPES, ScopeList, canonical, offer};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "scopes",
     run: target,
@@ -13,8 +13,8 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-/// Two lines: what is held, and what is asked for. Nothing is given that is not held in so many words, but for paths
-/// and groups.
+/// The input is two lines: the held scopes and the requested scopes. Checks that only scopes that are held literally
+/// are granted, except for path and group scopes.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let (held, asked) = text.split_once('\n').unwrap_or((text, text));

@@ -1,4 +1,4 @@
-//! What a browser brings back: a request under the realm's seal, a form's token, a device's.
+//! Fuzzes the sealed values that a browser sends back: requests sealed by the realm, CSRF tokens and device tokens.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use woad_identity::{csrf, refresh};
 use crate::Target;
 use crate::world::world;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "sealed_request",
     run: target,
@@ -31,11 +31,12 @@ fn sealed(kind: Kind, payload: &[u8]) -> String {
     world.store.look(|view| continuation::write(view, &world.realm.key, kind, payload)).unwrap()
 }
 
-/// Any bytes: nothing opens that the realm did not seal, for the purpose it was sealed for, in the one text it has.
+/// Checks that arbitrary bytes open only if the realm sealed them for that purpose, and only in their one canonical
+/// encoding.
 pub fn target(data: &[u8]) {
     if let Some(request) = AuthorizationRequest::from_bytes(data) {
         let back = AuthorizationRequest::from_bytes(&request.to_bytes());
-        // Of a pushed request only a part travels.
+        // Only a part of a pushed request is encoded.
         assert_eq!(back.map(|back| back.to_bytes()), Some(request.to_bytes()));
     }
     let Some(text) = crate::text(data) else { return };

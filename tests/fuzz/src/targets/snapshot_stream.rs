@@ -1,4 +1,4 @@
-//! A snapshot on its way: header, runs, trailer.
+//! Fuzzes a snapshot stream: its header, runs and trailer.
 
 use prost::Message;
 use raft_store::fuzz::{run_checksum, snapshot};
@@ -9,10 +9,10 @@ use raft_store_core::layout;
 use super::peer_message::{log_id, records};
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "snapshot_stream", run: target, seeds, words: &[], rounds: 400 };
 
-/// Parts of one input.
+/// The maximum number of parts in one input.
 const MOST: usize = 32;
 
 fn header() -> SnapshotHeader {
@@ -72,7 +72,7 @@ fn seeds() -> Vec<Vec<u8>> {
     seeds
 }
 
-/// Whether a stream is whole, told the slow way.
+/// Returns whether a stream is complete, using a slow reference implementation.
 fn is_whole(parts: &[Part]) -> bool {
     let [Part::Header(header), runs @ .., Part::Trailer(trailer)] = parts else { return false };
     let runs: Option<Vec<&SnapshotRun>> =
@@ -94,8 +94,8 @@ fn is_whole(parts: &[Part]) -> bool {
         && holds("log_id", header.last.map(|last| last.encode_to_vec()))
 }
 
-/// Parts, each with its length before it. With an odd first byte checksums and trailer are put right, so that what
-/// lies behind them is reached. What is taken in is a whole state in order.
+/// The input holds length-prefixed parts. If its first byte is odd, the checksums and the trailer are corrected, so
+/// that the code behind those checks is reached. An accepted snapshot must be a complete state in key order.
 pub fn target(data: &[u8]) {
     let Some((mend, mut rest)) = data.split_first() else { return };
     let mut parts = Vec::new();

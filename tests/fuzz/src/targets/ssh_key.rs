@@ -1,10 +1,10 @@
-//! SSH public keys that people paste.
+//! Fuzzes the SSH public keys that users paste.
 
 use woad_identity::user::PublicKey;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "ssh_key",
     run: target,
@@ -13,7 +13,7 @@ pub const TARGET: Target = Target {
     rounds: 10_000,
 };
 
-/// Any text. A key that is taken is kept in one form with one fingerprint.
+/// Checks that a key parsed from arbitrary text is stored in one canonical form, with one fingerprint.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     let Ok(key) = PublicKey::parse(text) else { return };

@@ -1,4 +1,4 @@
-//! What a node finds in its own state when it opens: damage is reported, never a panic.
+//! Fuzzes the stored state that a node reads when it starts. Corruption must be reported, and never cause a panic.
 
 use raft_store_core::audit::{Head, StoredEvent};
 use raft_store_core::kv::{Batch, Kv, Write};
@@ -11,7 +11,7 @@ use raft_store_core::{AttemptId, Keyspace, Timestamp, audit};
 use crate::Target;
 use crate::script::Script;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target { name: "stored_state", run: target, seeds, words: &["position", "log_id", "membership"], rounds: 8000 };
 
 fn seeds() -> Vec<Vec<u8>> {

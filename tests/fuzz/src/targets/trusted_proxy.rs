@@ -1,4 +1,4 @@
-//! Networks of trusted proxies.
+//! Fuzzes the networks of trusted proxies.
 
 use std::net::IpAddr;
 
@@ -6,7 +6,7 @@ use woad::config::TrustedProxy;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "trusted_proxy",
     run: target,
@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// The bits of an address, IPv4 by itself.
+/// Returns the bits of an address: 32 for IPv4, 128 for IPv6.
 fn bits(address: IpAddr) -> Vec<u8> {
     let bytes = match address {
         IpAddr::V4(address) => address.octets().to_vec(),
@@ -24,7 +24,7 @@ fn bits(address: IpAddr) -> Vec<u8> {
     bytes.iter().flat_map(|byte| (0..8).rev().map(move |bit| byte >> bit & 1)).collect()
 }
 
-/// Two lines: a network and an address. Inside is what begins with the same bits, told one by one.
+/// The input is two lines: a network and an address. Checks the match against a bit-by-bit comparison of the prefix.
 pub fn target(data: &[u8]) {
     let Some((network, address)) = crate::text(data).and_then(|text| text.split_once('\n')) else { return };
     let Ok(parsed) = network.parse::<TrustedProxy>() else { return };
@@ -32,7 +32,7 @@ pub fn target(data: &[u8]) {
     let Ok(address) = address.parse::<IpAddr>() else { return };
     let (base, length) = network.split_once('/').map_or((network, None), |(base, length)| (base, length.parse::<usize>().ok()));
     let base: IpAddr = base.parse().expect("a network has an address");
-    // IPv4 is IPv4 however it is written.
+    // An IPv4 address counts as IPv4 however it is written.
     let shorter = bits(base).len() - bits(base.to_canonical()).len();
     let (wanted, found) = (bits(base.to_canonical()), bits(address.to_canonical()));
     let length = length.map_or(wanted.len(), |length| length - shorter);

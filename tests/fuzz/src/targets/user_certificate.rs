@@ -1,11 +1,11 @@
-//! Certificates of people, in PEM.
+//! Fuzzes user certificates in PEM format.
 
 use base64::Engine;
 use woad_identity::user::{CertificateIdentity, DistinguishedName};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "user_certificate",
     run: target,
@@ -23,14 +23,14 @@ fn person() -> Vec<u8> {
 fn check(text: &str) {
     let Ok(identity) = CertificateIdentity::from_pem(text) else { return };
     for name in [&identity.subject, &identity.issuer] {
-        // What an administrator reads here and types elsewhere means the same person.
+        // A name that an administrator reads here and types elsewhere must identify the same user.
         assert_eq!(DistinguishedName::parse(name.as_str()).as_ref(), Ok(name), "a name read is the name typed");
     }
     let again = CertificateIdentity::from_pem(&identity.pem);
     assert_eq!(again.as_ref(), Ok(&identity));
 }
 
-/// Any bytes: as PEM when they are text, and as a certificate's bytes put into PEM.
+/// Parses the input as PEM if it is text, and also as the bytes of a certificate wrapped in PEM.
 pub fn target(data: &[u8]) {
     if let Some(text) = crate::text(data) {
         check(text);

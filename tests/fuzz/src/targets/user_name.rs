@@ -1,4 +1,4 @@
-//! Names of people and of groups (PRECIS).
+//! Fuzzes user names and group names (PRECIS).
 
 use woad_identity::group::GroupName;
 use woad_identity::text::fold;
@@ -6,7 +6,7 @@ use woad_identity::user::UserName;
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "user_name",
     run: target,
@@ -15,7 +15,7 @@ pub const TARGET: Target = Target {
     rounds: 5000,
 };
 
-/// Any text. A name that is taken is taken again as itself, and folds to one form for ever.
+/// Checks that a name parsed from arbitrary text parses to itself again, and that folding it is idempotent.
 pub fn target(data: &[u8]) {
     let Some(text) = crate::text(data) else { return };
     if let Ok(name) = UserName::parse(text) {

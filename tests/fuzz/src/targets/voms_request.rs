@@ -1,10 +1,10 @@
-//! What VOMS clients send after the handshake: HTTP, XML without it, and SOAP.
+//! Fuzzes the requests that VOMS clients send after the handshake: HTTP, bare XML and SOAP.
 
 use woad_voms::{Incoming, Refusal, Request};
 
 use crate::Target;
 
-/// See [`target`].
+/// The fuzz target that runs [`target`] on each input.
 pub const TARGET: Target = Target {
     name: "voms_request",
     run: target,
@@ -28,7 +28,8 @@ fn received(pieces: impl Iterator<Item = impl AsRef<[u8]>>) -> Result<Request, R
     Err(incoming.cut())
 }
 
-/// Any bytes. However they are cut, they are the same request; and every refusal is an answer that clients can read.
+/// Checks that arbitrary bytes parse to the same request however they are split, and that every error has a response
+/// that clients can read.
 pub fn target(data: &[u8]) {
     let whole = received(std::iter::once(data));
     assert_eq!(received(data.chunks(7)), whole, "pieces make no difference");

@@ -8,7 +8,7 @@ use super::{Faults, Undo};
 use crate::connections::{Shaping, SocketId};
 use crate::world::World;
 
-/// The sockets on which the host `to` receives from the host `from`.
+/// Returns the sockets on which the host `to` receives from the host `from`.
 fn sockets(world: &World, from: usize, to: usize) -> Vec<SocketId> {
     let peer = world.sim.lookup(format!("n{}", from + 1).as_str());
     world.connections.find(|ends| ends.host == to && ends.peer == peer)

@@ -72,7 +72,7 @@ impl Faults {
         self.schedule_slow_drain_end(until);
     }
 
-    /// Ends the first phase, and everything else at the tick `until`.
+    /// Ends the first phase, and schedules the end of the whole fault for the tick `until`.
     pub(super) fn schedule_slow_drain_end(&mut self, until: u64) {
         if let Some(SlowDrain { leader, sockets, links, .. }) = self.slow_drain.take() {
             self.undo

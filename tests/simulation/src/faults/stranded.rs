@@ -1,39 +1,40 @@
-//! A leader that comes back sooner than the one who still believes it.
+//! A leader that is cut off together with one follower, and reconnects before that follower, which still considers it
+//! the leader.
 
 use rand::RngExt;
 
 use super::{Faults, Undo, connection, pair};
 use crate::world::{HOSTS, World};
 
-/// A leader whose entries others have without its knowing, and the one follower that can still speak with it. The leader
-/// comes back first: to the follower it may then say of an entry that it has discarded it, while the others have
-/// committed what was sent before under the same attempt.
+/// A leader whose entries have reached the other nodes without its knowledge, and the one follower that can still talk
+/// to it. The leader reconnects first. It may then tell the follower that it has discarded an entry, although the other
+/// nodes have committed an earlier copy with the same attempt ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stranded {
     pub(super) leader: usize,
     follower: usize,
-    /// How long after the cut the leader hears the others again.
+    /// Ticks from the cut until the leader is reconnected.
     leader_until: u64,
-    /// How long after it the follower does.
+    /// Ticks from the cut until the follower is reconnected.
     follower_until: u64,
-    /// The last entry of the leader's log when it began.
+    /// The leader's last log index when the fault began.
     last: u64,
 }
 
-/// So long, in ticks, a stranded leader waits for an entry to reach the others.
+/// How long, in ticks, the fault waits for an entry of the leader to reach the other nodes.
 const REACHES: u64 = 1_500;
 /// Ticks for which further entries reach the others. The leader's lease must outlast them.
 const REPLICATES: u64 = 150;
 
-/// The index of the last entry of a host's log, if its member is open.
+/// Returns the last log index of a host, or 0 if its member is not open.
 pub(super) fn last(world: &World, at: usize) -> u64 {
     let node = world.shared.borrow().hosts[at].node.clone();
     node.and_then(|node| node.look().last).map_or(0, |last| last.index)
 }
 
 impl Faults {
-    /// Begins a [`Stranded`] leader, where there is one with enough others around it and nothing else is wrong with its
-    /// links.
+    /// Starts a [`Stranded`] fault, if there is a leader with enough other members and none of the affected links
+    /// already has a fault.
     pub(super) fn strand(&mut self, world: &mut World, tick: u64, members: &[usize]) {
         let Some(leader) = members.iter().copied().find(|at| world.leads(*at)) else { return };
         let rest: Vec<usize> = members.iter().copied().filter(|at| *at != leader).collect();
@@ -59,7 +60,7 @@ impl Faults {
         self.undo.push((tick + REACHES, Undo::Strand(stranded)));
     }
 
-    /// Cuts a stranded leader off soon after the others have an entry of which it does not know so.
+    /// Brings the cut forward to shortly after the other nodes have received an entry without the leader's knowledge.
     pub(super) fn reached(&mut self, world: &World, tick: u64) {
         for (at, undo) in &mut self.undo {
             if let Undo::Strand(Stranded { leader, follower, last: before, .. }) = undo {
@@ -71,13 +72,13 @@ impl Faults {
         }
     }
 
-    /// A host's links that something is wrong with.
+    /// Returns the links of a host that have a fault.
     pub(super) fn wrong_links(&self, of: usize) -> Vec<(usize, usize)> {
         (0..HOSTS).map(|other| (of, other)).filter(|(a, b)| self.links.contains(&pair(*a, *b))).collect()
     }
 
-    /// Goes on with it: the others hear neither of the two any more, and elect another leader. The follower
-    /// loses its connections and sends its attempts again, so the leader appends copies that it will have to discard.
+    /// Starts the second phase: the other nodes are cut off from both hosts, and elect a new leader. The follower loses
+    /// its connections and resends its attempts, so the leader appends copies that it will have to discard.
     pub(super) fn cut_off(&mut self, world: &mut World, stranded: Stranded) {
         let Stranded { leader, follower, leader_until, follower_until, .. } = stranded;
         let tick = world.shared.borrow().tick;

@@ -1,4 +1,4 @@
-//! Programs that make the same at three replicas at once.
+//! Tests clients that create the same resource on three replicas concurrently.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use super::World;
 
 const AT_ONCE: usize = 200;
 
-/// Creates all of these at once, at the nodes in turn; how many times each status was answered.
+/// Creates all these resources concurrently, on the nodes in turn. Returns the number of responses by status.
 async fn race(nodes: &[Endpoint], token: &str, path: &str, bodies: Vec<Value>) -> Result<BTreeMap<u16, usize>> {
     let mut racing = JoinSet::new();
     for (at, body) in nodes.iter().cycle().zip(bodies) {

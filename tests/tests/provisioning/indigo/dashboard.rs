@@ -1,4 +1,4 @@
-//! The calls of INDIGO IAM's new dashboard, with the token of an administrator who signed in there.
+//! Replays the calls of INDIGO IAM's new dashboard, with the token of an administrator who signed in to it.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use woad_tests::{Application, Browser, Client, Kind, PASSWORD, Person};
 
 use super::{GROUP, PERSON, Program, Sends, World, patch, somebody};
 
-/// The scopes that the dashboard asks everybody for: administrators alone get all of them.
+/// The scopes that the dashboard requests for every user. Only administrators are granted all of them.
 pub(super) const EVERYBODYS: &str =
     "openid email profile offline_access scim:read scim:write iam:admin.read iam:admin.write";
 const CORE_GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
@@ -15,7 +15,7 @@ pub(super) const USERS: &str = "api/scim/controller/ScimUserController";
 const REGISTRATIONS: &str = "registration/RegistrationApiController";
 const GROUPS: &str = "api/scim/controller/ScimGroupController";
 
-/// The dashboard's own client.
+/// Registers the dashboard's OAuth client.
 async fn registered(world: &World) -> Result<Application> {
     let redirect_uri = "https://dashboard.test/callback";
     let mut body = Application::body("dashboard", Kind::Confidential, redirect_uri);
@@ -27,7 +27,8 @@ async fn registered(world: &World) -> Result<Application> {
     Ok(Application::of(client, redirect_uri, Kind::Confidential))
 }
 
-/// The dashboard with the token of somebody who signs in there, and their browser. It asks everybody for the same.
+/// Signs a user in to the dashboard, which requests the same scopes for every user. Returns an API client with their
+/// token, and their browser.
 pub(super) async fn signed_in(world: &World, dashboard: &Application, person: &Person) -> Result<(Program, Browser)> {
     let mut browser = Browser::new(&world.cluster.endpoints(), &world.realm.issuer);
     let at = world.follower()?;
@@ -85,7 +86,7 @@ async fn people(dashboard: &Program) -> Result<()> {
     let labels = ("api/account/labels/AccountLabelsController", format!("{account}/labels"));
     let set = Sends::Json(json!({ "prefix": "hr.cern", "name": "status", "value": null }));
     dashboard.call((labels.0, 200), "PUT", &labels.1, set).await?;
-    // The label to remove stands in the body.
+    // The label to remove is in the request body.
     let named = Sends::Form("prefix=hr.cern&name=status");
     dashboard.call((labels.0, 204), "DELETE", &labels.1, named).await?;
     let left = dashboard.get(labels.0, &labels.1).await?;
@@ -108,7 +109,7 @@ async fn groups(dashboard: &Program, person: &Person) -> Result<()> {
     let new = Sends::Scim(json!({ "displayName": "cms", "schemas": [CORE_GROUP] }));
     let parent = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", new).await?;
     let above = json!({ "$ref": parent["meta"]["location"], "display": "cms", "value": parent["id"] });
-    // It does not name the extension that it uses.
+    // The dashboard does not list the extension schema that it uses.
     let new = json!({ "displayName": "production", "schemas": [CORE_GROUP], GROUP: { "parentGroup": above } });
     let below = dashboard.call((GROUPS, 201), "POST", "/scim/Groups", Sends::Scim(new)).await?;
     ensure!(below["displayName"] == "cms/production", "{below}");
@@ -171,7 +172,7 @@ async fn clients(dashboard: &Program, person: &Person) -> Result<()> {
     ensure!(read["client_name"] == "Analysis" && read.get("client_secret").is_none(), "{read}");
     let secret = dashboard.call((class, 201), "POST", &format!("{one}/secret"), Sends::Nothing).await?;
     let secret = text(&secret["client_secret"])?;
-    // A form that was open all the time is saved, with the secret that was read before.
+    // Save a form that has been open all along and still holds the old secret.
     let mut form = read.clone();
     form["client_description"] = "Batch jobs".into();
     form["client_secret"] = old.into();
@@ -212,12 +213,12 @@ async fn the_new_dashboard_works_at_a_follower() -> Result<()> {
     let world = World::new().await?;
     let (client, ada) = (registered(&world).await?, administrator(&world).await?);
     let (dashboard, _) = signed_in(&world, &client, &ada).await?;
-    // The bell in the header asks for these on every page.
+    // The notification bell in the header requests these on every page.
     let waiting = dashboard.get(REGISTRATIONS, "/registration/list/pending").await?;
     ensure!(waiting == json!([]), "{waiting}");
     let discovery = dashboard.get("OpenID Connect Discovery", "/.well-known/openid-configuration").await?;
     ensure!(discovery["scopes_supported"].is_array() && discovery["grant_types_supported"].is_array(), "{discovery}");
-    // Without this role, it shows no pages for administrators.
+    // Without this role, the dashboard shows no administration pages.
     let me = dashboard.get(ME, "/scim/Me").await?;
     let roles = me[PERSON]["authorities"].as_array().with_context(|| format!("no authorities: {me}"))?;
     ensure!(roles.contains(&json!("ROLE_ADMIN")), "{me}");

@@ -1,4 +1,5 @@
-//! The calls of the importer that moves a VO from VOMS-Admin, in its order. It runs every night, over people who are there.
+//! Replays the calls of the importer that migrates a VO from VOMS-Admin, in their original order. It runs every night,
+//! so it also processes users who already exist.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -10,14 +11,14 @@ const CORE_GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
 const CORE_USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 const GROUPS: [&str; 3] = ["test.vo", "test.vo/data", "test.vo/production"];
 
-/// The group of this name as `find` has it; null: there is none.
+/// Looks a group up by name with the `find` API. Returns null if there is none.
 async fn found(importer: &Program, name: &str) -> Result<Value> {
     let path = format!("/iam/group/find/byname?name={name}");
     let found = importer.get("api/group/find/FindGroupController", &path).await?;
     Ok(found["Resources"][0].clone())
 }
 
-/// Finds a group or makes it, below its parent; its id.
+/// Finds a group or creates it under its parent, and returns its ID.
 async fn group(importer: &Program, name: &str) -> Result<String> {
     if found(importer, name).await?.is_null() {
         let (above, leaf) = name.rsplit_once('/').unwrap_or(("", name));
@@ -31,7 +32,7 @@ async fn group(importer: &Program, name: &str) -> Result<String> {
             .call(("api/scim/controller/ScimGroupController", 201), "POST", "/scim/Groups", Sends::Scim(body))
             .await?;
     }
-    // It looks again at once, and can't go on without.
+    // The importer looks the group up again immediately and cannot continue without it.
     let made = found(importer, name).await?;
     ensure!(made["displayName"] == name, "{name}: {made}");
     Ok(made["id"].as_str().context("no id")?.to_owned())
@@ -76,7 +77,7 @@ async fn import(importer: &Program, number: usize, groups: &[String], again: boo
     importer
         .call((users, 204), "PATCH", &user, patch(&json!({ "op": "replace", "value": { "active": true } })))
         .await?;
-    // As VOMS-Admin has it: without a zone.
+    // VOMS-Admin stores the time without a time zone.
     let end = Sends::Json(json!({ "endTime": "2099-01-31T12:00:00" }));
     let lifecycle = "api/account/lifecycle/AccountLifecycleController";
     importer.call((lifecycle, 200), "PUT", &format!("/iam/account/{id}/endTime"), end).await?;
@@ -106,20 +107,20 @@ async fn import(importer: &Program, number: usize, groups: &[String], again: boo
     ] {
         let answer =
             importer.send("PATCH", &user, patch(&json!({ "op": "add", "path": path, "value": value }))).await?;
-        // What is linked already is a conflict, which it only notes.
+        // An identity that is already linked causes a conflict, which the importer only logs.
         let right = answer.status == 204 || (again && answer.status == 409);
         ensure!(right, "{path}: {} {}", answer.status, answer.body);
     }
     Ok(())
 }
 
-/// The person at that place among all.
+/// Fetches the page of the user list that holds only the user at this position.
 async fn shown(importer: &Program, number: usize) -> Result<Value> {
     let path = format!("/scim/Users?count=1&startIndex={}", number + 1);
     importer.get("api/scim/controller/ScimUserController", &path).await
 }
 
-/// The newest event of this name that the audit chain has.
+/// Returns the number of the newest event with this name in the audit chain.
 async fn newest(importer: &Program, event: &str) -> Result<Value> {
     let path = format!("/iam/audit/events?event={event}&count=1");
     Ok(importer.get("no class: INDIGO IAM has none", &path).await?["events"][0]["number"].clone())

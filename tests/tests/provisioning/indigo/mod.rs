@@ -1,5 +1,5 @@
-//! Programs that were written for INDIGO IAM. What they expect is what its own source says: each expectation names the class
-//! there, below `it/infn/mw/iam`.
+//! Replays the requests of programs that were written for INDIGO IAM. The expectations come from INDIGO IAM's source:
+//! each one names the Java class that defines it, relative to `it/infn/mw/iam`.
 
 mod at_once;
 mod dashboard;
@@ -22,18 +22,17 @@ struct World {
     leader: usize,
 }
 
-/// The body of a request.
 enum Sends {
     Nothing,
     Json(Value),
     Scim(Value),
-    /// The fields of a form, as text.
+    /// URL-encoded form fields.
     Form(&'static str),
-    /// The same as `multipart/form-data`.
+    /// Form fields, sent as `multipart/form-data`.
     Multipart(&'static [(&'static str, &'static str)]),
 }
 
-/// A program with a token, at one node.
+/// An API client with an access token, connected to one node.
 struct Program {
     at: Endpoint,
     token: String,
@@ -51,7 +50,7 @@ impl World {
         Ok(&self.cluster.node((self.leader + 1) % 3)?.https)
     }
 
-    /// A program with a client of its own, at a follower.
+    /// Registers a new OAuth client and returns an API client for it, connected to a follower.
     async fn program(&self, id: &str) -> Result<Program> {
         let body = json!({ "client_id": id, "client": {
             "client_name": id, "grant_types": ["client_credentials"], "scope": SCOPES,
@@ -85,7 +84,8 @@ impl Program {
         self.at.send(request).await
     }
 
-    /// Sends a request; `class` says that the answer has this status. The answer's body, null without one.
+    /// Sends a request and asserts the status that the INDIGO IAM class `class` specifies. Returns the response body,
+    /// or null if it is empty.
     async fn call(&self, (class, status): (&str, u16), method: &str, path: &str, body: Sends) -> Result<Value> {
         let answer = self.send(method, path, body).await?;
         let told = || format!("{method} {path}: {} {}; {class} says {status}", answer.status, answer.body);

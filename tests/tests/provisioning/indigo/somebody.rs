@@ -1,4 +1,5 @@
-//! Somebody who is no administrator, at INDIGO IAM's new dashboard: what each of its pages asks for, and what they change.
+//! Replays the calls of INDIGO IAM's new dashboard for a user who is not an administrator: the requests of each page,
+//! and the changes that the user makes.
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -20,7 +21,7 @@ pub(super) async fn uses_it(world: &World, client: &Application) -> Result<()> {
     dashboard.call((approvals, 200), "DELETE", "/api/approved/dashboard", Sends::Nothing).await?;
     ensure!(dashboard.send("GET", "/scim/Me", Sends::Nothing).await?.status == 401, "the approval was taken back");
 
-    // Signing out, the dashboard removes INDIGO IAM's cookies, and asks for a sign-in.
+    // To sign out, the dashboard removes INDIGO IAM's cookies and requests a new sign-in.
     let authorize = client.authorize(EVERYBODYS, &[]);
     ensure!(!browser.open(&authorize).await?.asks_for("password"), "not signed in any more");
     browser.set_cookie("JSESSIONID", "");
@@ -31,7 +32,7 @@ pub(super) async fn uses_it(world: &World, client: &Application) -> Result<()> {
     client.code_in(&browser.approve(page).await?).map(drop)
 }
 
-/// What the frame, the start page with all its tabs, "My groups" and "My clients" ask for.
+/// Sends the requests of the page layout, the start page with all its tabs, "My groups" and "My clients".
 async fn looks_around(dashboard: &Program, person: &Person) -> Result<()> {
     let (account, name) = (format!("/iam/account/{}", person.id), &person.user_name);
     for (class, path) in [
@@ -52,7 +53,7 @@ async fn looks_around(dashboard: &Program, person: &Person) -> Result<()> {
     }
     let answer = dashboard.send("GET", "/iam/multi-factor-settings/", Sends::Nothing).await?;
     ensure!(answer.json()?["authenticatorAppActive"] == false, "{} {}", answer.status, answer.body);
-    // It reads this body, and takes it for "no usage policy".
+    // The dashboard reads this body and interprets it as "no usage policy".
     let answer = dashboard.send("GET", "/iam/aup", Sends::Nothing).await?;
     ensure!(answer.status == 404 && answer.json().is_ok(), "{} {}", answer.status, answer.body);
     Ok(())

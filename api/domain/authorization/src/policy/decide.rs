@@ -1,4 +1,5 @@
-//! Answering an application. It asks with a token about itself, and gets its own policies' answers alone.
+//! Makes policy decisions for an application. The application authenticates with a token about itself, and gets
+//! decisions only from its own policies.
 
 use raft_store_core::{Abort, Level, Read, Revision, Stored, View};
 use serde::Serialize;
@@ -15,12 +16,12 @@ use super::named_users::{NamedUsers, UserMatch, find_user};
 use super::question::{No, Question, Reason, Resource};
 use super::subject::Subject;
 
-/// Managers of a group that a refusal names.
+/// Maximum number of group managers that a denial lists.
 const MOST_MANAGERS: usize = 5;
-/// People whom one step of a search looks at.
+/// The number of users that one step of a search examines.
 const STEP: usize = 50;
 
-/// A role or group that would turn a refusal into a permit, and who can give it.
+/// A role or group that would turn a denial into a permit, and who can grant it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Grant {
     /// A role of the application.
@@ -31,23 +32,23 @@ pub struct Grant {
     pub group: Option<String>,
     /// `administrators`, `two administrators` or `managers`.
     pub granted_by: &'static str,
-    /// The `sub` of some of these managers.
+    /// The `sub` values of some of the group's managers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub managers: Vec<String>,
 }
 
-/// A refusal as the application is told it.
+/// A denial as it is reported to the application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Denial {
-    /// Why.
+    /// The reason for the denial.
     pub reason: Reason,
-    /// The policies that forbid it, or could not be evaluated.
+    /// The policies that forbid the request, or that could not be evaluated.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub policies: Vec<String>,
-    /// Which value is at fault.
+    /// A description of the invalid value.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub detail: String,
-    /// What would help.
+    /// The roles or groups that would permit the request.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub grants: Vec<Grant>,
 }
@@ -64,30 +65,31 @@ impl From<Reason> for Denial {
     }
 }
 
-/// An application that asks.
+/// An application that requests policy decisions.
 #[derive(Clone, Debug)]
 pub struct Asker(Stored<Clients>);
 
 impl Asker {
-    /// The client of a live token; `None` if the token may not request decisions.
+    /// Wraps the client of a valid token. Returns `None` if the token may not request decisions.
     #[must_use]
     pub fn new(token: &VerifiedToken, client: Stored<Clients>) -> Option<Self> {
         access::can_request_decisions(token, &client.key.1).then_some(Self(client))
     }
 
-    /// The same for tests, which have no token.
+    /// Wraps a client without checking a token, for tests.
     #[cfg(test)]
     pub(crate) const fn of(client: Stored<Clients>) -> Self {
         Self(client)
     }
 
-    /// Its realm and id.
+    /// Returns the client's realm and ID.
     #[must_use]
     pub const fn key(&self) -> &(woad_identity::RealmId, woad_identity::ClientId) {
         &self.0.key
     }
 
-    /// The revision at which its policies came into force, by which an [`Engine`] is known to be theirs; `None`: it has none.
+    /// Returns the revision at which the client's policies became active, which identifies the matching [`Engine`].
+    /// Returns `None` if the client has no policies.
     pub fn revision(&self, read: &impl Read) -> Result<Option<Revision>, Abort> {
         if read.level() < Level::PEOPLE {
             return Ok(None);
@@ -95,7 +97,7 @@ impl Asker {
         Ok(read.get::<PolicySets>(self.key())?.map(|set| set.revision))
     }
 
-    /// Its policies with that revision.
+    /// Loads the client's active policies with their revision.
     pub fn files(&self, read: &impl Read) -> Result<Option<(Revision, Files)>, Abort> {
         let Some(set) = read.get::<PolicySets>(self.key())? else { return Ok(None) };
         Ok(Files::stored(read, &set.key.0, &set.key.1, set.row.version)?.map(|files| (set.revision, files)))
@@ -119,7 +121,7 @@ impl Asker {
             .ok_or(Reason::InactiveSubject))
     }
 
-    /// Who can give a role or a group; `None`: there is none of this name.
+    /// Determines who can grant a role or a group. Returns `None` if there is no role or group with this name.
     fn grant(&self, read: &impl Read, (is_role, name): (bool, String)) -> Result<Option<Grant>, Abort> {
         let (realm, client) = self.key();
         if is_role {
@@ -143,7 +145,7 @@ impl Asker {
         Ok(Some(Grant { role: None, group: Some(name), granted_by, managers }))
     }
 
-    /// Whether a person may. `engine` is that of [`revision`](Self::revision) in the same view.
+    /// Decides whether a user may perform an action. `engine` must match [`revision`](Self::revision) in the same view.
     pub fn decide(
         &self,
         read: &impl Read,
@@ -169,7 +171,7 @@ impl Asker {
         Ok(Err(denial))
     }
 
-    /// All that a person may do to a resource.
+    /// Returns all actions that a user may perform on a resource.
     pub fn actions(
         &self,
         read: &impl Read,
@@ -190,8 +192,8 @@ impl Asker {
         Ok(permitted)
     }
 
-    /// One step of the search for those who may: at most `limit` of the people after the one whom it knows as `after`. Answers with
-    /// where to go on, unless that was all.
+    /// Runs one step of the search for permitted users. Returns at most `limit` of those after the user whose subject
+    /// is `after`, and the cursor for the next step unless the search is complete.
     pub fn people(
         &self,
         view: &View<'_>,

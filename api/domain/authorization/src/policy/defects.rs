@@ -1,5 +1,5 @@
-//! Policies that pass Cedar's validator but cannot have the intended effect. They are rejected in a file that changes, and
-//! reported in one that is stored.
+//! Finds policies that pass Cedar's validator but cannot have the intended effect. They are rejected in a changed file,
+//! and reported in a stored one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,7 +39,7 @@ impl From<Defect> for Refused {
     }
 }
 
-/// The id by which a policy must specify the entity that `id` seems to mean.
+/// Returns the ID that a policy must use for the entity that `id` appears to mean.
 fn canonical_id(read: &impl Read, client: &Stored<Clients>, kind: &str, id: &str) -> Result<Option<String>, Abort> {
     let (view, (realm, application)) = (read.unguarded(), &client.key);
     match kind {
@@ -57,7 +57,7 @@ fn canonical_id(read: &impl Read, client: &Stored<Clients>, kind: &str, id: &str
     }
 }
 
-/// The literals of these types in a file that match nothing in the realm; at most 20.
+/// Finds the literals of these types in a file that match nothing in the realm. Reports at most 20.
 pub(super) fn unknown_entities(
     read: &impl Read,
     client: &Stored<Clients>,
@@ -86,7 +86,7 @@ pub(super) fn unknown_entities(
     Ok(defects)
 }
 
-/// Whether the policies need to be compiled to find what they read. Most large policy sets have no conditions.
+/// Returns whether the policies must be compiled to find what they read. Most large policy sets have no conditions.
 fn has_conditions(files: &BTreeMap<String, String>) -> bool {
     files.iter().any(|(name, text)| name.ends_with(POLICIES) && text.contains('{'))
 }
@@ -104,13 +104,14 @@ fn describe(view: &View<'_>, client: &Stored<Clients>, kinds: &[&str]) -> Result
     Ok(defects.into_iter().map(|defect| Refused::from(defect).to_string()).collect())
 }
 
-/// The defects of a client's policies in force. Slow: it may compile them.
+/// Lists the defects of a client's active policies. This is slow, because it may compile them.
 pub fn stored_defects(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> Done<Vec<String>> {
     find::may(view, realm, caller, woad_identity::access::Right::ReadRealm)?;
     Ok(describe(view, &find::client(view, realm, client)?, REALM_TYPES)?)
 }
 
-/// As [`stored_defects`], without the missing groups and roles, which are among the realm's unresolved references.
+/// Like [`stored_defects`], but omits missing groups and roles, which are reported among the realm's unresolved
+/// references.
 pub(crate) fn ineffective_policies(view: &View<'_>, client: &Stored<Clients>) -> Result<Vec<String>, Abort> {
     describe(view, client, &["User"])
 }

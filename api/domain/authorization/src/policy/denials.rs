@@ -16,7 +16,7 @@ use super::files::Files;
 /// The type and id of a Cedar entity.
 type EntityName = (String, String);
 
-/// How being in an entity that an expression names can affect a decision.
+/// How membership in an entity that an expression refers to can affect a decision.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Polarity {
     Grants,
@@ -34,7 +34,7 @@ impl Polarity {
     }
 }
 
-/// Collects the entities that can deny from an expression in Cedar's JSON policy format.
+/// Collects the entities that can cause a denial from an expression in Cedar's JSON policy format.
 fn collect_denying(node: &Value, polarity: Polarity, found: &mut BTreeSet<EntityName>) {
     let string = |key| node.get(key).and_then(Value::as_str);
     if let (Some(kind), Some(id)) = (string("type"), string("id"))
@@ -57,7 +57,7 @@ fn collect_denying(node: &Value, polarity: Polarity, found: &mut BTreeSet<Entity
     }
 }
 
-/// The entities that can deny in a file of policies; `None` if it cannot be parsed.
+/// Returns the entities that can cause a denial in a policy file, or `None` if the file cannot be parsed.
 fn denying_entities(text: &str) -> Option<BTreeSet<EntityName>> {
     let mut found = BTreeSet::new();
     for policy in PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).ok()?.policies() {
@@ -76,7 +76,7 @@ pub struct MembershipPolicies {
 }
 
 impl MembershipPolicies {
-    /// Reads them, including memberships and roles that start later.
+    /// Loads a user's groups and the policy files, including memberships and roles that start later.
     pub fn read(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Self, Abort> {
         let groups =
             domain::group::memberships_of(view, realm, user)?.iter().map(|membership| membership.key.2).collect();
@@ -103,7 +103,8 @@ impl MembershipPolicies {
         Ok(result)
     }
 
-    /// The groups by which no policy denies anything. Slow: not for a thread that serves requests.
+    /// Returns the groups through which no policy denies anything. This is slow: do not call it on a thread that serves
+    /// requests.
     #[must_use]
     pub fn groups_free_of_denials(mut self) -> BTreeSet<GroupId> {
         for (text, mut entities) in self.files {

@@ -1,4 +1,4 @@
-//! A policy set, compiled.
+//! Compiles a policy set and evaluates requests against it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -20,11 +20,11 @@ use super::subject::Subject;
 use super::value::{Aliases, attributes, resolved_uid, uid};
 use crate::refused::Refused;
 
-/// The ending of the schema's file.
+/// The file extension of the schema file.
 pub(super) const SCHEMA: &str = ".cedarschema";
-/// How deep an expression may be; each `&&` of a chain counts. Cedar recurses.
+/// Maximum depth of an expression, because Cedar recurses. Each `&&` in a chain adds a level.
 pub(super) const MAX_DEPTH: usize = 100;
-/// The property of a resource that lists what it lies in.
+/// The resource property that lists the resource's ancestors.
 pub(super) const PARENTS: &str = "parents";
 pub(super) const MAX_PARENTS: usize = 100;
 
@@ -33,28 +33,29 @@ pub(super) const MAX_PARENTS: usize = 100;
 pub struct Engine {
     pub(super) schema: Schema,
     index: Index,
-    /// By id.
+    /// The policies by ID.
     policies: BTreeMap<String, Policy>,
-    /// The ids of all `User` literals.
+    /// The IDs of all `User` literals.
     pub(super) user_literals: BTreeSet<String>,
-    /// Those whose attributes or groups a policy reads.
+    /// The IDs of the `User` literals whose attributes or groups a policy reads.
     pub(super) read_users: BTreeSet<String>,
     /// The policies that read data that Woad cannot supply.
     pub(super) defects: Vec<Defect>,
 }
 
-/// A question as Cedar takes it, with the policies that can matter: ready to be asked about any person.
+/// A request in Cedar's form, with the policies that can apply, ready to be evaluated for any user.
 pub(crate) struct Prepared<'a> {
     engine: &'a Engine,
     action: &'a Action,
     resource: Entity,
-    /// The other users whom the request or a policy names.
+    /// The other users that the request or a policy refers to.
     users: HashMap<EntityUid, Entity>,
     context: Context,
     shelves: Vec<&'a Shelf>,
 }
 
-/// The policies of a file. Each is called by its `@id`, or by the file and its place there.
+/// Parses and validates the policies in a file. Each is identified by its `@id`, or else by the file name and its
+/// position in the file.
 fn parse(name: &str, text: &str, validator: &Validator) -> Result<Vec<Policy>, String> {
     let parsed = PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).map_err(|errors| located(&errors, text))?;
     if parsed.templates().next().is_some() {
@@ -64,7 +65,7 @@ fn parse(name: &str, text: &str, validator: &Validator) -> Result<Vec<Policy>, S
     if let Some(error) = checked.validation_errors().next() {
         return Err(located(error, text));
     }
-    // A `forbid` that can never apply is a mistake that nobody would notice.
+    // A `forbid` that can never apply is a mistake that would go unnoticed.
     if let Some(warning) =
         checked.validation_warnings().find(|one| matches!(one, ValidationWarning::ImpossiblePolicy(_)))
     {
@@ -79,12 +80,13 @@ fn parse(name: &str, text: &str, validator: &Validator) -> Result<Vec<Policy>, S
 }
 
 impl Engine {
-    /// Compiles files by name, and checks each policy against the schema. Takes about a second for 10⁴ policies.
+    /// Compiles files, keyed by name, and validates each policy against the schema. Takes about a second for 10⁴
+    /// policies.
     pub(super) fn compile(files: &BTreeMap<String, String>) -> Result<Self, Refused> {
         let mut schemas = files.iter().filter(|(name, _)| name.ends_with(SCHEMA));
         let (name, text) = schemas.next().map_or(("schema", ""), |(name, text)| (name.as_str(), text.as_str()));
         if let Some((second, _)) = schemas.next() {
-            return Err(Refused::Policies(second.clone(), format!("there is one schema, and that is {name}")));
+            return Err(Refused::Policies(second.clone(), format!("a policy set can have only one schema, and it already has {name}")));
         }
         let (schema, cedar) = Schema::parse(text).map_err(|why| Refused::Policies(name.to_owned(), why))?;
         let (validator, mut engine) = (
@@ -124,15 +126,15 @@ impl Engine {
         self.policies.len()
     }
 
-    /// The actions that there are for resources of a type.
+    /// Returns the actions that apply to resources of a type.
     pub(super) fn actions_for<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a str> {
         let fitting =
             self.schema.actions.iter().filter(move |(_, action)| action.resource_types.iter().any(|one| one == kind));
         fitting.map(|(name, _)| name.as_str())
     }
 
-    /// For each policy that `other` lacks, the actions and resources that its scope names. A resource that it leaves open is one
-    /// called `any`, without properties.
+    /// Builds requests for the actions and resources in the scope of each policy that `other` lacks. If the scope
+    /// leaves the resource open, the request uses a resource called `any`, without properties.
     pub(crate) fn questions_beyond(&self, other: Option<&Self>) -> Vec<Question> {
         let texts: HashSet<String> =
             other.iter().flat_map(|other| other.policies.values()).map(ToString::to_string).collect();
@@ -199,9 +201,10 @@ impl Engine {
         let context = attributes(&action.context, context, aliases).map_err(|name| wrong("context", name))?;
         let context = Context::from_pairs(context).map_err(|error| No::invalid(error.to_string()))?;
         let mut parents = self.parents(resource, aliases).ok_or_else(|| {
-            No::invalid(format!("resource.properties.parents lists at most {MAX_PARENTS} entities, each with a type of the schema and an id"))
+            No::invalid(format!("resource.properties.parents must list at most {MAX_PARENTS} entities, each with a \
+                type from the schema and an id"))
         })?;
-        // The index would not see it if a resource put a group into a role.
+        // The index would miss policies if a request made a group a member of a role.
         if [&self.schema.group, &self.schema.role].contains(&kind) && !parents.is_empty() {
             return Err(No::invalid("groups and roles have no parents".to_owned()));
         }
@@ -237,7 +240,7 @@ impl Engine {
         })
     }
 
-    /// Whether the policies permit a request.
+    /// Returns whether the policies permit a request.
     pub(crate) fn permits(&self, subject: &Subject, question: &Question, users: &NamedUsers) -> bool {
         self.prepare(&question.action, &question.resource, &question.context, users)
             .is_ok_and(|ready| ready.decide(subject).is_ok())
@@ -249,9 +252,9 @@ impl Engine {
             let Some(text) = (if name == "id" { Some(&subject.id) } else { subject.attributes.get(name) }) else {
                 continue;
             };
-            // To leave it out would let them past a `forbid` that asks whether they have it.
+            // Omitting the attribute would let the user past a `forbid` that tests whether they have it.
             let wrong =
-                || No::invalid(format!("the person's attribute {name} is not of the type that the schema declares"));
+                || No::invalid(format!("the user's attribute {name} is not of the type that the schema declares"));
             known.insert(name.clone(), kind.of_text(text).ok_or_else(wrong)?);
         }
         Ok(known)
@@ -264,7 +267,7 @@ impl Engine {
 }
 
 impl Prepared<'_> {
-    /// The user as an entity, and their anchors.
+    /// Builds the user's Cedar entity and returns it with its anchors.
     fn principal(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(Entity, Vec<EntityUid>), No> {
         let (known, mut parents) = (self.engine.user_attributes(subject)?, self.engine.user_parents(subject));
         parents.extend(also.cloned());
@@ -276,7 +279,7 @@ impl Prepared<'_> {
     fn decide_with(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(), No> {
         let (principal, anchors) = self.principal(subject, also)?;
         let (who, what) = (principal.uid(), self.resource.uid());
-        // Somebody who is the resource, too, is what the state says, and lies in their groups.
+        // If the user is also the resource, the resource has the user's stored attributes and groups.
         let own_shelves = (who == what).then(|| self.engine.index.shelves(&anchors, &self.action.anchors));
         let shelves = own_shelves.as_ref().unwrap_or(&self.shelves);
         let mut sets = shelves.iter().flat_map(|shelf| shelf.policies.under(&anchors)).flatten().peekable();
@@ -305,7 +308,7 @@ impl Prepared<'_> {
                     .map(|AuthorizationError::PolicyEvaluationError(error)| name(error.policy_id())),
             );
         }
-        // Cedar skips a policy that fails, and so a ban with a mistake would ban nobody.
+        // Cedar skips a policy that fails to evaluate, so a faulty `forbid` would deny nothing.
         let is_permit =
             |id: &String| self.engine.policies.get(id).is_some_and(|policy| policy.effect() == Effect::Permit);
         let (failed_permits, failed_forbids): (Vec<String>, Vec<String>) = failed.into_iter().partition(is_permit);
@@ -322,7 +325,7 @@ impl Prepared<'_> {
         self.decide_with(subject, None)
     }
 
-    /// Roles (`true`) and groups, by name, of which any one would turn a refusal into a permit.
+    /// Returns the roles (`true`) and groups (`false`), by name, each of which would turn a denial into a permit.
     pub(super) fn remedies(&self, subject: &Subject) -> Vec<(bool, String)> {
         let mentioned: BTreeSet<&EntityUid> = self.shelves.iter().flat_map(|shelf| &shelf.mentioned).collect();
         let helping =

@@ -1,6 +1,7 @@
-//! The files of a policy set: reading, checking and saving a version.
+//! Reads, validates and saves versions of a policy set's files.
 //!
-//! Checking may take seconds, so it is done between a view and the transaction, which fails if another version came meanwhile.
+//! Validation can take seconds, so it runs between a view and the transaction. The transaction fails if another version
+//! was saved in the meantime.
 
 use std::collections::BTreeMap;
 
@@ -24,49 +25,50 @@ use crate::refused::{Done, Refused};
 
 const MAX_FILES: usize = 64;
 const MAX_NAME: usize = 64;
-/// Of all files together.
+/// Maximum total size of all files.
 const MAX_KIB: usize = 4096;
-/// Of what one change writes: a transaction has a mebibyte.
+/// Maximum size of the files that one change writes. A transaction is limited to 1 MiB.
 const MAX_CHANGE_KIB: usize = 768;
 
 /// A version of an application's policy set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "PolicyFiles")]
 pub struct Files {
-    /// From 1; zero: the application has none yet.
+    /// The version number, starting at 1; zero if the application has no policies yet.
     pub version: u64,
-    /// Texts by name.
+    /// The file contents by file name.
     pub files: BTreeMap<String, String>,
-    /// The version that wrote each.
+    /// The version that wrote each file.
     #[serde(skip)]
     written: BTreeMap<String, u64>,
-    /// The bindings of the stored texts. `files` has the current names of their groups.
+    /// The bindings of the stored file contents. `files` has the current names of the bound groups.
     #[serde(skip)]
     bindings: BTreeMap<String, FileBindings>,
 }
 
-/// A change of a policy set.
+/// A change to a policy set.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "PolicyChange")]
 pub struct Change {
-    /// Texts by name: `*.cedar` has policies, `*.cedarschema` the schema, `*.json` test cases. `null` removes a file.
+    /// The file contents by file name: `*.cedar` for policies, `*.cedarschema` for the schema and `*.json` for test
+    /// cases. `null` removes a file.
     pub files: BTreeMap<String, Option<String>>,
-    /// Whether files that are not named are removed.
+    /// Whether to remove the files that are not listed.
     pub only: bool,
-    /// Begin with the files of this earlier version.
+    /// Start from the files of this earlier version.
     pub from_version: Option<u64>,
-    /// Refuse unless this version is in force.
+    /// Reject the change unless this version is active.
     pub if_version: Option<u64>,
 }
 
-/// A change whose policies fit the schema, and whose test cases hold.
+/// A change whose policies match the schema and whose test cases pass.
 #[derive(Debug)]
 pub struct Checked {
     pub(crate) before: Files,
     after: Files,
     pub(crate) engine: Engine,
-    /// Those of the test cases.
+    /// The requests of the test cases.
     pub(crate) questions: Vec<Question>,
 }
 
@@ -116,7 +118,7 @@ impl Files {
         file.map(|file| bindings.render(read.unguarded(), realm, name, file.row.text)).transpose()
     }
 
-    /// The version in force, which is empty if the client has no policies.
+    /// Loads the active version, which is empty if the client has no policies.
     pub(super) fn current(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Self, Abort> {
         if read.level() < PolicySets::SINCE {
             return Ok(Self::default());
@@ -124,7 +126,7 @@ impl Files {
         Ok(Self::stored(read, realm, client, in_force(read, realm, client)?)?.unwrap_or_default())
     }
 
-    /// The bindings to store with these files.
+    /// Computes the bindings to store with these files.
     fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, Abort> {
         let mut all = BTreeMap::new();
         for (name, text) in self.files.iter().filter(|_| view.level() >= BINDINGS_SINCE) {
@@ -136,7 +138,7 @@ impl Files {
         Ok(all)
     }
 
-    /// A version of a client's policy set; `None`: the one in force.
+    /// Reads a version of a client's policy set, or the active version if `version` is `None`.
     pub fn read(read: &impl Read, realm: &RealmId, client: &str, version: Option<u64>, caller: &Caller) -> Done<Self> {
         find::may(read, realm, caller, Right::ReadRealm)?;
         let client = find::client(read, realm, client)?.key.1;
@@ -146,7 +148,7 @@ impl Files {
         }
     }
 
-    /// What a change begins with: the version in force, and the one that it is made from.
+    /// Reads the two inputs of a change: the active version, and the version that the change is based on.
     pub fn before(
         read: &impl Read,
         realm: &RealmId,
@@ -166,21 +168,23 @@ impl Files {
         Ok([now, base])
     }
 
-    /// Compiles it. Slow: not for a thread that serves requests.
+    /// Compiles the policy set. This is slow: do not call it on a thread that serves requests.
     pub fn compile(&self) -> Result<Engine, Refused> {
         Engine::compile(&self.files)
     }
 }
 
 impl Change {
-    /// Applies it to what [`Files::before`] has read, and checks the result. Slow: not for a thread that serves requests.
+    /// Applies the change to the versions that [`Files::before`] has read, and validates the result. This is slow: do
+    /// not call it on a thread that serves requests.
     pub fn check(&self, [before, mut after]: [Files; 2]) -> Result<Checked, Refused> {
         after.files.retain(|name, _| self.files.get(name).map_or(!self.only, Option::is_some));
         after.written.retain(|name, _| after.files.contains_key(name));
         for (name, text) in self.files.iter().filter_map(|(name, text)| Some((name, text.as_ref()?))) {
             if !is_name(name) {
                 let why = format!(
-                    "a name has letters, digits, - and _, at most {MAX_NAME}, and ends with {POLICIES}, {SCHEMA} or {CASES}"
+                    "a file name must have at most {MAX_NAME} letters, digits, - and _, and end with \
+                     {POLICIES}, {SCHEMA} or {CASES}"
                 );
                 return Err(Refused::Policies(find::quoted(name), why));
             }
@@ -196,7 +200,7 @@ impl Change {
         let limits = [
             (after.files.len(), MAX_FILES, "files in a policy set"),
             (kib(false), MAX_KIB, "KiB in a policy set"),
-            (kib(true), MAX_CHANGE_KIB, "KiB of changed files at once"),
+            (kib(true), MAX_CHANGE_KIB, "KiB of changed files in one request"),
         ];
         if let Some((_, most, of)) = limits.into_iter().find(|(count, most, _)| count > most) {
             return Err(Refused::Limit(most, of));
@@ -217,7 +221,7 @@ impl Change {
 }
 
 impl Checked {
-    /// Checks that the groups, roles and users in the changed files exist. Saving does so too.
+    /// Checks that the groups, roles and users in the changed files exist. Saving repeats this check.
     pub fn check_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> Done<()> {
         let client = find::client(read, realm, client)?;
         for file in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
@@ -229,12 +233,14 @@ impl Checked {
     }
 }
 
-/// Puts a change into force, at every node with the next question. Answers with the version, which is the old one if nothing changes.
+/// Activates a change. Every node uses it from its next decision. Returns the active version number, which stays the
+/// same if nothing changed.
 pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, caller: &Caller) -> Done<u64> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let (client, Checked { before, after, .. }) = (find::client(tx, realm, client)?.key.1, checked);
     let old = in_force(tx, realm, &client)?;
-    // The number does not change when a group is renamed, and may return when the client is deleted and created again.
+    // The version number is not enough: it does not change when a group is renamed, and may recur when the client is
+    // deleted and created again.
     let is_kept =
         |name: &String| Ok::<_, Abort>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
     if old != before.version || after.written.keys().map(is_kept).collect::<Result<Vec<_>, _>>()?.contains(&false) {
@@ -270,29 +276,29 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, c
     Ok(version)
 }
 
-/// The clients that have policies, each with the version in force.
+/// Lists the clients that have policies, each with its active version.
 pub fn applications(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<(ClientId, u64)>> {
     find::may(view, realm, caller, Right::ReadRealm)?;
     Ok(view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter().map(|set| (set.key.1, set.row.version)).collect())
 }
 
-/// A version that is kept.
+/// A stored version of a policy set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "PolicyVersion")]
 pub struct VersionView {
-    /// Its number.
+    /// The version number.
     pub version: u64,
-    /// When it was saved, ms since 1970.
+    /// The time at which the version was saved, in milliseconds since 1970.
     pub saved_ms: u64,
-    /// How many policies it has.
+    /// The number of policies.
     pub policies: u64,
-    /// How many test cases.
+    /// The number of test cases.
     pub tests: u64,
-    /// The names of its files.
+    /// The file names.
     pub files: Vec<String>,
 }
 
-/// The versions that are kept, the one in force first.
+/// Lists the stored versions, starting with the active one.
 pub fn versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> Done<Vec<VersionView>> {
     find::may(view, realm, caller, Right::ReadRealm)?;
     let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;

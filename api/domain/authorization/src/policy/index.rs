@@ -1,17 +1,18 @@
-//! Which policies can matter for a question. Cedar goes through all that it is given, so it is given only these.
+//! An index of the policies that can apply to a request. Cedar evaluates every policy that it is given, so it is given
+//! only these.
 //!
-//! A policy's scope names at most one resource and one principal, and some actions: its *anchors*. It applies only if each anchor is
-//! the entity of the question, or one that this lies in. So the policies under all other anchors can be left out, errors included:
-//! Cedar evaluates no condition of a policy whose scope does not hold.
+//! A policy's scope specifies at most one resource, at most one principal, and some actions: its *anchors*. The policy
+//! applies only if each anchor is the request's entity or one of its ancestors. Policies under all other anchors can
+//! therefore be skipped, errors included, because Cedar evaluates no condition of a policy whose scope does not match.
 
 use std::collections::HashMap;
 
 use cedar_policy::{ActionConstraint, EntityUid, Policy, PolicySet, PrincipalConstraint, ResourceConstraint};
 
-/// Roles and groups of one shelf that are tried for somebody who was refused.
+/// Maximum number of roles and groups per bucket to try as remedies for a denial.
 pub(super) const MOST_MENTIONED: usize = 8;
 
-/// Values by anchor, and the one for policies without.
+/// Values by anchor, plus one value for the policies without an anchor.
 #[derive(Debug, Default)]
 pub(super) struct Anchored<T> {
     any: T,
@@ -26,26 +27,26 @@ impl<T: Default> Anchored<T> {
         }
     }
 
-    /// Those under these anchors, and that for any.
+    /// Returns the values under these anchors, and the value for policies without an anchor.
     pub(super) fn under<'a, 'b>(&'a self, anchors: &'b [EntityUid]) -> impl Iterator<Item = &'a T> + use<'a, 'b, T> {
         anchors.iter().filter_map(|anchor| self.by.get(anchor)).chain([&self.any])
     }
 }
 
-/// The policies of one resource and action.
+/// The policies for one resource and action.
 #[derive(Debug, Default)]
 pub(super) struct Shelf {
-    /// By principal. Boxed, because most are empty and an empty one is large.
+    /// The policies by principal. Boxed, because most sets are empty and an empty set is large.
     pub(super) policies: Anchored<Option<Box<PolicySet>>>,
-    /// The first roles and groups that its permits name.
+    /// The first few roles and groups that the bucket's permits refer to.
     pub(super) mentioned: Vec<EntityUid>,
 }
 
-/// See the module's documentation.
+/// The policies of a policy set, indexed by resource, action and principal.
 #[derive(Debug, Default)]
 pub(super) struct Index(Anchored<Anchored<Shelf>>);
 
-/// The resource that a policy's scope names.
+/// Returns the resource in a policy's scope.
 pub(super) fn resource_of(policy: &Policy) -> Option<EntityUid> {
     match policy.resource_constraint() {
         ResourceConstraint::Eq(uid) | ResourceConstraint::In(uid) | ResourceConstraint::IsIn(_, uid) => Some(uid),
@@ -53,7 +54,7 @@ pub(super) fn resource_of(policy: &Policy) -> Option<EntityUid> {
     }
 }
 
-/// The actions that it names; one `None`: any.
+/// Returns the actions in a policy's scope. A single `None` means any action.
 pub(super) fn actions_of(policy: &Policy) -> Vec<Option<EntityUid>> {
     match policy.action_constraint() {
         ActionConstraint::Eq(uid) => vec![Some(uid)],
@@ -63,7 +64,7 @@ pub(super) fn actions_of(policy: &Policy) -> Vec<Option<EntityUid>> {
 }
 
 impl Index {
-    /// Adds a policy. `mentioned` are the roles and groups by which it may permit something.
+    /// Adds a policy. `mentioned` lists the roles and groups through which it may permit a request.
     pub(super) fn add(&mut self, policy: &Policy, mentioned: &[EntityUid]) {
         let principal = match policy.principal_constraint() {
             PrincipalConstraint::Eq(uid) | PrincipalConstraint::In(uid) | PrincipalConstraint::IsIn(_, uid) => {
@@ -74,7 +75,7 @@ impl Index {
         let by_action = self.0.at(resource_of(policy));
         for action in actions_of(policy) {
             let shelf = by_action.at(action);
-            // Ids are unique: it is refused only where it names an action twice, and is there already.
+            // IDs are unique, so this fails only if the policy lists an action twice and has already been added.
             let _ = shelf.policies.at(principal.clone()).get_or_insert_default().add(policy.clone());
             for uid in mentioned {
                 if shelf.mentioned.len() < MOST_MENTIONED && !shelf.mentioned.contains(uid) {
@@ -84,7 +85,7 @@ impl Index {
         }
     }
 
-    /// The shelves for a resource and an action, each given with all that it lies in.
+    /// Returns the buckets for a resource and an action, each given with all its ancestors.
     pub(super) fn shelves(&self, resource: &[EntityUid], action: &[EntityUid]) -> Vec<&Shelf> {
         self.0.under(resource).flat_map(|by_action| by_action.under(action)).collect()
     }

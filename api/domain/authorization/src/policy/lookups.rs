@@ -1,7 +1,8 @@
 //! Finds the entities whose attributes or ancestors a policy reads.
 //!
-//! Cedar gets the principal, the action, the resource, and the users that the request or a policy names. For any other entity
-//! `in` and `has` are false without an error, so a `forbid` that relies on one would deny nothing.
+//! Cedar receives the principal, the action, the resource, and the users that the request or a policy refers to. For
+//! any other entity, `in` and `has` are false without an error, so a `forbid` that relies on such an entity would deny
+//! nothing.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use super::index::actions_of;
 use super::schema::Schema;
 use super::value::{Shape, Type};
 
-/// Where a value in an expression comes from.
+/// The source of a value in an expression.
 #[derive(Clone, Copy)]
 enum Origin<'a> {
     /// `principal` or `resource`.
@@ -21,11 +22,11 @@ enum Origin<'a> {
     Request,
     /// An attribute of a user.
     UserAttribute,
-    /// A literal with this id.
+    /// A literal with this ID.
     Literal(&'a str),
 }
 
-/// A possible value of an expression, as far as something can be read from it.
+/// A possible value of an expression from which attributes or ancestors can be read.
 #[derive(Clone, Copy)]
 enum Operand<'a> {
     Entity(&'a str, Origin<'a>),
@@ -36,7 +37,7 @@ enum Operand<'a> {
 /// The entities that one policy reads.
 #[derive(Default)]
 pub(super) struct Lookups {
-    /// The ids of user literals.
+    /// The IDs of user literals.
     pub(super) users: BTreeSet<String>,
     /// Descriptions of the data that Woad cannot supply.
     pub(super) unavailable: BTreeSet<String>,
@@ -70,7 +71,7 @@ impl<'a> Environment<'a> {
         }
     }
 
-    /// The possible values of an expression in Cedar's JSON policy format.
+    /// Returns the possible values of an expression in Cedar's JSON policy format.
     fn operands(&self, node: Option<&'a Value>) -> Vec<Operand<'a>> {
         let Some((operator, node)) = node.and_then(|node| node.as_object()?.iter().next()) else { return Vec::new() };
         match (operator.as_str(), node.as_str()) {
@@ -102,7 +103,7 @@ impl<'a> Environment<'a> {
                 }
                 "in" | "is" if operator == "in" || child.get("in").is_some() => {
                     let mut left = self.operands(child.get("left"));
-                    // For a type without parents, `in` only compares ids.
+                    // For a type without parents, `in` only compares IDs.
                     left.retain(
                         |one| matches!(one, Operand::Entity(kind, _) if self.schema.types_with_parents.contains(*kind)),
                     );

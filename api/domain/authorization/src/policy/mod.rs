@@ -1,7 +1,8 @@
-//! Policy decisions: may this person do that to this resource?
+//! Policy decisions on whether a user may perform an action on a resource.
 //!
-//! An application has a *policy set*: files with Cedar policies, a schema and test cases, saved as numbered versions. A node compiles
-//! the version in force into an [`Engine`]. People, groups and roles come from the state; resources come with the question.
+//! An application has a *policy set*: files with Cedar policies, a schema and test cases, saved as numbered versions. A
+//! node compiles the active version into an [`Engine`]. Users, groups and roles come from the replicated state;
+//! resources come with the request.
 
 mod cases;
 mod decide;

@@ -1,4 +1,4 @@
-//! The users other than the principal whom a request or a policy names, such as a document's author.
+//! Loads the users other than the principal that a request or a policy refers to, such as a document's author.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub(super) enum UserMatch {
     Ambiguous,
 }
 
-/// Finds a user by the `sub` that the client knows. Unless its subjects are pairwise, the user name works too.
+/// Finds a user by the `sub` that the client knows. Unless the client's subjects are pairwise, the user name works too.
 pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) -> Result<UserMatch, Abort> {
     let realm = &client.key.0;
     let by_name = if client.row.pairwise_sector.is_empty() { domain::user::by_name(read, realm, id)? } else { None };
@@ -35,7 +35,8 @@ pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) ->
     })
 }
 
-/// The entity id of the user who was found by `id`. A policy from 0.3 may compare a value with a user name, and must still match.
+/// Returns the entity ID of the user that was found by `id`. A policy from release 0.3 may compare a value with a user
+/// name, and must still match.
 fn entity_id(
     read: &impl Read,
     client: &Stored<Clients>,
@@ -51,7 +52,8 @@ fn entity_id(
 }
 
 impl Subject {
-    /// Resolves the attributes of type `User` or `Set<User>` like the values of a request, with which policies compare them.
+    /// Resolves attributes of type `User` or `Set<User>` in the same way as request values, because policies compare
+    /// the two.
     pub(crate) fn with_resolved_users(
         mut self,
         read: &impl Read,
@@ -76,7 +78,7 @@ impl Subject {
     }
 }
 
-/// The ids of users, each with whether a policy can read the user. Members of a set can only be compared.
+/// User IDs, each with whether a policy can read that user. Members of a set can only be compared.
 #[derive(Default)]
 struct Mentions<'a>(BTreeMap<&'a str, bool>);
 
@@ -99,17 +101,17 @@ impl<'a> Mentions<'a> {
     }
 }
 
-/// The named users of one request. An unknown user has no groups, roles or attributes.
+/// The users that one request refers to. An unknown user has no groups, roles or attributes.
 #[derive(Default)]
 pub(crate) struct NamedUsers {
     pub(super) aliases: Aliases,
     pub(super) subjects: Vec<Subject>,
-    /// An id that matches two users.
+    /// An ID that matches two users.
     pub(super) ambiguous: Option<String>,
 }
 
 impl NamedUsers {
-    /// Loads them, whatever their status: a suspended author is still in their groups.
+    /// Loads the users regardless of their status: a suspended author is still a member of their groups.
     pub(crate) fn load(
         read: &impl Read,
         client: &Stored<Clients>,

@@ -1,8 +1,8 @@
-//! Where in a file Cedar has found a fault.
+//! Formats Cedar's diagnostics with their location in a file.
 
 use miette::Diagnostic;
 
-/// A fault in words, with its line in `text` and Cedar's advice.
+/// Formats a diagnostic with its line number in `text` and Cedar's help message.
 pub(super) fn located(fault: &dyn Diagnostic, text: &str) -> String {
     let label = fault.labels().and_then(|mut labels| labels.next());
     let line = label.as_ref().map(|label| text.bytes().take(label.offset()).filter(|byte| *byte == b'\n').count() + 1);

@@ -1,57 +1,58 @@
-//! What is asked, and why the answer may be no.
+//! Policy evaluation requests, and the reasons for a denial.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// Something of an application's own.
+/// A resource that belongs to an application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "PolicyResource")]
 pub struct Resource {
-    /// An entity type of the schema.
+    /// An entity type from the schema.
     #[serde(rename = "type")]
     pub kind: String,
-    /// Its id.
+    /// The resource's ID.
     pub id: String,
-    /// The attributes that the schema declares, and `parents`: a list of `{"type", "id"}` for everything that it lies in.
+    /// The attributes that the schema declares, and `parents`: a list of `{"type", "id"}` objects for all ancestors of
+    /// the resource.
     #[serde(default)]
     pub properties: Map<String, Value>,
 }
 
-/// A question without the person that it is about.
+/// An authorization request without its subject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "PolicyQuestion")]
 pub struct Question {
-    /// An action of the schema.
+    /// An action from the schema.
     pub action: String,
-    /// What it is done to.
+    /// The resource on which the action is performed.
     pub resource: Resource,
-    /// What the schema declares as the action's context.
+    /// The context that the schema declares for the action.
     #[serde(default)]
     pub context: Map<String, Value>,
 }
 
 impl Question {
-    /// The action, the resource and the context.
+    /// Returns the action, the resource and the context.
     pub(crate) fn parts(&self) -> (&str, &Resource, &Map<String, Value>) {
         (&self.action, &self.resource, &self.context)
     }
 }
 
-/// Why the answer is no.
+/// The reason why a request is denied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
     /// The application has no policies.
     NoPolicies,
-    /// There is no such person.
+    /// The user does not exist.
     UnknownSubject,
-    /// They are suspended, or their account has ended.
+    /// The user is suspended, or their account has expired.
     InactiveSubject,
     /// The schema has no such action.
     UnknownAction,
-    /// The action is not for resources of this type.
+    /// The action does not apply to resources of this type.
     UnknownResourceType,
     /// A value is not of the type that the schema declares.
     InvalidValue,
@@ -63,13 +64,13 @@ pub enum Reason {
     NotPermitted,
 }
 
-/// A refusal by the policies.
+/// A denial by the policies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct No {
     pub(crate) reason: Reason,
-    /// The policies that forbid, or that could not be evaluated.
+    /// The policies that forbid the request, or that could not be evaluated.
     pub(crate) policies: Vec<String>,
-    /// Which value is at fault; empty: none.
+    /// A description of the invalid value; empty if there is none.
     pub(crate) detail: String,
 }
 

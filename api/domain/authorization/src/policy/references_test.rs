@@ -1,4 +1,4 @@
-//! Groups, roles and users in policies and requests.
+//! Tests for references to groups, roles and users in policies and requests.
 
 use raft_store_core::Read as _;
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ impl World {
         self.run(|tx| group::update(tx, &vo(), id, &patch, None, caller).step().map(drop))
     }
 
-    /// Stores policies as release 0.3 did: unchecked, and without bindings.
+    /// Stores policies as release 0.3 did: without validation and without bindings.
     fn save_legacy(&self, policies: &str) {
         let (version, wiki) = (self.save(SCHEMA, ALL).unwrap(), ClientId::parse("wiki").unwrap());
         self.commit(|tx| {

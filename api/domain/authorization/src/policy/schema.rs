@@ -1,4 +1,4 @@
-//! An application's schema: its actions, and the attributes of its resources and of people.
+//! An application's schema: its actions, and the attributes of its resources and of users.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,27 +10,27 @@ use serde_json::{Map, Value};
 use super::place::located;
 use super::value::{Shape, Type, type_name, uid};
 
-/// What is added to a schema that does not declare it.
+/// The entity types that are added to a schema that does not declare them.
 const OURS: [(&str, &str); 3] = [
     ("Group", "entity Group;"),
     ("Role", "entity Role;"),
     ("User", "entity User in [Group, Role] { id: String, userName: String, email?: String };"),
 ];
-/// How deep types may lie in each other. Cedar's parser recurses.
+/// Maximum nesting depth of types, because Cedar's parser recurses.
 const MAX_DEPTH: usize = 16;
 
-/// An action that can be asked about.
+/// An action that requests can specify.
 #[derive(Debug)]
 pub(super) struct Action {
     pub(super) entity: Entity,
-    /// Itself, and the actions that it is in.
+    /// The action itself and its ancestors.
     pub(super) anchors: Vec<EntityUid>,
     pub(super) resource_types: Vec<String>,
     pub(super) context: Shape,
 }
 
 impl Action {
-    /// Whether a policy whose scope has these actions applies to it. `None` stands for any action.
+    /// Returns whether a policy whose scope has these actions applies to this action. `None` means any action.
     pub(super) fn is_among(&self, named: &[Option<EntityUid>]) -> bool {
         named.iter().any(|one| one.as_ref().is_none_or(|one| self.anchors.contains(one)))
     }
@@ -64,10 +64,10 @@ fn is_too_deep(text: &str) -> bool {
     depths.any(|depth| depth > MAX_DEPTH)
 }
 
-/// Reads a type of the JSON form. `common` has the types that the schema has named.
+/// Parses a type in Cedar's JSON schema format. `common` has the schema's named types.
 fn read(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<Type, String> {
     let text = |name| declared.get(name).and_then(Value::as_str).unwrap_or_default();
-    let depth = depth.checked_sub(1).ok_or_else(|| format!("types lie more than {MAX_DEPTH} deep"))?;
+    let depth = depth.checked_sub(1).ok_or_else(|| format!("types are nested more than {MAX_DEPTH} deep"))?;
     let name = if matches!(text("type"), "Extension" | "EntityOrCommon") { text("name") } else { text("type") };
     if let Some(named) = common.get(name) {
         return read(named, common, depth);
@@ -86,20 +86,21 @@ fn read(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<T
         "decimal" => Type::Extension(|text| RestrictedExpression::new_decimal(text)),
         "datetime" => Type::Extension(|text| RestrictedExpression::new_datetime(text)),
         "duration" => Type::Extension(|text| RestrictedExpression::new_duration(text)),
-        other => return Err(format!("the type {other} is not known")),
+        other => return Err(format!("the type {other} is unknown")),
     })
 }
 
 impl Schema {
-    /// Reads one in Cedar's own syntax. Answers with Cedar's form as well, by which policies are checked.
+    /// Parses a schema in Cedar's own syntax. Also returns Cedar's representation, against which policies are
+    /// validated.
     pub(super) fn parse(text: &str) -> Result<(Self, cedar_policy::Schema), String> {
         if is_too_deep(text) {
-            return Err(format!("types lie more than {MAX_DEPTH} deep"));
+            return Err(format!("types are nested more than {MAX_DEPTH} deep"));
         }
         let (fragment, _) = SchemaFragment::from_cedarschema_str(text).map_err(|error| located(&error, text))?;
         let declared = fragment.to_json_value().map_err(|error| error.to_string())?;
         if declared.as_object().is_some_and(|namespaces| namespaces.keys().any(|name| !name.is_empty())) {
-            return Err("a schema has no namespace here: each application has its own".to_owned());
+            return Err("a schema must not use a namespace: each application has its own schema".to_owned());
         }
         let missing = OURS.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
         let text = missing.fold(text.to_owned(), |text, (_, ours)| format!("{text}\n{ours}"));

@@ -1,4 +1,4 @@
-//! What policies know of a person.
+//! The user data that policies can read.
 
 use std::collections::BTreeMap;
 
@@ -9,22 +9,22 @@ use woad_identity::client::Clients;
 use woad_identity::domain;
 use woad_identity::user::{Provenance, Users};
 
-/// A person of the state, or one that a test case makes up.
+/// A stored user, or a fictional user in a test case.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Subject {
     /// The `sub` that the application knows.
     pub(crate) id: String,
-    /// Their attributes, and `userName` and `email`.
+    /// The user's attributes, plus `userName` and `email`.
     pub(super) attributes: BTreeMap<String, String>,
-    /// By full name.
+    /// The user's groups, by full name.
     pub(super) groups: Vec<String>,
-    /// Their roles in this application.
+    /// The user's roles in this application.
     pub(super) roles: Vec<String>,
 }
 
 impl Subject {
-    /// A person as this client's policies see them now; `None`: they may do nothing.
+    /// Loads a user as this client's policies currently see them. Returns `None` if the user is blocked.
     pub(crate) fn of(
         read: &impl Read,
         client: &Stored<Clients>,
@@ -33,10 +33,11 @@ impl Subject {
         domain::user::may_act(read, person)?.then(|| Self::load(read, client, person)).transpose()
     }
 
-    /// A user's attributes, groups and roles, whatever their status.
+    /// Loads a user's attributes, groups and roles, regardless of their status.
     pub(super) fn load(read: &impl Read, client: &Stored<Clients>, person: &Stored<Users>) -> Result<Self, Abort> {
         let ((realm, id), row) = (&person.key, &person.row);
-        // What people have written themselves gives no rights, and no attribute stands in for a name or an address.
+        // Values that users set themselves grant no access, and no attribute can override the user name or email
+        // address.
         let own = Provenance::Themselves.stored();
         let given = row.attributes.iter().filter(|one| one.provenance != own && one.name != "email");
         let mut attributes: BTreeMap<String, String> = given.map(|one| (one.name.clone(), one.value.clone())).collect();

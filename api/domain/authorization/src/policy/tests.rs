@@ -1,4 +1,4 @@
-//! What policies permit, and which are not saved.
+//! Tests for policy decisions, and for the policies that are rejected on saving.
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -52,7 +52,7 @@ impl World {
         asked.unwrap()
     }
 
-    /// `true`, or the refusal.
+    /// Returns `true`, or the denial as JSON.
     pub(super) fn ask(&self, person: &str, question: &Question) -> Value {
         self.asking(|view, asker, engine| asker.decide(view, engine, person, question))
             .map_or_else(|no| json!(no), |()| json!(true))
@@ -182,7 +182,7 @@ fn policy() -> impl Strategy<Value = (&'static str, [&'static str; 3])> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// A policy that has its scope as a condition is tried for every question.
+    /// A policy that expresses its scope as a condition is evaluated for every request.
     #[test]
     fn the_index_leaves_out_no_policy_that_matters(policies in prop::collection::vec(policy(), 1..6), facts in any::<[bool; 4]>()) {
         let compile = |text: String| change(&[("s.cedarschema", SCHEMA), ("p.cedar", &text)]).check(Default::default()).unwrap().engine;

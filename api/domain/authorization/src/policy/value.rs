@@ -1,4 +1,5 @@
-//! Values of a question as Cedar takes them. The schema says what each is: no value makes itself an entity by its form.
+//! Converts request values to Cedar values. The schema determines each value's type, so no value can become an entity
+//! merely through its form.
 
 use std::collections::BTreeMap;
 use std::str::FromStr as _;
@@ -6,10 +7,10 @@ use std::str::FromStr as _;
 use cedar_policy::{EntityId, EntityTypeName, EntityUid, RestrictedExpression};
 use serde_json::{Map, Value};
 
-/// Attributes by name.
+/// Attribute types by attribute name.
 pub(super) type Shape = BTreeMap<String, Type>;
 
-/// The `sub` of each user whom a request specifies by user name.
+/// The `sub` of each user that a request specifies by user name.
 pub(super) type Aliases = BTreeMap<String, String>;
 
 /// A type that a schema declares.
@@ -20,9 +21,9 @@ pub(super) enum Type {
     Bool,
     Set(Box<Type>),
     Record(Shape),
-    /// Given by its id.
+    /// An entity, specified by its ID.
     Entity(EntityTypeName),
-    /// `ipaddr`, `decimal`, `datetime` or `duration`, given as text.
+    /// `ipaddr`, `decimal`, `datetime` or `duration`, specified as a string.
     Extension(fn(&str) -> RestrictedExpression),
 }
 
@@ -30,7 +31,7 @@ pub(super) fn uid(kind: &EntityTypeName, id: &str) -> EntityUid {
     EntityUid::from_type_name_and_id(kind.clone(), EntityId::new(id))
 }
 
-/// The entity that a request means by this id.
+/// Returns the entity that a request means by this ID.
 pub(super) fn resolved_uid(kind: &EntityTypeName, id: &str, aliases: &Aliases) -> EntityUid {
     uid(kind, aliases.get(id).filter(|_| kind.basename() == "User").map_or(id, String::as_str))
 }
@@ -40,7 +41,7 @@ pub(super) fn type_name(name: &str) -> Result<EntityTypeName, String> {
 }
 
 impl Type {
-    /// `None`: the value is of another type.
+    /// Converts a JSON value to this type. Returns `None` if the value has a different type.
     fn of_json(&self, value: &Value, aliases: &Aliases) -> Option<RestrictedExpression> {
         Some(match self {
             Self::String => RestrictedExpression::new_string(value.as_str()?.to_owned()),
@@ -57,7 +58,7 @@ impl Type {
         })
     }
 
-    /// The same for a person's attribute, which is text. A set has commas between its values.
+    /// Converts a user attribute, which is a string, to this type. The values of a set are separated by commas.
     pub(super) fn of_text(&self, text: &str) -> Option<RestrictedExpression> {
         match self {
             Self::Long => text.trim().parse().ok().map(RestrictedExpression::new_long),
@@ -73,7 +74,8 @@ impl Type {
     }
 }
 
-/// The members that a shape declares; others are ignored, as AuthZEN asks. The error is the name of one of another type.
+/// Converts the members that a shape declares, and ignores others as AuthZEN requires. The error is the name of a
+/// member with the wrong type.
 pub(super) fn attributes<'a>(
     shape: &'a Shape,
     given: &Map<String, Value>,

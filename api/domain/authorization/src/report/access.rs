@@ -1,4 +1,5 @@
-//! Who has access to what today, and why. Asked about a person or about an access, the rows come from one function.
+//! The report on current access and its reasons. The same function builds the rows, whether the report is about a user
+//! or about an access.
 
 use raft_store_core::{Abort, Read as _, Stored, View};
 use woad_identity::app_role::Catalogues;

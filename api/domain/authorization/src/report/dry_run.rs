@@ -1,4 +1,5 @@
-//! Who would gain or lose what by a change of policies. Everybody who may act now is asked about; nothing is written.
+//! Reports which users would gain or lose access through a policy change. Every user who is not blocked is evaluated,
+//! and nothing is written.
 
 use raft_store_core::{Abort, View};
 use serde_json::Value;
@@ -15,7 +16,7 @@ use crate::policy::{Checked, Engine, NamedUsers, Question, Subject};
 use crate::refused::{Done, Refused};
 
 const COLUMNS: Columns = &["user_id", "user_name", "gains", "loses"];
-/// Questions that are asked about each person.
+/// Maximum number of requests to evaluate for each user.
 const MAX_QUESTIONS: usize = 100;
 
 fn row(person: &raft_store_core::Stored<Users>, changes: [Vec<String>; 2]) -> Vec<Row> {
@@ -26,7 +27,7 @@ fn row(person: &raft_store_core::Stored<Users>, changes: [Vec<String>; 2]) -> Ve
     }
 }
 
-/// Tries a scope policy: a new one, another in the place of `old`, or the deletion of `old`.
+/// Simulates a scope policy change: adding a policy, replacing an existing one, or deleting it.
 pub fn of_scope_policy(
     view: &View<'_>,
     realm: &RealmId,
@@ -46,7 +47,7 @@ pub fn of_scope_policy(
     Ok(Report::new((realm, caller, Right::ReadRealm), COLUMNS, step, after))
 }
 
-/// An application's policies before and after a change, and what they are asked.
+/// An application's policies before and after a change, and the requests to evaluate against both.
 #[derive(Debug)]
 pub struct PolicyTrial {
     before: Engine,
@@ -55,8 +56,8 @@ pub struct PolicyTrial {
 }
 
 impl PolicyTrial {
-    /// Without questions, those of the test cases are asked, and those that the scopes of the changed policies name. Slow: not for a
-    /// thread that serves requests.
+    /// Prepares the simulation. If no requests are given, it uses those of the test cases and those derived from the
+    /// scopes of the changed policies. This is slow: do not call it on a thread that serves requests.
     pub fn new(checked: Checked, given: &[Question]) -> Result<Self, Refused> {
         let (before, after, mut questions) = (checked.before.compile()?, checked.engine, Vec::new());
         let found = || {
@@ -67,13 +68,13 @@ impl PolicyTrial {
                 questions.push(question);
             }
             if questions.len() > MAX_QUESTIONS {
-                return Err(Refused::Limit(MAX_QUESTIONS, "questions in a dry run: name those that matter"));
+                return Err(Refused::Limit(MAX_QUESTIONS, "questions in a dry run: specify the relevant ones"));
             }
         }
         Ok(Self { before, after, questions })
     }
 
-    /// Begins to ask them about everybody.
+    /// Starts a report that evaluates the requests for every user.
     #[must_use]
     pub fn begin(self, realm: &RealmId, client: &str, after: Option<&str>, caller: &Caller) -> Report {
         let id = woad_identity::ClientId::parse(client.trim()).ok();

@@ -1,4 +1,4 @@
-//! Long lists that belong to a role, a campaign, a receiver or an organisation.
+//! Reports that list the entries of a role, an access review, a subscription or an organisation.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use crate::time::moment;
 use crate::{find, review, role};
 use woad_identity::receiver::ledger;
 
-/// To whom roles were given, also from a later time on.
+/// Starts the report of role assignments, including those that start later.
 pub(super) fn assignments(view: &View<'_>, realm: &RealmId, asked: &Parameters) -> Done<(Columns, Step)> {
     let only = asked.get("role").map(role::named).transpose()?;
     let application =
@@ -38,9 +38,9 @@ pub(super) fn assignments(view: &View<'_>, realm: &RealmId, asked: &Parameters) 
     Ok((&["role", "holder", "id", "name", "starts", "ends"], step))
 }
 
-/// The items of a campaign with their answers.
+/// Starts the report of an access review's items and their answers.
 pub(super) fn review(view: &View<'_>, realm: &RealmId, asked: &Parameters, caller: &Caller) -> Done<(Columns, Step)> {
-    let number = asked.number("review")?.ok_or_else(|| Refused::field("review", "this report needs it"))?;
+    let number = asked.number("review")?.ok_or_else(|| Refused::field("review", "is required for this report"))?;
     let campaign = review::readable(view, realm, number, caller)?;
     let mut items = each_record::<ReviewItems>(campaign.key, |view, realm, item| {
         let (_, _, holder, role) = item.key;
@@ -56,7 +56,7 @@ pub(super) fn review(view: &View<'_>, realm: &RealmId, asked: &Parameters, calle
             whose.into_iter().chain([item.row.answer.into(), by.flatten().into(), moment(item.row.at_ms)]).collect(),
         ])
     });
-    let missing = (campaign.row.opened_ms == 0).then_some("the campaign's list is not complete");
+    let missing = (campaign.row.opened_ms == 0).then_some("the access review's list is not complete");
     let step: Step = Box::new(move |view, realm, table| {
         table.missing = missing;
         items(view, realm, table)
@@ -64,7 +64,7 @@ pub(super) fn review(view: &View<'_>, realm: &RealmId, asked: &Parameters, calle
     Ok((&["role", "holder", "id", "name", "answer", "answered_by", "answered"], step))
 }
 
-/// Whom a SCIM service has refused.
+/// Starts the report of the users that a SCIM target has rejected.
 pub(super) fn refused_people(view: &View<'_>, realm: &RealmId, asked: &Parameters) -> Done<(Columns, Step)> {
     let id = asked.required("receiver")?;
     let receiver =
@@ -79,7 +79,7 @@ pub(super) fn refused_people(view: &View<'_>, realm: &RealmId, asked: &Parameter
     Ok((&["user_id", "user_name", "answer"], step))
 }
 
-/// Who has no way to sign in but an organisation's identity manager.
+/// Starts the report of the users who can sign in only through an organisation's identity source.
 pub(super) fn stranded(view: &View<'_>, realm: &RealmId, asked: &Parameters) -> Done<(Columns, Step)> {
     let group = find::group(view, realm, asked.required("group")?)?;
     let manager =

@@ -1,7 +1,7 @@
-//! Reports: who has access to what and why, what a change would do, how much is used, what is weak.
+//! Reports on who has access to what and why, on the effect of a change, on usage and on security weaknesses.
 //!
-//! Each is a [`Table`] that is filled in short steps, each in a view of its own, so that 10⁵ people hold up nobody's token. A table
-//! says whether it is complete.
+//! Each report is a [`Table`] that is filled in short steps, each in its own view, so that a report over 10⁵ users does
+//! not delay token requests. A table states whether it is complete.
 
 mod access;
 mod dry_run;
@@ -28,7 +28,7 @@ pub use weak::WEAKNESSES;
 use crate::find;
 use crate::refused::{Done, Refused};
 
-/// Each report with its parameters, besides `after`.
+/// The name of each report, with its parameters other than `after`.
 pub const REPORTS: [(&str, &[&str]); 10] = [
     ("access", &["user", "group", "application", "role", "scope", "at_ms"]),
     ("assignments", &["application", "role"]),
@@ -42,11 +42,11 @@ pub const REPORTS: [(&str, &[&str]); 10] = [
     ("stranded", &["group"]),
 ];
 
-/// Begins the report of this name.
+/// Starts the report with this name.
 pub fn begin(view: &View<'_>, realm: &RealmId, name: &str, asked: &Parameters, caller: &Caller) -> Done<Report> {
     let (name, known) =
         REPORTS.into_iter().find(|(known, _)| *known == name).ok_or_else(|| Refused::NoReport(find::quoted(name)))?;
-    // Managers of a group see the campaign about it.
+    // Group managers can see the access review of their group.
     let right = match name {
         "review" => Right::ReadGroups,
         "access" if asked.get("at_ms").is_some() => Right::ReadHistory,

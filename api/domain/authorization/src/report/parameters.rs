@@ -1,11 +1,11 @@
-//! What a report is asked for.
+//! The parameters of a report.
 
 use std::str::FromStr;
 
 use crate::find;
 use crate::refused::Refused;
 
-/// Values by name.
+/// The parameter values of a report, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Parameters(Vec<(String, String)>);
 
@@ -26,20 +26,21 @@ impl Parameters {
     }
 
     pub(super) fn required(&self, name: &'static str) -> Result<&str, Refused> {
-        self.get(name).ok_or_else(|| Refused::field(name, "this report needs it"))
+        self.get(name).ok_or_else(|| Refused::field(name, "is required for this report"))
     }
 
     pub(super) fn number<T: FromStr>(&self, name: &'static str) -> Result<Option<T>, Refused> {
         self.get(name)
-            .map(|text| text.trim().parse().map_err(|_| Refused::field(name, "a whole number is needed")))
+            .map(|text| text.trim().parse().map_err(|_| Refused::field(name, "must be a whole number")))
             .transpose()
     }
 
-    /// Refuses what a report would ignore: its caller would take an unfiltered list for a filtered one.
+    /// Rejects parameters that the report would ignore, because the caller would mistake an unfiltered list for a
+    /// filtered one.
     pub(super) fn are_among(&self, known: &[&str]) -> Result<(), Refused> {
         match self.0.iter().find(|(name, _)| name != "after" && !known.contains(&name.as_str())) {
             Some((name, _)) => {
-                Err(Refused::field("parameter", format!("this report has none called {}", find::quoted(name))))
+                Err(Refused::field("parameter", format!("this report has no parameter {}", find::quoted(name))))
             }
             None => Ok(()),
         }

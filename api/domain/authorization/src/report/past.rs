@@ -1,4 +1,4 @@
-//! Who had which group and role at an earlier time, found by playing the audit chain up to then.
+//! The report on users' groups and roles at an earlier time, computed by replaying the audit chain up to that time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,22 +15,23 @@ use super::subject::{About, Access};
 use super::table::{Row, Step, Table};
 use crate::find;
 
-/// Events that one step reads.
+/// The number of events that one step reads.
 const EVENTS: usize = 500;
-/// People whose rows one step makes.
+/// The number of users whose rows one step builds.
 const PEOPLE: usize = 100;
-const PRUNED: &str = "the first events of the audit chain are not kept any more: what they gave is missing";
-const ERASED: &str = "events of the audit chain were erased: what they gave is missing, and what they took is listed";
+const PRUNED: &str = "the oldest audit events have been pruned: the access that they granted is missing";
+const ERASED: &str = "some audit events were erased: the access that they granted is missing, and the access that \
+    they revoked is still listed";
 
-/// What the events so far have made.
+/// The state that results from the events replayed so far.
 #[derive(Default)]
 struct Past {
-    /// Everybody, and whether they are not suspended.
+    /// Every user, and whether they are active (not suspended).
     people: BTreeMap<UserId, bool>,
-    /// Names and parents.
+    /// The name and parent of each group.
     groups: BTreeMap<GroupId, (String, Option<GroupId>)>,
     memberships: BTreeMap<UserId, BTreeMap<GroupId, Span>>,
-    /// What each includes.
+    /// The roles that each role includes.
     roles: BTreeMap<RoleName, Vec<RoleName>>,
     given: BTreeMap<Holder, BTreeMap<RoleName, Span>>,
 }
@@ -44,7 +45,7 @@ fn first_end(one: u64, other: u64) -> u64 {
 }
 
 impl Past {
-    /// A group and those above it.
+    /// Returns a group and its ancestors.
     fn chain(&self, group: GroupId) -> Vec<GroupId> {
         std::iter::successors(Some(group), |id| self.groups.get(id)?.1).take(MAX_DEPTH).collect()
     }
@@ -54,7 +55,8 @@ impl Past {
         names.collect::<Vec<_>>().join("/")
     }
 
-    /// As `group::add_member` does it: the groups above are joined, and the memberships below are cut to this one.
+    /// Adds a membership as `group::add_member` does: the user joins the ancestor groups, and memberships in subgroups
+    /// are limited to this one's duration.
     fn join(&mut self, person: UserId, group: GroupId, span: Span, at: u64) {
         let mut theirs = self.memberships.remove(&person).unwrap_or_default();
         theirs.retain(|_, span| span.ends_ms == 0 || at < span.ends_ms);
@@ -80,7 +82,7 @@ impl Past {
         }
     }
 
-    /// `None`: the event is none that matters here.
+    /// Applies an event to the state. Returns `None` if the event is not relevant to this report.
     fn take(&mut self, said: &Said<'_>, at: u64) -> Option<()> {
         let text = |name| said.changes.get(name).and_then(Value::as_str);
         let texts =
@@ -92,7 +94,7 @@ impl Past {
             Span { starts_ms: time("starts_ms"), ends_ms: time("ends_ms") },
             text("parent").and_then(|id| GroupId::parse(id).ok()),
         );
-        // What a restore has done again is named by its kind.
+        // A change that a restore has repeated is identified by its `kind`.
         let what = if said.what == "restore.repeat" { text("kind")? } else { &said.what };
         let holder = || if what.starts_with("group") { group().map(Holder::Group) } else { user().map(Holder::Person) };
         match what {
@@ -176,7 +178,7 @@ impl Past {
         all
     }
 
-    /// Plays the next events up to a time. Says whether there are more.
+    /// Replays the next batch of events up to a time. Returns whether more events remain.
     fn play(
         &mut self,
         view: &View<'_>,
@@ -205,7 +207,8 @@ impl Past {
         Ok(events.len() == EVENTS)
     }
 
-    /// The rows of the next people, who are taken out. Names are today's.
+    /// Builds the rows for the next batch of users and removes those users from the state. The rows use current user
+    /// names.
     fn rows(&mut self, view: &View<'_>, realm: &RealmId, about: &About, at: u64) -> Result<Vec<Row>, Abort> {
         if let About::Person(only) = about {
             self.people.retain(|person, _| person == only);
@@ -225,7 +228,7 @@ impl Past {
 pub(super) fn steps(about: About, at: u64) -> Step {
     let (mut past, mut played, mut playing) = (Past::default(), 0, true);
     Box::new(move |view, realm, table| {
-        // It can't be taken up again where it stopped.
+        // This report cannot be resumed from a cursor.
         table.next = None;
         if playing {
             playing = past.play(view, &realm.key, (&mut played, at), table)?;

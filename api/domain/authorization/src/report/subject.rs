@@ -1,4 +1,4 @@
-//! What a report on access is about, and its rows.
+//! The filter and the rows of an access report.
 
 use raft_store_core::Read;
 use serde_json::Value;
@@ -12,11 +12,12 @@ use crate::refused::{Done, Refused};
 use crate::time::moment;
 use crate::{find, role};
 
-/// `kind` is `group`, `role`, `woad-role` or `scope`. `by_group` and `through` say why: a role that includes it, or a scope policy.
+/// The columns of an access report. `kind` is `group`, `role`, `woad-role` or `scope`. `by_group` and `through` give
+/// the reason: the group that confers the access, and the including role or the scope policy.
 pub(super) const COLUMNS: Columns =
     &["user_id", "user_name", "active", "kind", "access", "by_group", "through", "ends"];
 
-/// See the module's documentation.
+/// The user, group, application, role or scope that an access report is about.
 #[derive(Clone, Debug)]
 pub(super) enum About {
     Person(UserId),
@@ -27,7 +28,8 @@ pub(super) enum About {
 }
 
 impl About {
-    /// In the past, what an id names need not exist any more.
+    /// Parses the filter from the report's parameters. In a report on the past, an ID may refer to an object that no
+    /// longer exists.
     pub(super) fn of(read: &impl Read, realm: &RealmId, asked: &Parameters, is_past: bool) -> Done<Self> {
         let names = ["user", "group", "application", "role", "scope"];
         let given: Vec<(&str, &str)> = names.into_iter().filter_map(|name| Some((name, asked.get(name)?))).collect();
@@ -45,10 +47,10 @@ impl About {
             [("application", text)] => Self::Application(find::client(read, realm, text)?.key.1.to_string()),
             [("role", text)] => Self::Role(role::named(text)?),
             [("scope", _)] if is_past => {
-                return Refused::field("at_ms", "the past is known of groups and roles, not of scopes").stop();
+                return Refused::field("at_ms", "past access can be reported for groups and roles, but not for scopes").stop();
             }
             [("scope", text)] => Self::Scope(Scope::parse(text).map_err(|fault| Refused::field("scope", fault))?),
-            _ => return Refused::field("user", "name one of user, group, application, role and scope").stop(),
+            _ => return Refused::field("user", "specify exactly one of user, group, application, role and scope").stop(),
         })
     }
 
@@ -70,7 +72,7 @@ impl About {
     }
 }
 
-/// One access of somebody.
+/// One group, role or scope that a user has.
 pub(super) struct Access {
     pub(super) kind: &'static str,
     pub(super) name: String,

@@ -13,33 +13,33 @@ use woad_identity::{Caller, RealmId, UserId, domain};
 
 use crate::refused::{Done, Refused};
 
-/// Records that one step looks at: about a millisecond.
+/// The number of records that one step examines, which takes about a millisecond.
 const STEP: usize = 25;
 
-/// A value for each column.
+/// One value for each column.
 pub(super) type Row = Vec<Value>;
 /// The names of the columns.
 pub(super) type Columns = &'static [&'static str];
-/// Adds rows to a table. Says whether there is more.
+/// A function that adds the next rows to a table, and returns whether more remain.
 pub(super) type Step = Box<dyn FnMut(&View<'_>, &Stored<Realms>, &mut Table) -> Done<bool> + Send>;
 
-/// What a report has found.
+/// The result of a report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "Report")]
 pub struct Table {
     /// The names of the columns.
     pub columns: Columns,
-    /// Whether nothing follows these rows, and nothing is missing among them.
+    /// Whether no rows follow these and none are missing among them.
     pub complete: bool,
-    /// Where the report goes on, as `after`.
+    /// The value of `after` for the next page.
     pub next: Option<String>,
-    /// What can't be known any more, so that rows may be missing or too many.
+    /// A description of the data that is unavailable, because of which rows may be missing or superfluous.
     pub missing: Option<&'static str>,
-    /// A value for each column.
+    /// The rows, each with one value per column.
     pub rows: Vec<Row>,
 }
 
-/// A report under way.
+/// A report in progress.
 pub struct Report {
     table: Table,
     step: Step,
@@ -63,8 +63,8 @@ impl Report {
         Self { table, step, who: (realm.clone(), caller.clone(), right) }
     }
 
-    /// Takes the next step, if the caller still has the right. Says whether there is more to do: there is not, either, once the table has
-    /// `most` rows and says where it goes on.
+    /// Runs the next step, if the caller still has the permission. Returns whether to run another step. That is `false`
+    /// when the report is finished, and also once the table has `most` rows and a cursor for the next page.
     pub fn step(&mut self, view: &View<'_>, most: usize) -> Done<bool> {
         let (realm, caller, right) = &self.who;
         access::may(view, realm, caller, *right)?;
@@ -76,28 +76,28 @@ impl Report {
         Ok(more && (self.table.rows.len() < most || self.table.next.is_none()))
     }
 
-    /// What it has found so far.
+    /// Returns the rows found so far.
     #[must_use]
     pub fn into_table(mut self) -> Table {
         if !self.table.complete && self.table.next.is_none() {
-            self.table.missing.get_or_insert("it took too long, and was given up");
+            self.table.missing.get_or_insert("the report took too long and was abandoned");
         }
         self.table
     }
 }
 
 fn no_cursor() -> Refused {
-    Refused::field("after", "it is not what an earlier page of this report said")
+    Refused::field("after", "must be the value of next in an earlier page of this report")
 }
 
-/// Steps through everybody.
+/// Returns a step that iterates over all users.
 pub(super) fn each_person(
     of: impl Fn(&View<'_>, &Stored<Realms>, Stored<Users>) -> Result<Vec<Row>, Abort> + Send + 'static,
 ) -> Step {
     among(domain::user::list, of)
 }
 
-/// Steps through the people that `list` finds after an id.
+/// Returns a step that iterates over the users that `list` returns after an ID.
 pub(super) fn among(
     list: impl Fn(&View<'_>, &RealmId, Option<UserId>, usize) -> Result<Vec<Stored<Users>>, Abort> + Send + 'static,
     of: impl Fn(&View<'_>, &Stored<Realms>, Stored<Users>) -> Result<Vec<Row>, Abort> + Send + 'static,
@@ -114,7 +114,7 @@ pub(super) fn among(
     })
 }
 
-/// Steps through the records of a table whose keys begin with `prefix`.
+/// Returns a step that iterates over the records of a table whose keys begin with `prefix`.
 pub(super) fn each_record<T: Records + 'static>(
     prefix: impl Key + Send + 'static,
     of: impl Fn(&View<'_>, &Stored<Realms>, Stored<T>) -> Result<Vec<Row>, Abort> + Send + 'static,
@@ -134,7 +134,7 @@ pub(super) fn each_record<T: Records + 'static>(
     })
 }
 
-/// The first two cells of a row about somebody.
+/// Returns the first two cells of a row about a user: the ID and the user name.
 pub(super) fn about(person: &Stored<Users>) -> Row {
     vec![person.key.1.to_string().into(), person.row.user_name.as_str().into()]
 }

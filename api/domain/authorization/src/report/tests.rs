@@ -1,4 +1,4 @@
-//! What reports say.
+//! Tests for the contents of reports.
 
 use std::time::Duration;
 
@@ -153,7 +153,7 @@ fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
 
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
-/// Changes something, or is refused.
+/// Attempts a change, which may be rejected.
 fn change(world: &World, now: u64, (what, one, other, hours): (u8, u8, u8, [u64; 2])) {
     let (person, group, role) = ([MIRA, BEN][usize::from(one % 2)], gid(other + 1), named(ROLES[usize::from(other)]));
     let [starts_ms, ends_ms] = hours.map(|hours| if hours < 2 { 0 } else { now + (hours - 1) * HOUR_MS });

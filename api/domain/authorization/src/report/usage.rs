@@ -1,4 +1,4 @@
-//! How much a realm is used, and what nobody uses.
+//! Reports on a realm's usage, and on unused accounts and clients.
 
 use std::collections::BTreeMap;
 
@@ -13,9 +13,9 @@ use super::table::{Columns, Step, about, each_person, each_record};
 use crate::refused::{Done, Refused};
 use crate::time::{DAY_MS, day, moment};
 
-/// For so long figures are kept.
+/// The number of days for which statistics are kept.
 const MAX_DAYS: u32 = 400;
-/// Figures of clients that one step reads.
+/// The number of client statistics records that one step reads.
 const STEP: usize = 1_000;
 
 fn days(asked: &Parameters, usual: u32, most: u32) -> Result<u32, Refused> {
@@ -23,17 +23,17 @@ fn days(asked: &Parameters, usual: u32, most: u32) -> Result<u32, Refused> {
     if (1..=most).contains(&days) {
         Ok(days)
     } else {
-        Err(Refused::field("days", format!("a number from 1 to {most} is needed")))
+        Err(Refused::field("days", format!("must be a number from 1 to {most}")))
     }
 }
 
-/// The numbers of the last days, today's included.
+/// Returns the day numbers of the requested period, which ends today.
 fn period(view: &View<'_>, asked: &Parameters) -> Result<std::ops::RangeInclusive<u32>, Refused> {
     let today = figures::day(view.now());
     Ok((today + 1).saturating_sub(days(asked, 30, MAX_DAYS)?)..=today)
 }
 
-/// People who signed in, sign-ins and tokens, day by day.
+/// Starts the report of signed-in users, sign-ins and tokens per day.
 pub(super) fn by_day(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
     let mut period = period(view, asked)?;
     let step: Step = Box::new(move |view, realm, table| {
@@ -53,7 +53,7 @@ pub(super) fn by_day(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step
     Ok((&["day", "people", "sign_ins", "tokens"], step))
 }
 
-/// Tokens by client, the busiest first.
+/// Starts the report of tokens per client, busiest client first.
 pub(super) fn tokens(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
     let first = *period(view, asked)?.start();
     let (mut after, mut sums) = ((first, String::new()), BTreeMap::<String, (u64, u32)>::new());
@@ -80,12 +80,12 @@ pub(super) fn tokens(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step
     Ok((&["client_id", "name", "tokens", "last_used"], step))
 }
 
-/// Since when nobody has used what is unused.
+/// Returns the cutoff time: an account or client that has not been used since then is reported as unused.
 fn unused_since(view: &View<'_>, asked: &Parameters) -> Result<u64, Refused> {
     Ok(view.now().0.saturating_sub(u64::from(days(asked, 180, 36_500)?) * DAY_MS))
 }
 
-/// Accounts that may be used, and with which nobody has signed in or got a token for so many days.
+/// Starts the report of active accounts that have neither signed in nor received a token for the given number of days.
 pub(super) fn unused_accounts(view: &View<'_>, asked: &Parameters) -> Done<(Columns, Step)> {
     let since = unused_since(view, asked)?;
     let step = each_person(move |view, realm, person| {
@@ -103,7 +103,7 @@ pub(super) fn unused_accounts(view: &View<'_>, asked: &Parameters) -> Done<(Colu
     Ok((&["user_id", "user_name", "created", "last_used"], step))
 }
 
-/// The same of clients.
+/// Starts the report of active clients that have not been used for the given number of days.
 pub(super) fn unused_clients(
     view: &View<'_>,
     realm: &woad_identity::RealmId,

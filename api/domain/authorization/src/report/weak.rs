@@ -1,4 +1,5 @@
-//! Settings, scope policies, clients and users that are weaker than they need to be, each with its cure.
+//! The report on settings, scope policies, clients and users that are less secure than they could be, each with its
+//! remedy.
 
 use raft_store_core::{Abort, Read as _, Stored, Timestamp, View};
 use url::{Host, Url};
@@ -13,41 +14,41 @@ use super::table::{Columns, Row, Step, each_person, each_record};
 use crate::policy::ineffective_policies;
 use crate::time::DAY_MS;
 
-/// The longest life that the WLCG profile allows an access token, s.
+/// The maximum access token lifetime that the WLCG profile allows, in seconds.
 const LONG_TOKEN_SECONDS: u32 = 6 * 3600;
 const OLD_SECRET_MS: u64 = 730 * DAY_MS;
-/// Prefix of the cursor once the clients are done. Theirs is base64url, which has no dot.
+/// The cursor prefix once all clients have been scanned. A client cursor is base64url, which has no dot.
 const USERS_CURSOR: &str = "users.";
 
-/// Each finding's code, what it means, and its cure.
+/// The code, description and remedy of each finding.
 pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     (
         "no-second-factor",
-        "Administrators need no second factor.",
+        "Administrators are not required to use a second factor.",
         "Require one: woadctl realm update --second-factor-for administrators.",
     ),
     (
         "one-administrator",
         "There are fewer than two administrators.",
-        "Make another one, so that somebody can approve and stand in.",
+        "Add another administrator, who can approve changes and act as a substitute.",
     ),
     (
         "password-grant",
-        "It is given people's passwords.",
-        "Use the authorization code or the device code, and take the password grant away.",
+        "The client receives users' passwords.",
+        "Use the authorization code or device code grant, and remove the password grant.",
     ),
     ("no-pkce", "A stolen code can be used: PKCE is not required.", "Set its code challenge method to S256."),
-    ("plain-http", "Codes are sent to an address without TLS.", "Replace its http redirect addresses by https ones."),
+    ("plain-http", "Codes are sent to a redirect URI without TLS.", "Replace its http redirect URIs with https ones."),
     (
         "long-tokens",
         "Its access tokens live longer than six hours.",
         "Shorten their lifetime, and let it refresh them.",
     ),
-    ("old-secret", "Its secret is older than two years.", "Give it a new one."),
+    ("old-secret", "Its secret is older than two years.", "Rotate the secret."),
     (
         "power-by-secret",
-        "A shared secret alone gives it power over all accounts.",
-        "Let it prove itself with a key or a certificate.",
+        "A shared secret is all that protects its privileges over all accounts.",
+        "Authenticate it with a key or a certificate.",
     ),
     (
         "owner-exempt",
@@ -92,7 +93,7 @@ fn rows(id: Option<&str>, name: &str, found: &[(&str, bool)]) -> Vec<Row> {
         .collect()
 }
 
-/// Whether codes would cross a network in the clear.
+/// Returns whether authorization codes sent to this URI would cross a network unencrypted.
 fn is_plain(uri: &str) -> bool {
     Url::parse(uri).is_ok_and(|url| {
         let is_local = match url.host() {
@@ -111,7 +112,7 @@ fn of_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'stati
     let has_power = client.scope.split_whitespace().any(|scope| Power::of(scope) == Power::Whole);
     Ok([
         ("password-grant", client.may_use(GrantType::Password)),
-        // Public clients always need it.
+        // Public clients always require PKCE.
         ("no-pkce", has_secret && client.may_use(GrantType::AuthorizationCode) && client.code_challenge_method == 0),
         ("plain-http", client.redirect_uris.iter().any(|uri| is_plain(uri))),
         ("long-tokens", lifetime > LONG_TOKEN_SECONDS),
@@ -120,7 +121,7 @@ fn of_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'stati
     ])
 }
 
-/// Whether a client that users control gets a scope for itself that their policies and status don't limit.
+/// Returns whether a client that users control gets a scope for itself that their policies and status do not limit.
 fn is_exempt_from_owners(view: &View<'_>, Stored { key, row, .. }: &Stored<Clients>) -> Result<bool, Abort> {
     Ok(row.acts_for_itself()
         && !row.scopes_by_origin()?.1.is_empty()

@@ -1,4 +1,4 @@
-//! Confirming or withdrawing one access.
+//! Confirms or revokes one item of an access review.
 
 use raft_store_core::{Read as _, Stored, Tx};
 use serde_json::json;
@@ -16,7 +16,7 @@ use crate::role;
 const KEPT: &str = "kept";
 pub(super) const WITHDRAWN: &str = "withdrawn";
 
-/// Takes an access away, as the caller would by hand. One that is gone already is gone.
+/// Revokes an access as the caller would manually. Succeeds if the access no longer exists.
 pub(super) fn withdraw(tx: &mut Tx<'_>, review: &Review, item: &Stored<ReviewItems>, caller: &Caller) -> Done<()> {
     let (realm, _, holder, name) = &item.key;
     match (group_of(review), holder) {
@@ -33,7 +33,7 @@ pub(super) fn withdraw(tx: &mut Tx<'_>, review: &Review, item: &Stored<ReviewIte
     }
 }
 
-/// Writes down an answer.
+/// Records the decision on an item.
 pub(super) fn note(tx: &mut Tx<'_>, item: Stored<ReviewItems>, answer: &str, caller: &Caller) -> Done<()> {
     let (realm, number, holder, role) = &item.key;
     let whose = if matches!(holder, Holder::Person(_)) { "user" } else { "group_id" };
@@ -46,7 +46,8 @@ pub(super) fn note(tx: &mut Tx<'_>, item: Stored<ReviewItems>, answer: &str, cal
     Ok(())
 }
 
-/// Confirms an access, or withdraws it at once. `role` is empty for a membership. What was confirmed can still be withdrawn.
+/// Confirms an access, or revokes it immediately. `role` is empty for a membership. A confirmed access can still be
+/// revoked.
 pub fn answer(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -62,7 +63,7 @@ pub fn answer(
     let item = tx.get::<ReviewItems>(&(realm.clone(), number, holder, role.to_owned()))?.ok_or(Refused::NoReview)?;
     match (keep, item.row.answer.as_str()) {
         (true, KEPT) | (false, WITHDRAWN) => Ok(()),
-        (true, WITHDRAWN) => Refused::field("keep", "this access was withdrawn: give it anew").stop(),
+        (true, WITHDRAWN) => Refused::field("keep", "this access was already revoked: grant it again instead").stop(),
         (true, _) if !access::can_confirm_access(caller, holder) => Refused::OwnAccess.stop(),
         (true, _) => note(tx, item, KEPT, caller),
         (false, _) => {

@@ -1,4 +1,4 @@
-//! Beginning a campaign, and the campaigns that there are.
+//! Creates and lists access reviews.
 
 use raft_store_core::{Evaluated, Level, Read, Stored, Tx, View};
 use schemars::JsonSchema;
@@ -15,22 +15,23 @@ use crate::time::DAY_MS;
 const MAX_REVIEWS: usize = 1_000;
 const MAX_NAME: usize = 100;
 pub(super) const MAX_DAYS: u64 = 366;
-/// How long a campaign is kept after its end: until the next yearly audit has seen it.
+/// How long an access review is kept after its end: long enough for the next yearly audit.
 pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
 
-/// A campaign to be.
+/// The settings of a new access review.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct NewReview {
-    /// What it is called.
+    /// The name of the review.
     pub name: String,
-    /// The client whose roles are reviewed, by administrators. Without it and a group: the roles of the realm.
+    /// The client whose roles administrators review. If neither this nor `group` is set, the realm's roles are
+    /// reviewed.
     pub application: Option<String>,
-    /// The group whose members are reviewed, also by its managers.
+    /// The group whose members are reviewed. The group's managers can also answer.
     pub group: Option<String>,
-    /// Until when, ms since 1970.
+    /// The end of the review, in milliseconds since 1970.
     pub ends_ms: u64,
-    /// Whether what nobody has confirmed by then is withdrawn.
+    /// Whether access that has not been confirmed by the end is revoked.
     pub withdraw_unanswered: bool,
 }
 
@@ -38,7 +39,7 @@ pub(super) fn group_of(review: &Review) -> Option<GroupId> {
     find::id(&review.group).map(GroupId)
 }
 
-/// Begins a campaign. Answers with its number.
+/// Creates an access review and returns its ID.
 pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller) -> Done<u64> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let (name, now) = (text::trimmed(&new.name).to_owned(), tx.now().0);
@@ -52,7 +53,7 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller
     }
     let (application, group) = match (&new.application, &new.group) {
         (Some(_), Some(_)) => {
-            return Refused::field("group", "a campaign is about an application or about a group").stop();
+            return Refused::field("group", "an access review covers either an application or a group").stop();
         }
         (Some(id), None) => (find::client(tx, realm, id)?.key.1.to_string(), Vec::new()),
         (None, Some(name)) => (String::new(), find::group(tx, realm, name)?.0.to_vec()),
@@ -74,14 +75,14 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller
         kept_until_ms: ends_ms + KEPT_MS,
         ..Review::default()
     };
-    // It conflicts with another that takes this number, and is then evaluated again.
+    // A concurrent transaction that takes the same ID conflicts with this one, which is then evaluated again.
     let _ = tx.insert::<Reviews>((realm.clone(), number), row)?;
     let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": withdraws_unanswered });
     domain::record(tx, &allowed, "review.create", &number.to_string(), changes)?;
     Ok(number)
 }
 
-/// A campaign, for whoever may see what it is about.
+/// Loads an access review, if the caller may read its subject.
 pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &Caller) -> Done<Stored<Reviews>> {
     find::may(read, realm, caller, Right::ReadGroups)?;
     let review = read.get::<Reviews>(&(realm.clone(), number))?.ok_or(Refused::NoReview)?;
@@ -89,40 +90,41 @@ pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &
     Ok(review)
 }
 
-/// A campaign.
+/// An access review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[expect(clippy::struct_excessive_bools, reason = "independent fields of a JSON object")]
 pub struct ReviewView {
-    /// Its number.
+    /// The ID of the review.
     pub id: u64,
-    /// What it is called.
+    /// The name of the review.
     pub name: String,
     /// The client whose roles are reviewed.
     pub application: Option<String>,
-    /// The full name of the group whose members are.
+    /// The full name of the group whose members are reviewed.
     pub group: Option<String>,
     /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed` or
     /// `cancelled`.
     pub state: &'static str,
-    /// Until when it takes answers, ms since 1970.
+    /// The time until which the review accepts answers, in milliseconds since 1970.
     pub ends_ms: u64,
-    /// Whether what nobody has confirmed by then is withdrawn.
+    /// Whether access that has not been confirmed by the end is revoked.
     pub withdraw_unanswered: bool,
-    /// How many unanswered items a held campaign would withdraw; zero in any other state.
+    /// The number of unanswered items that a held review would revoke; zero in any other state.
     pub held: u64,
-    /// How many users would lose a role or a membership by that, counted when it was held; zero in any other state.
+    /// The number of users who would lose a role or a membership as a result, counted when the review was held; zero in
+    /// any other state.
     pub held_users: u64,
-    /// Whether a restore may have lost answers. Such a campaign is held at its end if anything is unanswered.
+    /// Whether a restore may have lost answers. Such a review is held at its end if any item is unanswered.
     pub restored: bool,
     /// Whether the caller may answer.
     #[serde(skip)]
     pub answers: bool,
-    /// Whether the caller may extend or cancel it, or approve it if it is held.
+    /// Whether the caller may extend or cancel the review, or approve it if it is held.
     #[serde(skip)]
     pub can_control: bool,
 }
 
-/// The campaigns that the caller may see, the newest first.
+/// Lists the access reviews that the caller may see, newest first.
 pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ReviewView>> {
     access::may(view, realm, caller, Right::ReadGroups)?;
     let stored =

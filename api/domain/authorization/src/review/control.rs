@@ -1,4 +1,4 @@
-//! Extending and cancelling a campaign, and approving the revocations of one that is held.
+//! Extends and cancels access reviews, and approves the revocations of a held review.
 
 use raft_store_core::{Level, Read as _, Tx};
 use serde_json::{Value, json};
@@ -11,7 +11,7 @@ use crate::find;
 use crate::refused::{Done, Refused};
 use crate::time::DAY_MS;
 
-/// Changes a campaign that is not closed, as an administrator. `edit` returns the details of the audit event.
+/// Changes an access review that is not closed, as an administrator. `edit` returns the details of the audit event.
 fn change(
     tx: &mut Tx<'_>,
     (realm, number): (&RealmId, u64),
@@ -32,17 +32,18 @@ fn change(
     Ok(domain::record(tx, &allowed, event, &number.to_string(), changes)?)
 }
 
-/// Gives a campaign a later end. A held campaign takes answers again, and an earlier approval no longer applies.
+/// Gives an access review a later end. A held review accepts answers again, and an earlier approval no longer applies.
 pub fn extend(tx: &mut Tx<'_>, realm: &RealmId, number: u64, ends_ms: u64, caller: &Caller) -> Done<()> {
     let now = tx.now().0;
     change(tx, (realm, number), ("review.extend", caller), |review| {
         if ends_ms <= now.max(review.ends_ms) {
             return Err(Refused::field("ends_ms", "the new end must be in the future, and later than the present one"));
         }
-        // The items would expire before the campaign ends.
+        // The items would expire before the review ends.
         if ends_ms > (now + MAX_DAYS * DAY_MS).min(review.kept_until_ms.saturating_sub(DAY_MS)) {
             let limit =
-                format!("a campaign ends within the next {MAX_DAYS} days, and at most 399 days after its first end");
+                format!("an access review must end within the next {MAX_DAYS} days, and at most 399 days after its \
+                    original end");
             return Err(Refused::field("ends_ms", limit));
         }
         (review.ends_ms, review.held, review.approved) = (ends_ms, 0, false);
@@ -50,7 +51,8 @@ pub fn extend(tx: &mut Tx<'_>, realm: &RealmId, number: u64, ends_ms: u64, calle
     })
 }
 
-/// Closes a campaign without revoking anything more. Its answers are kept, and access that was already revoked stays revoked.
+/// Closes an access review without revoking anything more. Its answers are kept, and access that was already revoked
+/// stays revoked.
 pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, number: u64, caller: &Caller) -> Done<()> {
     let now = tx.now().0;
     change(tx, (realm, number), ("review.cancel", caller), |review| {
@@ -59,7 +61,7 @@ pub fn cancel(tx: &mut Tx<'_>, realm: &RealmId, number: u64, caller: &Caller) ->
     })
 }
 
-/// Lets a held campaign revoke its unanswered items.
+/// Lets a held access review revoke its unanswered items.
 pub fn approve(tx: &mut Tx<'_>, realm: &RealmId, number: u64, caller: &Caller) -> Done<()> {
     change(tx, (realm, number), ("review.approve", caller), |review| {
         if review.held == 0 {

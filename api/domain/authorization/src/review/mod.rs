@@ -1,8 +1,10 @@
-//! Review campaigns: somebody confirms or withdraws each role of an application, or each membership of a group.
+//! Access reviews, in which a reviewer confirms or revokes each role assignment of an application, or each membership
+//! of a group.
 //!
-//! A job makes the list first, and the campaign opens only when that is complete. At its end the job withdraws what nobody has
-//! confirmed, if the campaign says so. If that is a lot, or a restore may have lost answers, the campaign is held until an
-//! administrator approves, extends or cancels it. The list with its answers is the report `review`.
+//! A job first builds the list of items, and the review opens only when that list is complete. At the review's end, the
+//! job revokes unconfirmed access if the review is configured to. If that would revoke a lot, or a restore may have
+//! lost answers, the review is held until an administrator approves, extends or cancels it. The `review` report shows
+//! the list with its answers.
 
 mod answer;
 mod campaign;

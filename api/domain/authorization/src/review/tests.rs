@@ -1,4 +1,4 @@
-//! Campaigns from their beginning to their end.
+//! Tests for access reviews, from creation to closing.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ impl World {
         assert_eq!(self.run(|tx| create(tx, &vo(), &new, &root())), Ok(1));
     }
 
-    /// What the job does.
+    /// Runs the review job until it has nothing left to do.
     fn upkeep(&self) {
         for key in self.memory.look(due).unwrap().due {
             let mut at = None;
@@ -31,7 +31,7 @@ impl World {
         }
     }
 
-    /// A campaign that is open for an hour, about the group `cms` with so many members.
+    /// Creates a review of the group `cms` with `count` members. The review is open for an hour.
     fn with_members(count: u8) -> (Self, Vec<UserId>) {
         let world = Self::new();
         let (group, members) = (world.group(1, "cms", None), world.crowd(count));

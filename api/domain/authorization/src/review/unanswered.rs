@@ -1,4 +1,4 @@
-//! Counts what a campaign would revoke at its end: the unanswered items, and the users who would lose access.
+//! Counts what an access review would revoke at its end: the unanswered items, and the users who would lose access.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use woad_identity::review::ReviewItems;
 use woad_identity::role::Holder;
 use woad_identity::{GroupId, RealmId, UserId, domain};
 
-/// A count in progress. It takes all items in key order, and then reads the members of the groups among them.
+/// A count in progress. It processes all items in key order, and then reads the members of the groups among them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct UnansweredCount {
     pub(super) items: Tally,
@@ -17,7 +17,7 @@ pub(super) struct UnansweredCount {
     last_holder: Option<UserId>,
     /// The groups with an unanswered item whose members are still to be read.
     groups: BTreeSet<GroupId>,
-    /// The last member that was read of the first of these groups.
+    /// The last member that was read from the first of these groups.
     last_member: Option<UserId>,
     group_members: usize,
     users: BTreeSet<UserId>,
@@ -49,12 +49,12 @@ impl UnansweredCount {
         Ok(self.groups.is_empty())
     }
 
-    /// The number of users who would lose a role or a membership.
+    /// Returns the number of users who would lose a role or a membership.
     pub(super) fn users(&self) -> usize {
         self.users.len()
     }
 
-    /// Whether an administrator has to approve.
+    /// Returns whether the revocations need an administrator's approval.
     pub(super) const fn is_too_many(&self) -> bool {
         let members = Tally { all: self.group_members, hit: self.group_members };
         self.items.is_too_many() || self.holders.is_too_many() || members.is_too_many()

@@ -1,4 +1,4 @@
-//! The steps of the job: making a campaign's list, and what follows from its end.
+//! The steps of the access review job: building a review's list of items, and processing the review at its end.
 
 use raft_store_core::{Abort, Evaluated, Level, Read as _, Stored, Tx, TxDecision, View};
 use serde_json::{Value, json};
@@ -12,44 +12,44 @@ use super::answer::{WITHDRAWN, note, withdraw};
 use super::campaign::{KEPT_MS, group_of};
 use super::unanswered::UnansweredCount;
 
-/// Records that one step looks at.
+/// The number of records that one step examines.
 const STEP: usize = 200;
 
-/// The last access that a step has looked at: who has it, and the role, which is empty for a membership.
+/// The last access that a step has examined: its holder, and the role, which is empty for a membership.
 type Cursor = (Holder, String);
 
-/// How far the job has come with a campaign. Kept in memory: a new leader starts the phase again.
+/// The job's progress on one access review. It is kept in memory, so a new leader restarts the phase.
 #[derive(Clone, Debug)]
 pub struct Progress {
-    /// The campaign's end at the last step. Progress from before an extension is discarded.
+    /// The review's end at the last step. Progress from before an extension is discarded.
     ends_ms: u64,
     phase: Phase,
 }
 
 #[derive(Clone, Debug)]
 enum Phase {
-    /// Making the list.
+    /// Building the list of items.
     Collect(Cursor),
     /// Counting the unanswered items, after the end.
     Count(Cursor, UnansweredCount),
     /// Counting the members of the groups among them.
     CountMembers(UnansweredCount),
-    /// Withdrawing the unanswered items.
+    /// Revoking the unanswered items.
     Withdraw(Option<Cursor>),
     /// Renewing the retention time of the items, after a cancellation.
     Retain(Cursor),
 }
 
-/// The campaigns of all realms that need the job or an administrator.
+/// The access reviews of all realms that need the job or an administrator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DueReviews {
-    /// Those whose list is not complete, whose end has come, or whose retention time must be renewed.
+    /// The reviews whose list is not complete, whose end has passed, or whose retention time must be renewed.
     pub due: Vec<(RealmId, u64)>,
-    /// The number of those that are held.
+    /// The number of held reviews.
     pub held: usize,
 }
 
-/// Finds the [`DueReviews`].
+/// Finds the access reviews that are due, and counts the held ones.
 pub fn due(view: &View<'_>) -> Result<DueReviews, Abort> {
     let mut found = DueReviews::default();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= Level::PEOPLE) {
@@ -65,7 +65,7 @@ pub fn due(view: &View<'_>) -> Result<DueReviews, Abort> {
     Ok(found)
 }
 
-/// The next accesses that a campaign is about, and where to go on, unless that was all.
+/// Reads the next accesses that a review covers, and returns them with the next cursor unless the scan is complete.
 fn accesses(
     view: &View<'_>,
     review: &Stored<Reviews>,
@@ -113,7 +113,7 @@ fn cursor(item: &Stored<ReviewItems>) -> Cursor {
     (item.key.2, item.key.3.clone())
 }
 
-/// Keeps these items until the given time at least.
+/// Keeps these items at least until the given time.
 fn retain_items(tx: &mut Tx<'_>, page: &[Stored<ReviewItems>], kept_until_ms: u64) -> Result<(), Abort> {
     for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
         if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
@@ -124,12 +124,14 @@ fn retain_items(tx: &mut Tx<'_>, page: &[Stored<ReviewItems>], kept_until_ms: u6
     Ok(())
 }
 
-/// Whether a campaign was cancelled after the end from which its retention time was computed: it was extended or held.
+/// Returns whether a review was cancelled after the end from which its retention time was computed, because it was
+/// extended or held.
 const fn expires_early(review: &Review) -> bool {
     review.cancelled && review.kept_until_ms < review.closed_ms + KEPT_MS
 }
 
-/// Renews the retention time of the next items of a cancelled campaign, and after the last one that of the campaign.
+/// Renews the retention time of the next items of a cancelled review and, after the last item, that of the review
+/// itself.
 fn retain(tx: &mut Tx<'_>, review: Stored<Reviews>, after: Option<&Cursor>) -> Result<Option<Phase>, Abort> {
     let (page, kept_until_ms) = (items(tx, &review, after)?, review.row.closed_ms + KEPT_MS);
     retain_items(tx, &page, kept_until_ms)?;
@@ -141,7 +143,8 @@ fn retain(tx: &mut Tx<'_>, review: Stored<Reviews>, after: Option<&Cursor>) -> R
     Ok(None)
 }
 
-/// Counts the next items of a campaign that has ended. The items of an extended campaign get the retention time of its new end.
+/// Counts the next items of a review that has ended. The items of an extended review get the retention time of its new
+/// end.
 fn count(
     tx: &mut Tx<'_>,
     review: &Stored<Reviews>,
@@ -155,12 +158,13 @@ fn count(
     if let Some(last) = page.last().filter(|_| page.len() == STEP) {
         return Ok(Some(Phase::Count(cursor(last), unanswered)));
     }
-    // Below this level a node of the earlier release may lead next, and would ignore the hold.
+    // Below this cluster level, a node of the previous release may become the leader and would ignore the hold.
     let can_be_held = withdraws(&review.row) && !review.row.approved && tx.level() >= Level::RELEASE_0_4;
     Ok(Some(if can_be_held { Phase::CountMembers(unanswered) } else { Phase::Withdraw(None) }))
 }
 
-/// Counts the next members of the groups whose roles are unanswered, and after the last one decides whether the campaign is held.
+/// Counts the next members of the groups whose roles are unanswered and, after the last member, decides whether to hold
+/// the review.
 fn count_members(
     tx: &mut Tx<'_>,
     Stored { key, row, .. }: Stored<Reviews>,
@@ -183,7 +187,8 @@ fn count_members(
     Ok(None)
 }
 
-/// Whether the end of a campaign withdraws what is unanswered. If its list was never complete, nobody could answer.
+/// Returns whether the end of a review revokes unanswered items. If its list was never completed, reviewers had no
+/// chance to answer.
 const fn withdraws(review: &Review) -> bool {
     review.withdraws_unanswered && review.opened_ms != 0
 }
@@ -196,7 +201,7 @@ fn close(
 ) -> Result<Option<Phase>, Abort> {
     if withdraws(&review.row) {
         let page = items(tx, &review, after)?;
-        // One a step: leaving a group may be leaving hundreds below it.
+        // Revoke one item per step: leaving a group can mean leaving hundreds of subgroups.
         if let Some(item) = page.iter().find(|item| item.row.answer.is_empty()) {
             let done = withdraw(tx, &review.row, item, caller).and_then(|()| note(tx, item.clone(), WITHDRAWN, caller));
             return match done {
@@ -217,7 +222,8 @@ fn close(
     Ok(None)
 }
 
-/// Takes the next step for a campaign that is [`due`]. Returns where to continue; `None`: that was all.
+/// Runs the next step for a review that [`due`] returned. Returns the progress to continue from, or `None` if there is
+/// nothing left to do.
 pub fn step(
     tx: &mut Tx<'_>,
     key: &(RealmId, u64),

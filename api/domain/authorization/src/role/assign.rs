@@ -1,4 +1,4 @@
-//! Giving a role, approving that, and taking it back.
+//! Grants, approves and revokes role assignments.
 
 use std::collections::BTreeSet;
 
@@ -15,22 +15,22 @@ use woad_identity::{Caller, RealmId, UserId, domain};
 use crate::find;
 use crate::refused::{Done, Refused};
 
-/// Roles that are given to one person.
+/// Maximum number of roles assigned to one user.
 const MAX_OF_PERSON: usize = 1_000;
-/// To one group: they are deleted with it, in one transaction.
+/// Maximum number of roles assigned to one group. They are deleted with the group, in one transaction.
 const MAX_OF_GROUP: usize = 100;
-/// Applications in which one person is given roles: a change of the person reads the roles of each.
+/// Maximum number of applications in which one user has roles. A change to the user reads the roles of each.
 const MAX_APPLICATIONS: usize = 200;
-/// How long a proposal waits.
+/// How long a proposal stays open.
 const PROPOSAL_MS: u64 = 7 * 86_400_000;
 
-/// What became of a grant.
+/// The outcome of granting a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Granted {
-    /// They have the role, or will when it starts.
+    /// The holder has the role, or will have it from its start time.
     Given,
-    /// It waits for a second administrator.
+    /// The grant awaits approval by a second administrator.
     Proposed,
 }
 
@@ -45,7 +45,7 @@ fn is_there(tx: &Tx<'_>, realm: &RealmId, holder: Holder) -> Done<()> {
 fn check(tx: &Tx<'_>, (realm, holder, role): &AssignmentKey, span: Span) -> Done<()> {
     is_there(tx, realm, *holder)?;
     if span.ends_ms != 0 && span.ends_ms <= span.starts_ms.max(tx.now().0) {
-        return Refused::field("ends_ms", "the role would end before it begins, or has ended already").stop();
+        return Refused::field("ends_ms", "the role would end before it begins, or has already ended").stop();
     }
     let mut others = domain::app_role::given_to(tx, realm, *holder)?;
     others.retain(|other| other.key.2 != *role);
@@ -53,11 +53,11 @@ fn check(tx: &Tx<'_>, (realm, holder, role): &AssignmentKey, span: Span) -> Done
         others.iter().map(|other| other.key.2.application()).chain([role.application()]).collect();
     match holder {
         Holder::Person(_) if others.len() >= MAX_OF_PERSON => {
-            Refused::Limit(MAX_OF_PERSON, "roles of one person").stop()
+            Refused::Limit(MAX_OF_PERSON, "roles per user").stop()
         }
-        Holder::Group(_) if others.len() >= MAX_OF_GROUP => Refused::Limit(MAX_OF_GROUP, "roles of one group").stop(),
+        Holder::Group(_) if others.len() >= MAX_OF_GROUP => Refused::Limit(MAX_OF_GROUP, "roles per group").stop(),
         _ if applications.len() > MAX_APPLICATIONS => {
-            Refused::Limit(MAX_APPLICATIONS, "applications in the roles of one person").stop()
+            Refused::Limit(MAX_APPLICATIONS, "applications in the roles of one user").stop()
         }
         _ => Ok(()),
     }
@@ -87,8 +87,8 @@ fn assign(
     Ok(())
 }
 
-/// Gives a role to a person or to everybody in a group; who has it gets the new span. One that needs approval is only proposed,
-/// unless an operator gives it.
+/// Grants a role to a user or to all members of a group. An existing assignment gets the new validity period. A role
+/// that needs approval is only proposed, unless an operator grants it.
 pub fn grant(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -115,7 +115,7 @@ pub fn grant(
         assign(tx, at, (born, span), None, &allowed)?;
         return Ok(Granted::Given);
     }
-    // A client could be the approver's own.
+    // Only a user can propose, because a client could belong to the approver.
     let by = caller.person().ok_or(Refused::TwoPeople)?.0.to_vec();
     let expires_ms = tx.now().plus_ms(PROPOSAL_MS).0;
     // Cannot fail with `Taken`: the table has no unique index.
@@ -126,8 +126,8 @@ pub fn grant(
     Ok(Granted::Proposed)
 }
 
-/// Gives a role as it was proposed, as an administrator who neither proposed it nor gets it, or as an operator. With `seen`, only if
-/// the proposal is still the one that lapses then.
+/// Grants a role as proposed. The caller must be an operator, or an administrator who neither proposed the role nor
+/// receives it. If `seen` is set, the proposal must still be the one that expires at that time.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -151,7 +151,7 @@ pub fn approve(
     assign(tx, at, (proposal.born, span), proposer, &allowed)
 }
 
-/// Drops a proposal.
+/// Rejects a proposal.
 pub fn turn_down(tx: &mut Tx<'_>, realm: &RealmId, (role, holder): (&RoleName, Holder), caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     if !tx.delete::<Proposals>(&(realm.clone(), holder, role.clone()))? {
@@ -160,7 +160,8 @@ pub fn turn_down(tx: &mut Tx<'_>, realm: &RealmId, (role, holder): (&RoleName, H
     Ok(domain::record(tx, &allowed, "app_role.turn_down", &holder.to_string(), json!({ "role": role.to_string() }))?)
 }
 
-/// Takes a role back: decisions, introspection and userinfo are without it at once at every node. It takes no approval.
+/// Revokes a role. Decisions, introspection and userinfo omit it immediately on every node. Revocation needs no
+/// approval.
 pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, (role, holder): (&RoleName, Holder), caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     if !tx.delete::<Assignments>(&(realm.clone(), holder, role.clone()))? {

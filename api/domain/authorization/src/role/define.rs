@@ -1,4 +1,4 @@
-//! Defining and deleting a role.
+//! Defines and deletes roles.
 
 use std::collections::BTreeMap;
 
@@ -14,31 +14,31 @@ use woad_identity::{Caller, RealmId, domain, text};
 use crate::find;
 use crate::refused::{Done, Refused};
 
-/// Roles of one application, or of the realm.
+/// Maximum number of roles of one application, or of the realm.
 const MAX_ROLES: usize = 500;
-/// Applications whose roles one role of the realm names: a change reads the roles of each.
+/// Maximum number of applications whose roles one realm role can include. A change reads the roles of each.
 const MAX_APPLICATIONS: usize = 200;
-/// Of all roles of one application: every token for it reads them.
+/// Maximum total size of one application's roles. Every token for the application reads them.
 const MAX_KIB: usize = 128;
 const MAX_DESCRIPTION: usize = 512;
 
-/// A role as it is defined.
+/// The definition of a role.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct RoleFields {
-    /// What it is for.
+    /// The purpose of the role.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Roles that its holders have as well. An application's role includes those of the same application, which need not be named
-    /// with it; a role of the realm includes any.
+    /// The roles that this role's holders also have. An application role can include roles of the same application,
+    /// which need no application prefix. A realm role can include any role.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub includes: Vec<String>,
-    /// Whether it takes two administrators to give it.
+    /// Whether granting the role requires two administrators.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub needs_approval: bool,
 }
 
-/// A role that `role` is to include.
+/// Parses the name of a role that `role` is to include.
 fn included(role: &RoleName, text: &str) -> Result<RoleName, Refused> {
     let named = RoleName::parse(text)?;
     match (role.application(), named.application()) {
@@ -47,12 +47,12 @@ fn included(role: &RoleName, text: &str) -> Result<RoleName, Refused> {
         (own, other) if own == other => Ok(named),
         _ => Err(Refused::field(
             "includes",
-            format!("{named} is of another application: a role of the realm can include both"),
+            format!("{named} belongs to another application: a realm role can include both"),
         )),
     }
 }
 
-/// Requires that nothing leads to a role but an assignment to a person, or a role that needs approval.
+/// Checks that a role can be obtained only through an assignment to a user, or through a role that needs approval.
 fn is_given_singly(tx: &Tx<'_>, realm: &RealmId, role: &RoleName, born: u64) -> Done<()> {
     let of_groups = tx.all::<AssignmentsOfGroups>(&AssignmentsOfGroups::of(realm))?;
     if of_groups.iter().any(|given| given.key.2 == *role && given.row.born == born) {
@@ -83,7 +83,7 @@ fn store(tx: &mut Tx<'_>, realm: &RealmId, application: &str, catalogue: Catalog
     Ok(())
 }
 
-/// Makes a role, or replaces what it is. Its holders keep it.
+/// Creates a role or replaces its definition. Existing holders keep the role.
 pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleFields, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     if !role.application().is_empty() {
@@ -108,7 +108,7 @@ pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleFi
         if definition.needs_approval && !fields.needs_approval {
             return Refused::ApprovalByRole(name, role.to_string()).stop();
         }
-        // Its holders would get the other role without anybody's approval.
+        // The role's existing holders would get the other role without any approval.
         if definition.needs_approval
             && old.as_ref().is_some_and(|old| old.includes.get(&name) != Some(&definition.born))
         {
@@ -120,7 +120,7 @@ pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleFi
         Some(old) if old.needs_approval && !fields.needs_approval => by_operator(tx, realm, caller)?,
         Some(old) if !old.needs_approval && fields.needs_approval => is_given_singly(tx, realm, role, old.born)?,
         None if catalogue.roles.len() >= MAX_ROLES => {
-            return Refused::Limit(MAX_ROLES, "roles of one application").stop();
+            return Refused::Limit(MAX_ROLES, "roles per application").stop();
         }
         _ => {}
     }
@@ -139,7 +139,8 @@ pub fn define(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, fields: &RoleFi
     Ok(domain::record(tx, &allowed, "app_role.define", &role.to_string(), changes)?)
 }
 
-/// Deletes a role. Nobody has it from the commit on, nor a later one of its name; [`sweep`](crate::sweep) removes what names it.
+/// Deletes a role. From the commit on, its holders have neither this role nor a later one with the same name;
+/// [`sweep`](crate::sweep) removes the records that refer to it.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
     let mut catalogue = Catalogues::new(tx, realm).of(role.application())?.clone();

@@ -1,4 +1,4 @@
-//! The users to whom a role is assigned directly.
+//! Finds the users to whom a role is assigned directly.
 
 use raft_store_core::View;
 use woad_identity::access::Right;
@@ -11,7 +11,8 @@ use crate::refused::Done;
 
 const PAGE: usize = 1000;
 
-/// Their number, and the user names of at most `limit` of them. Assignments have no index by role, so this reads all of the realm's.
+/// Returns the number of users to whom a role is assigned directly, and the user names of at most `limit` of them.
+/// Assignments have no index by role, so this reads all of the realm's assignments.
 pub fn direct_holders(
     view: &View<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! The roles that there are, and the proposals that wait.
+//! Lists roles and pending proposals.
 
 use raft_store_core::{Read, View};
 use schemars::JsonSchema;
@@ -12,18 +12,18 @@ use super::define::RoleFields;
 use crate::find;
 use crate::refused::Done;
 
-/// A role.
+/// An application role.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(rename = "ApplicationRole")]
 pub struct RoleView {
-    /// As `wiki/editor`.
+    /// The role's name, such as `wiki/editor`.
     pub role: String,
-    /// What it is.
+    /// The role's definition.
     #[serde(flatten)]
     pub fields: RoleFields,
 }
 
-/// The roles of a client, of the realm (the empty id), or all.
+/// Lists the roles of a client, the realm's roles (for an empty ID), or all roles (for `None`).
 pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller: &Caller) -> Done<Vec<RoleView>> {
     find::may(view, realm, caller, Right::ReadRealm)?;
     let all = match application {
@@ -52,7 +52,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, application: Option<&str>, caller:
     Ok(roles)
 }
 
-/// Whether a role exists and, with a holder, was given to them.
+/// Returns whether a role exists and, if a holder is specified, is assigned to that holder.
 pub fn is_given(
     read: &impl Read,
     realm: &RealmId,
@@ -67,26 +67,26 @@ pub fn is_given(
     Ok(read.get::<Assignments>(&(realm.clone(), holder, role.clone()))?.is_some_and(|given| given.row.born == born))
 }
 
-/// A role that waits for a second administrator. Times are ms since 1970.
+/// A role assignment that awaits approval by a second administrator. Times are in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct ProposalView {
-    /// As `wiki/editor`.
+    /// The role's name, such as `wiki/editor`.
     pub role: String,
-    /// The id of the person who is to get it.
+    /// The ID of the user who would receive the role.
     pub user: String,
-    /// Their user name.
+    /// The user name of that user.
     pub user_name: String,
-    /// The user name of who proposed it; empty: they are gone.
+    /// The user name of the proposer; empty if the proposer no longer exists.
     pub proposed_by: String,
-    /// From when it would count.
+    /// The time at which the assignment would start.
     pub starts_ms: Option<u64>,
-    /// Until when.
+    /// The time at which the assignment would end.
     pub ends_ms: Option<u64>,
-    /// When the proposal lapses.
+    /// The time at which the proposal expires.
     pub expires_ms: u64,
 }
 
-/// All that wait.
+/// Lists all pending proposals.
 pub fn proposals(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ProposalView>> {
     find::may(view, realm, caller, Right::ReadRealm)?;
     let (mut catalogues, mut all) = (Catalogues::new(view, realm), Vec::new());

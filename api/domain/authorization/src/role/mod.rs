@@ -1,7 +1,7 @@
-//! Roles of applications: defining them, giving them, and the approval by a second administrator.
+//! Application roles: their definition, their assignment, and approval by a second administrator.
 //!
-//! A role that needs approval is given to people one by one, and included only in roles that need approval too. So no group,
-//! invitation, import or identity manager leads to it.
+//! A role that needs approval is granted only to individual users, and can be included only in roles that also need
+//! approval. It therefore cannot be obtained through a group, an invitation, an import or an identity source.
 
 mod assign;
 mod define;
@@ -21,7 +21,7 @@ pub use woad_identity::app_role::RoleName;
 
 use crate::refused::{Done, Refused};
 
-/// Reads the name of a role.
+/// Parses a role name.
 pub fn named(text: &str) -> Done<RoleName> {
     Ok(RoleName::parse(text).map_err(Refused::from)?)
 }

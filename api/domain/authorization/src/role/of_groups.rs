@@ -1,4 +1,4 @@
-//! A role together with the groups that have it, as configuration files have it.
+//! Reads a role together with the groups that hold it, in the form that configuration files use.
 
 use raft_store_core::Read;
 use woad_identity::access::Right;
@@ -10,10 +10,11 @@ use super::define::RoleFields;
 use crate::find;
 use crate::refused::Done;
 
-/// By full name.
+/// The groups that hold a role, with their full names.
 type Groups = Vec<(String, Holder)>;
 
-/// A role, and the groups that have it without a start and an end, by full name. `None`: there is no such role.
+/// Returns a role and the groups that hold it without a start or an end, ordered by full name. Returns `None` if the
+/// role does not exist.
 pub fn with_groups(
     read: &impl Read,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Who has a role, and who can give it.
+//! Tests for who holds a role and who can grant it.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Memberships that end soon, and a later end for them.
+//! Lists memberships that expire soon, and extends them.
 
 use std::time::Duration;
 
@@ -11,35 +11,36 @@ use woad_identity::{Class, Decided, GroupId, RealmId, Refusal, UserId};
 
 use super::PIECE;
 
-/// How far ahead ends are listed.
+/// How far ahead expiring memberships are listed.
 const AHEAD: Duration = Duration::from_secs(60 * 86_400);
-/// Memberships in groups below that get the same end: a transaction has room for so many.
+/// The maximum number of subgroup memberships that are extended along with a membership. It is limited by the size of a
+/// transaction.
 const BELOW: usize = 100;
 
-/// The memberships in a group that end soon.
+/// The memberships of a group that expire soon.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Endings {
     /// The group's full name, `a/b/c`.
     pub group_name: String,
-    /// The members and when their membership ends, cluster time in ms; the next one first.
+    /// The members with the expiry times of their memberships (cluster time in ms), earliest first.
     pub members: Vec<(u64, Stored<Users>)>,
-    /// How many there are, if these are not all.
+    /// The total number of expiring memberships, which may exceed the number listed.
     pub count: usize,
 }
 
-/// Why a membership ends as before.
+/// An error from extending a membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ExtendError {
-    /// The person has left meanwhile.
-    #[error("the person is not in this group any more")]
+    /// The user has left the group in the meantime.
+    #[error("the user is no longer a member of this group")]
     NoMember,
-    /// Nobody is in a group for longer than in the one above.
-    #[error("the membership in the group above ends before")]
+    /// A membership cannot outlast the membership in the parent group.
+    #[error("the membership in the parent group expires earlier")]
     Above,
-    /// It ends on that day, or later.
-    #[error("this is no later end")]
+    /// The membership already expires on that day or later.
+    #[error("the new expiry is not later than the current one")]
     NotLater,
-    /// The end can't be that.
+    /// The new expiry time is invalid for the membership.
     #[error(transparent)]
     Member(#[from] MemberError),
 }
@@ -55,10 +56,10 @@ impl Refusal for ExtendError {
     }
 }
 
-/// The memberships in a group that end soon, at most `limit`; `None`: there is no such group.
+/// Lists at most `limit` memberships of a group that expire soon. Returns `None` if the group does not exist.
 ///
 /// # Errors
-/// When the caller may not change who is in the group, or storage fails.
+/// When the caller may not manage the group's members, or storage fails.
 pub fn endings(
     view: &View<'_>,
     realm: &RealmId,
@@ -85,11 +86,11 @@ pub fn endings(
     Ok(Some(Endings { group_name, members, count: found.len() }))
 }
 
-/// Gives a membership a later end, cluster time in ms or zero for none, and with it those in the groups below that ended at the same
-/// time.
+/// Extends a membership to a later expiry time (cluster time in ms, or zero for no expiry). Subgroup memberships that
+/// had the same expiry time are extended with it.
 ///
 /// # Errors
-/// Inner: see [`ExtendError`]; nothing is written then.
+/// Inner: see [`ExtendError`]; nothing is written in that case.
 pub fn extend(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -111,7 +112,7 @@ pub fn extend(
     if above != 0 && (ends_ms == 0 || ends_ms > above) {
         return refuse(ExtendError::Above);
     }
-    // With the highest first: nobody is in a group for longer than in the one above.
+    // Extend the topmost group first, because a membership cannot outlast the one in the parent group.
     let mut same = Vec::new();
     for one in all.iter().filter(|one| one.row.ends_ms == own.ends_ms) {
         let chain = groups::chain(tx, realm, one.key.2)?.unwrap_or_default();
@@ -121,7 +122,7 @@ pub fn extend(
     }
     same.sort_unstable();
     for (_, extended, starts_ms) in same.into_iter().take(BELOW) {
-        // Subgroups inherit the end. An end of their own would replace a date that a restore has held.
+        // Subgroups inherit the expiry. An explicit one would replace a date that a restore has put on hold.
         let span = Some(Span { starts_ms, ends_ms: if extended == group { ends_ms } else { 0 } });
         let by = Provenance::Administrator;
         let done = group::add_member(tx, realm, person, extended, span, by, caller)?;

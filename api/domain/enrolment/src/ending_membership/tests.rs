@@ -1,4 +1,4 @@
-//! Who is told, and how often.
+//! Tests for who is notified of expiring memberships, and how often.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::group_request::testing::{CMS, MAX, MIRA, PAT, PETRA, PROD, Scene};
 
 const DAY: Duration = Duration::from_secs(86_400);
 
-/// Does what is due in all groups, and returns whom the new mails are for, and what they are about.
+/// Runs all due work in all groups, and returns the recipient and kind of each new email.
 fn round(scene: &Scene) -> Vec<String> {
     let known = mails(scene).len();
     let realm = scene.realm_row();
@@ -22,7 +22,7 @@ fn round(scene: &Scene) -> Vec<String> {
         while let Some(step) = scene.memory.look(|view| next(view, &realm.key, group)).unwrap() {
             let random = scene.random();
             assert!(scene.memory.run(|tx| tell(tx, &realm, &step, random)).unwrap());
-            // Another node that leads at the same time does nothing.
+            // A concurrent leader that repeats the batch writes nothing.
             let revision = scene.revision();
             assert!(scene.memory.run(|tx| tell(tx, &realm, &step, random)).unwrap());
             assert_eq!(scene.revision(), revision);
@@ -33,7 +33,7 @@ fn round(scene: &Scene) -> Vec<String> {
     new
 }
 
-/// All mails, the oldest first.
+/// Returns all emails, oldest first.
 fn mails(scene: &Scene) -> Vec<String> {
     let by = Caller::system();
     let all = scene.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 999, &by)).unwrap();
@@ -58,7 +58,7 @@ fn members_and_managers_are_told_once_before_an_end() {
     assert!(round(&scene).is_empty());
     scene.pass(DAY);
     assert!(round(&scene).is_empty());
-    // An end that was put off, and comes again.
+    // The expiry is postponed and later approaches again.
     join(&scene, PAT, CMS, 60);
     scene.pass(DAY * 45);
     assert_eq!(round(&scene), told);

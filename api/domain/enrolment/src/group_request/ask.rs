@@ -1,4 +1,4 @@
-//! Asking to join a group.
+//! Creates requests to join a group.
 
 use raft_store_core::{Abort, Denied, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -12,33 +12,33 @@ use woad_identity::{Class, Decided, GroupId, Refusal, RequestId, UserId};
 use super::way::{Way, way};
 use super::{is_open, refuse, written};
 
-/// Requests of one person that may wait at the same time.
+/// The maximum number of pending requests per user.
 pub const MAX_PENDING: usize = 20;
-/// Characters that say why somebody wants to join.
+/// The maximum length of the notes that explain a request, in characters.
 pub const MAX_NOTES: usize = 1_000;
 
-/// Why nobody was asked.
+/// An error from creating a group membership request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AskError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// They are in it.
-    #[error("you are in this group already")]
+    /// The user is already a member.
+    #[error("you are already a member of this group")]
     Member,
-    /// They have asked, and nobody has decided yet.
-    #[error("you have asked to join this group already")]
+    /// The user already has a pending request for this group.
+    #[error("you have already asked to join this group")]
     Asked,
-    /// [`MAX_PENDING`] wait.
-    #[error("at most {MAX_PENDING} requests of one person may wait")]
+    /// The user already has [`MAX_PENDING`] pending requests.
+    #[error("a user can have at most {MAX_PENDING} pending requests")]
     TooMany,
-    /// They don't say why.
-    #[error("say why you want to join")]
+    /// The notes are empty.
+    #[error("notes are required: explain why you want to join")]
     NoNotes,
-    /// What they say can't be read.
+    /// The notes are not valid text.
     #[error("notes: {0}")]
     Notes(TextFault),
-    /// Nodes of the release before would not know of the request.
+    /// Nodes running the previous release do not support group membership requests.
     #[error("members can ask to join groups once the cluster's upgrade is finalised")]
     TooEarly,
 }
@@ -56,10 +56,10 @@ impl Refusal for AskError {
     }
 }
 
-/// Asks in the caller's own name to join a group. The job `digests` tells those who may decide.
+/// Creates a request for the caller to join a group. The `digests` job notifies the approvers.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written then.
+/// Inner: see [`AskError`]; nothing is written in that case.
 pub fn ask(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -68,16 +68,16 @@ pub fn ask(
     id: RequestId,
     caller: &Caller,
 ) -> Decided<Stored<GroupRequests>, AskError> {
-    // Operators and programs put people into groups themselves.
-    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a person's token")))?;
+    // Operators and clients add users to groups directly.
+    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user's token")))?;
     let allowed = access::may(tx, &realm.key, caller, Right::ActFor(person))?;
     store(tx, realm, (person, group), notes, id, &allowed)
 }
 
-/// The same for a request that waits at another server.
+/// Imports a request that is pending at another server.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written then.
+/// Inner: see [`AskError`]; nothing is written in that case.
 pub fn take_over(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

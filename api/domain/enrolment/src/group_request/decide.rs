@@ -1,4 +1,4 @@
-//! Deciding on a request.
+//! Approves or rejects a group membership request.
 
 use std::time::Duration;
 
@@ -19,22 +19,23 @@ use crate::day::last_day;
 use crate::forgotten_password::is_offered;
 use crate::letter::{self, Letter, Mailing, To};
 
-/// Characters of a reason.
+/// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
-/// How long a request is listed after the decision.
+/// How long a request stays listed after the decision.
 const KEPT: Duration = Duration::from_secs(365 * 86_400);
 
-/// What somebody decides.
+/// An approver's decision on a group membership request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// The person joins the group.
+    /// The user joins the group.
     Approve {
-        /// When the membership ends, cluster time in ms; `None`: with that in the group above, or never.
+        /// The membership's expiry time (cluster time in ms). With `None` it expires with the membership in the parent
+        /// group, or never.
         ends_ms: Option<u64>,
     },
-    /// They don't.
+    /// The user does not join the group.
     Refuse {
-        /// Why not. They are told.
+        /// The reason for the rejection, which is sent to the user.
         reason: String,
     },
 }
@@ -48,27 +49,27 @@ impl Decision {
     }
 }
 
-/// Why a decision was not taken.
+/// An error from deciding a group membership request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DecideError {
-    /// There is none.
+    /// The request does not exist.
     #[error(transparent)]
     NoRequest(#[from] NoRequest),
-    /// Somebody has decided, and decisions are final.
-    #[error("this request is {} already", .from.name())]
+    /// The request has already been decided, and decisions are final.
+    #[error("this request has already been {}", .from.name())]
     Decided {
-        /// What was decided.
+        /// The earlier decision.
         from: GroupRequestState,
-        /// What was to be decided now.
+        /// The attempted decision.
         to: GroupRequestState,
     },
-    /// Who is refused is told why.
-    #[error("say why: the person is told")]
+    /// A rejection needs a reason, which is sent to the user.
+    #[error("a reason is required, because it is sent to the user")]
     NoReason,
-    /// The reason can't be read.
+    /// The reason is not valid text.
     #[error("reason: {0}")]
     Reason(TextFault),
-    /// The person can't join.
+    /// The user cannot be added to the group.
     #[error(transparent)]
     Member(#[from] MemberError),
 }
@@ -84,11 +85,11 @@ impl Refusal for DecideError {
     }
 }
 
-/// Decides on a request, and tells the person. Approved and refused are final. `random` makes the mail's id; if no mail can be
-/// written, the decision stands without it.
+/// Decides a request and notifies the user. Approval and rejection are final. `random` is used for the email's ID. If
+/// no email can be queued, the decision still stands.
 ///
 /// # Errors
-/// Inner: see [`DecideError`]; nothing is written then.
+/// Inner: see [`DecideError`]; nothing is written in that case.
 pub fn decide(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -98,7 +99,7 @@ pub fn decide(
     caller: &Caller,
 ) -> Decided<Stored<GroupRequests>, DecideError> {
     let Some(found) = group_request::get(tx, &realm.key, id)? else {
-        // Others don't learn which requests there are.
+        // Other callers must not learn which requests exist.
         access::may(tx, &realm.key, caller, Right::Provision)?;
         return refuse(NoRequest.into());
     };
@@ -106,7 +107,7 @@ pub fn decide(
     let through = way(tx, &realm.key, person, group)?;
     let allowed = may_decide(tx, &realm.key, (group, through), caller)?;
     let (from, to) = (found.row.state()?, decision.state());
-    // Whoever came into the group otherwise needs no decision any more.
+    // A user who has joined the group by other means no longer needs a decision.
     let is_over = from != GroupRequestState::Pending || (through == Way::Inside && to == GroupRequestState::Refused);
     if is_over {
         let from = if from == GroupRequestState::Pending { GroupRequestState::Approved } else { from };
@@ -148,7 +149,8 @@ pub fn decide(
     Ok(TxDecision::Commit(Ok(written(tx.get::<GroupRequests>(&at)?)?)))
 }
 
-/// Checks that the caller may let the person in. A group that is gone is the affair of those who provision people.
+/// Checks that the caller may add the user to the group. If the group has been deleted, this requires the permission to
+/// provision users.
 pub(super) fn may_decide<'a>(
     tx: &Tx<'_>,
     realm: &'a RealmId,
@@ -163,7 +165,8 @@ pub(super) fn may_decide<'a>(
     access::may(tx, realm, caller, right)
 }
 
-/// Tells the person what was decided; without a reason they were let in, until some moment or, if that is zero, for ever.
+/// Notifies the user of the decision. An empty reason means that the request was approved, until `ends_ms` or, if that
+/// is zero, indefinitely.
 fn tell(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

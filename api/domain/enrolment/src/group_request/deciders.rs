@@ -1,4 +1,4 @@
-//! Who is asked to decide.
+//! Determines who is asked to decide a group membership request.
 
 use std::collections::BTreeSet;
 
@@ -12,11 +12,13 @@ use woad_identity::{GroupId, RealmId, UserId};
 
 use super::way::{Way, way};
 
-/// People who are asked by a role of their group: more would leave it to each other.
+/// The maximum number of members who are asked because their group holds the role. With more, each would leave the
+/// decision to the others.
 const MAX_BY_GROUP: usize = 20;
 
-/// Those who get mail about a request: the managers of the group that lets the person in; if there are none, those of the next
-/// group above that has some, or else the realm's administrators. Nobody, if there is nothing to decide any more.
+/// Returns the users who are emailed about a request: the managers of the topmost group that the user would join, or
+/// else those of the nearest ancestor that has managers, or else the realm's administrators. The list is empty if there
+/// is nothing left to decide.
 ///
 /// # Errors
 /// When storage fails.
@@ -27,7 +29,8 @@ pub fn deciders(read: &impl Read, realm: &RealmId, request: &GroupRequest) -> Re
     }
 }
 
-/// Who looks after a group: its managers, or else those above it, or else the administrators.
+/// Returns the users responsible for a group: its managers, or else those of its nearest ancestor that has any, or else
+/// the administrators.
 pub(crate) fn in_charge(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<Stored<Users>>, Abort> {
     for group in group::chain(read, realm, id)?.unwrap_or_default() {
         let found = managers(read, realm, group.key.1)?;
@@ -38,7 +41,7 @@ pub(crate) fn in_charge(read: &impl Read, realm: &RealmId, id: GroupId) -> Resul
     user::active_administrators(read, realm)
 }
 
-/// The managers of a group who may sign in: for ever, for a time, or by a group.
+/// Returns a group's managers who may sign in, whether their role is permanent, temporary or held through a group.
 fn managers(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Vec<Stored<Users>>, Abort> {
     let mut all: BTreeSet<UserId> = group::managers(read, realm, id)?.into_iter().map(|one| one.key.2).collect();
     if read.level() >= Level::PEOPLE {

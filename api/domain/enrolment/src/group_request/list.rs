@@ -1,4 +1,4 @@
-//! Which requests there are, as far as somebody may see them.
+//! Lists the group membership requests that a caller may see.
 
 use std::collections::BTreeMap;
 
@@ -13,50 +13,50 @@ use woad_identity::{Class, GroupId, RealmId, Refusal, RequestId, UserId};
 
 use super::way::{Way, way};
 
-/// Requests that one list looks at.
+/// The maximum number of requests that one listing scans.
 pub const MAX_LISTED: usize = 10_000;
-/// Records that are read at once.
+/// The number of records that are read at a time.
 const PIECE: usize = 500;
 
-/// A request with the names that people know.
+/// A group membership request with its user and group name resolved.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shown {
-    /// Its id.
+    /// The request's ID.
     pub id: RequestId,
-    /// Who wants to join.
+    /// The user who wants to join.
     pub person: Stored<Users>,
-    /// The group.
+    /// The requested group.
     pub group: GroupId,
-    /// Its full name, `a/b/c`.
+    /// The group's full name, `a/b/c`.
     pub group_name: String,
-    /// What became of it. Whoever came into the group otherwise counts as let in.
+    /// The request's state. If the user has joined the group by other means, the request counts as approved.
     pub state: GroupRequestState,
-    /// Its record.
+    /// The stored record.
     pub row: GroupRequest,
 }
 
 impl Shown {
-    /// What the person is called: their name or, if they have none, their user name.
+    /// Returns the user's full name, or their user name if they have none.
     #[must_use]
     pub fn called(&self) -> String {
         super::called(&self.person.row)
     }
 }
 
-/// Which requests are wanted. `None`: any.
+/// A filter for group membership requests. A field that is `None` matches every request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// Those of the person with this user name.
+    /// Matches requests from the user with this user name.
     pub user_name: Option<String>,
-    /// Those to join the group with this full name.
+    /// Matches requests for the group with this full name.
     pub group_name: Option<String>,
-    /// Those of which this became.
+    /// Matches requests in this state.
     pub state: Option<GroupRequestState>,
 }
 
-/// There are more than [`MAX_LISTED`].
+/// There are more than [`MAX_LISTED`] requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("there are more than {MAX_LISTED} requests: name a person, or ask only for those that wait")]
+#[error("there are more than {MAX_LISTED} requests: specify a user, or list only pending requests")]
 pub struct TooMany;
 
 impl Refusal for TooMany {
@@ -65,7 +65,7 @@ impl Refusal for TooMany {
     }
 }
 
-/// A request with its names; `None`: the person or the group is gone.
+/// Resolves a request's user and group name. Returns `None` if the user or the group has been deleted.
 ///
 /// # Errors
 /// When storage fails.
@@ -80,10 +80,10 @@ pub fn shown(read: &impl Read, realm: &RealmId, stored: Stored<GroupRequests>) -
     Ok(Some(Shown { id, person, group, group_name, state, row }))
 }
 
-/// The requests on which this caller may decide, the oldest first.
+/// Lists the pending requests that this caller may decide, oldest first.
 ///
 /// # Errors
-/// When storage fails, or what the caller presented does not count any more.
+/// When storage fails, or the caller's credentials are no longer valid.
 pub fn waiting(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Stored<GroupRequests>>, Abort> {
     let mut open = Vec::new();
     for stored in group_request::pending(view, &realm.key)? {
@@ -95,7 +95,7 @@ pub fn waiting(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Resu
     Ok(open.into_iter().filter(|(topmost, _)| may.get(topmost) == Some(&true)).map(|(_, stored)| stored).collect())
 }
 
-/// For each of these groups, whether the caller has this right over it. Each is looked at once.
+/// Returns, for each of these groups, whether the caller has this permission on it. Each group is checked once.
 fn rights(
     read: &impl Read,
     realm: &RealmId,
@@ -110,10 +110,10 @@ fn rights(
     Ok(all.into_iter().zip(access::which(read, realm, caller, &rights)?).collect())
 }
 
-/// One's own requests, the newest first. An application sees them if it is shown one's groups.
+/// Lists a user's own requests, newest first. A client sees them only if it may read the user's groups.
 ///
 /// # Errors
-/// When storage fails, or what the caller presented does not count any more.
+/// When storage fails, or the caller's credentials are no longer valid.
 pub fn own(read: &impl Read, realm: &RealmId, person: UserId, caller: &Caller) -> Result<Vec<Shown>, Abort> {
     if access::which(read, realm, caller, &[Right::ReadGroupsOf(person)])? != [true] {
         return Ok(Vec::new());
@@ -127,11 +127,11 @@ fn named(read: &impl Read, realm: &RealmId, found: Vec<Stored<GroupRequests>>) -
     found.into_iter().filter_map(|one| shown(read, realm, one).transpose()).collect()
 }
 
-/// One request, for whoever made it, looks after the group, or may see who asks for what. `None`: there is none, which only the
-/// last of these learn.
+/// Returns one request to its requester, to a manager of the group, or to a caller who may read all requests. Returns
+/// `None` if it does not exist, which only the last of these can learn.
 ///
 /// # Errors
-/// When the caller may not see it, or storage fails.
+/// When the caller may not see the request, or storage fails.
 pub fn look(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -> Result<Option<Shown>, Abort> {
     let found = group_request::get(read, realm, id)?.map(|one| shown(read, realm, one)).transpose()?.flatten();
     let mut enough = vec![Right::ReadRegistrations];
@@ -147,11 +147,11 @@ pub fn look(read: &impl Read, realm: &RealmId, id: RequestId, caller: &Caller) -
     Ok(found)
 }
 
-/// The requests that a caller may see: their own, those to join groups that they look after or, for whoever may see who asks for
-/// what, all. By user name, group and age, as INDIGO IAM lists them.
+/// Lists the requests that a caller may see: their own, those for groups that they manage, or all of them if they may
+/// read all requests. The result is sorted by user name, group and age, as in INDIGO IAM.
 ///
 /// # Errors
-/// When storage fails, or what the caller presented does not count any more. Inner: [`TooMany`].
+/// When storage fails, or the caller's credentials are no longer valid. Inner: [`TooMany`].
 pub fn list(
     view: &View<'_>,
     realm: &RealmId,
@@ -180,7 +180,7 @@ pub fn list(
     Ok(Ok(found))
 }
 
-/// Every request of a realm; `None`: there are more than [`MAX_LISTED`].
+/// Loads all requests of a realm. Returns `None` if there are more than [`MAX_LISTED`].
 fn every(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<Stored<GroupRequests>>>, Abort> {
     let mut all: Vec<Stored<GroupRequests>> = Vec::new();
     loop {
@@ -195,7 +195,7 @@ fn every(view: &View<'_>, realm: &RealmId) -> Result<Option<Vec<Stored<GroupRequ
     }
 }
 
-/// Those that the caller may see.
+/// Returns the views of those requests that the caller may see.
 fn visible(
     view: &View<'_>,
     realm: &RealmId,

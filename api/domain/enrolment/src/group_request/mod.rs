@@ -1,7 +1,7 @@
-//! Requests to join groups: a member asks, and whoever may let them in decides.
+//! Group membership requests: a member asks to join a group, and a user with the permission to add them decides.
 //!
-//! Who joins a group joins all groups above it. So those decide who may put somebody into the topmost group that the person is not
-//! in yet: its managers, those of the groups above, and whoever provisions people.
+//! Joining a group also joins all its ancestors. The approvers are therefore those who may add members to the topmost
+//! group that the user is not in yet: its managers, the managers of its ancestors, and callers who provision users.
 
 mod ask;
 mod decide;
@@ -33,9 +33,9 @@ use woad_identity::{Class, Decided, Refusal};
 
 use crate::letter;
 
-/// There is no such request, or no longer.
+/// The request does not exist, or no longer exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("there is no such request to join a group")]
+#[error("no such group membership request")]
 pub struct NoRequest;
 
 impl Refusal for NoRequest {
@@ -44,24 +44,24 @@ impl Refusal for NoRequest {
     }
 }
 
-/// Nothing is written.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Returns an error without writing anything.
+#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
 const fn refuse<T, E>(error: E) -> Decided<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
 
-/// A record that this transaction has just written.
+/// Unwraps a record that this transaction has just written.
 fn written<T>(found: Option<T>) -> Result<T, Abort> {
-    found.ok_or_else(|| Abort::corrupt("request to join a group"))
+    found.ok_or_else(|| Abort::corrupt("group membership request"))
 }
 
-/// What a member is called: their name or, if they have none, their user name.
+/// Returns a member's full name, or their user name if they have none.
 #[must_use]
 pub fn called(person: &User) -> String {
     Some(letter::name(person)).filter(|name| !name.is_empty()).unwrap_or_else(|| person.user_name.clone())
 }
 
-/// Whether every node knows of such requests.
+/// Returns whether every node supports group membership requests.
 fn is_open(read: &impl Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }

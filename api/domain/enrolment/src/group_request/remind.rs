@@ -1,4 +1,4 @@
-//! Requests on which nobody has decided for days, and those that are over without a decision.
+//! Sends reminders for requests that have been pending for days, and closes requests that no longer need a decision.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,22 +18,22 @@ use crate::letter::{self, Letter, Mailing, To};
 use crate::receivers::receivers;
 use crate::several::nth;
 
-/// How long a request waits before those who may decide are reminded of it, and then again.
+/// How long a request is pending before its approvers are reminded, and the interval between reminders.
 pub const AGE: Duration = Duration::from_secs(3 * 86_400);
-/// Nobody is reminded twice within this time: less than a day, since rounds are not exactly one apart.
+/// The minimum interval between two reminders. It is less than a day because job runs are not exactly one day apart.
 const PAUSE: Duration = Duration::from_secs(20 * 3_600);
-/// Requests that one step looks at, and people whom it reminds: each mail is some ten mutations of the 1024 that a transaction may
-/// hold.
+/// The maximum number of requests that one batch processes, and of users that it reminds. Each email takes about ten of
+/// the 1024 mutations that a transaction may hold.
 const STEP: usize = 50;
-/// Requests that a mail lists.
+/// The maximum number of requests that one email lists.
 const LISTED: usize = 10;
 
 const fn ms(span: Duration) -> u64 {
     span.as_secs() * 1000
 }
 
-/// The requests of a realm for the next [step](remind): those that are due for a reminder, and those that are over since the person
-/// came into the group otherwise, or the group is gone.
+/// Returns a realm's requests for the next [batch](remind): those that are due for a reminder, and those that are
+/// obsolete because the user has joined the group by other means or the group has been deleted.
 ///
 /// # Errors
 /// When storage fails.
@@ -50,14 +50,16 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<RequestId>, Ab
             old.push((since, one.key.1));
         }
     }
-    // Those first of whom nobody was reminded for longest: else many old requests would hide the others for ever.
+    // Take the requests that have gone longest without a reminder first. Otherwise a large backlog would hide the
+    // others forever.
     old.sort_unstable();
     due.extend(old.into_iter().map(|(_, id)| id));
     due.truncate(STEP);
     Ok(due)
 }
 
-/// Reminds those who may decide of these requests, in one mail each, and closes those that are over. `random` makes the mails' ids.
+/// Reminds the approvers of these requests, with one email per approver, and closes the obsolete requests. `random` is
+/// used for the emails' IDs.
 ///
 /// # Errors
 /// When storage fails.
@@ -71,7 +73,7 @@ pub fn remind(
         return Ok(TxDecision::NoWrite(()));
     }
     let now = tx.now().0;
-    // By address: administrators may have an office for it.
+    // Group by email address, because administrators may share a mailbox for requests.
     let mut asked: BTreeMap<String, (To, Vec<String>)> = BTreeMap::new();
     for id in due {
         let Some(found) = group_request::get(tx, &realm.key, *id)? else { continue };

@@ -1,4 +1,4 @@
-//! A realm with groups and those who look after them.
+//! A test realm with groups and their managers.
 
 use std::ops::Deref;
 
@@ -17,15 +17,15 @@ pub(crate) const ADA: UserId = UserId([0xa1; 16]);
 pub(crate) const MAX: UserId = UserId([0xa2; 16]);
 /// Manages [`PROD`].
 pub(crate) const PETRA: UserId = UserId([0xa3; 16]);
-/// Members without a group.
+/// Members who belong to no group.
 pub(crate) const MIRA: UserId = UserId([0xa4; 16]);
 pub(crate) const PAT: UserId = UserId([0xa5; 16]);
 const PEOPLE: [(UserId, &str); 5] = [(ADA, "ada"), (MAX, "max"), (PETRA, "petra"), (MIRA, "mira"), (PAT, "pat")];
 
-/// `cms`, and `cms/prod` below it.
+/// The group `cms` and its subgroup `cms/prod`.
 pub(crate) const CMS: GroupId = GroupId([0xb1; 16]);
 pub(crate) const PROD: GroupId = GroupId([0xb2; 16]);
-/// A group that nobody manages.
+/// A group without managers.
 pub(crate) const FREE: GroupId = GroupId([0xb3; 16]);
 
 pub(crate) struct Scene(TestRealm);
@@ -39,7 +39,7 @@ impl Deref for Scene {
 }
 
 impl Scene {
-    /// In a realm that sends mails.
+    /// Creates the fixture in a realm that sends email.
     pub(crate) fn new() -> Self {
         let scene = Self::silent();
         let settings = SettingsPatch { mail_language: Some("en".into()), ..SettingsPatch::default() };
@@ -48,7 +48,7 @@ impl Scene {
         scene
     }
 
-    /// In a realm that sends none.
+    /// Creates the fixture in a realm that sends no email.
     pub(crate) fn silent() -> Self {
         let (realm, system) = (TestRealm::new(woad_identity::tables()), Caller::system());
         for (id, name) in PEOPLE {
@@ -65,7 +65,7 @@ impl Scene {
         Self(realm)
     }
 
-    /// A person in a browser.
+    /// Returns a caller with a browser session for this user.
     pub(crate) fn by(&self, id: UserId) -> Caller {
         let (_, name) = PEOPLE.iter().find(|(known, _)| *known == id).unwrap();
         let token = self.session_of(name);
@@ -77,7 +77,7 @@ impl Scene {
         self.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap()
     }
 
-    /// Different at each state.
+    /// Returns bytes that differ at every revision.
     pub(crate) fn random(&self) -> [u8; 10] {
         [self.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap()
     }

@@ -1,4 +1,4 @@
-//! A request from the question to the decision.
+//! Tests for group membership requests, from creation to decision.
 
 use std::time::Duration;
 
@@ -48,7 +48,7 @@ impl Scene {
             .collect()
     }
 
-    /// For whom mails are, and what they are about; the oldest first.
+    /// Returns the recipient and kind of each email, oldest first.
     fn mails(&self) -> Vec<String> {
         let all = self.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system())).unwrap();
         all.into_iter().rev().map(|mail| format!("{} {}", mail.row.to, mail.row.about)).collect()
@@ -103,7 +103,7 @@ fn who_is_refused_is_told_why_and_may_ask_again() {
     assert!(scene.ask(MIRA, CMS).is_ok());
 }
 
-/// Who joins a subgroup joins the groups above it as well.
+/// Joining a subgroup also joins its ancestors.
 #[test]
 fn whoever_may_let_them_in_is_asked() {
     let scene = Scene::new();

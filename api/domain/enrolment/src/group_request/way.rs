@@ -1,4 +1,4 @@
-//! What it takes to be let into a group.
+//! Determines which groups a user would join, and therefore who must approve.
 
 use std::collections::BTreeSet;
 
@@ -6,18 +6,18 @@ use raft_store_core::{Abort, Read};
 use woad_identity::domain::group;
 use woad_identity::{GroupId, RealmId, UserId};
 
-/// The way of a person into a group.
+/// A user's path into a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Way {
-    /// There is no such group.
+    /// The group does not exist.
     NoGroup,
-    /// They are in it, or will be once their membership begins.
+    /// The user is a member, or will be once their membership starts.
     Inside,
-    /// They would join this group, and all from there down. Whoever manages it may let them in.
+    /// The user would join this group and all groups from there down to the requested one. Its managers may approve.
     Through(GroupId),
 }
 
-/// The way of a person into a group.
+/// Returns a user's path into a group.
 pub(super) fn way(read: &impl Read, realm: &RealmId, person: UserId, into: GroupId) -> Result<Way, Abort> {
     let Some(chain) = group::chain(read, realm, into)? else { return Ok(Way::NoGroup) };
     let theirs: BTreeSet<GroupId> =

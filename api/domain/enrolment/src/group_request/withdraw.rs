@@ -1,4 +1,4 @@
-//! Taking a request back.
+//! Withdraws a group membership request.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -10,7 +10,8 @@ use super::decide::may_decide;
 use super::way::way;
 use super::{NoRequest, refuse};
 
-/// Removes a request: members their own while it waits, and whoever may decide on it at any time. Nobody is told.
+/// Deletes a request. Members can withdraw their own pending requests, and approvers can delete a request at any time.
+/// No notification is sent.
 ///
 /// # Errors
 /// Inner: [`NoRequest`].

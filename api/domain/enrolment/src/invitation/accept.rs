@@ -1,4 +1,5 @@
-//! Members who are invited to further groups, or who got somebody else's invitation.
+//! Accepts an invitation as an existing member, who was either invited to more groups or received an invitation meant
+//! for another address.
 
 use std::time::Duration;
 
@@ -17,32 +18,32 @@ use super::give::fulfil;
 use super::mail::request_approval;
 use super::{NoInvitation, gone};
 
-/// How long a decision may take, once somebody asks for it.
+/// How long an approver has to decide once approval is requested.
 const PATIENCE: Duration = Duration::from_secs(30 * 86_400);
 
-/// Until when somebody can decide who is asked now.
+/// Returns the deadline for an approval that is requested now.
 pub(super) fn patience(now: Timestamp) -> Timestamp {
     now.plus_ms(u64::try_from(PATIENCE.as_millis()).unwrap_or(u64::MAX))
 }
 
-/// What accepting an invitation led to.
+/// The result of accepting an invitation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepted {
-    /// They are in the groups.
+    /// The user has joined the groups.
     Joined,
-    /// The invitation is for another address: whoever invited decides.
+    /// The invitation is for another address, so the inviter must approve.
     Asked,
-    /// Another member has asked already. Once that is decided, this one can ask.
+    /// Another member has already requested approval. This member can request it once that is decided.
     Later,
 }
 
-/// Whether one of a user's email addresses reaches the same mailbox as this one.
+/// Returns whether one of a user's email addresses reaches the same mailbox as `address`.
 #[must_use]
 pub fn has_address(person: &User, address: &str) -> bool {
     person.emails.iter().any(|email| mailbox::is_same(&email.value, address))
 }
 
-/// Accepts an invitation as the member who is signed in. Their profile stays as it is.
+/// Accepts an invitation as the signed-in member. Their profile is not changed.
 ///
 /// # Errors
 /// Inner: [`NoInvitation`].
@@ -66,7 +67,8 @@ pub fn accept(
     }
     match found.row.claimant()? {
         Some(claimant) if claimant == id => return Ok(TxDecision::NoWrite(Ok(Accepted::Asked))),
-        // Whoever decides must not let in somebody else than they see on their page.
+        // Keep the existing claimant, so that an approver never admits a different user from the one shown on their
+        // page.
         Some(claimant) if !is_invited && user::get(tx, &realm.key, claimant)?.is_some() => {
             return Ok(TxDecision::NoWrite(Ok(Accepted::Later)));
         }
@@ -74,7 +76,7 @@ pub fn accept(
     }
     let now = tx.now();
     let row = Invitation { claimant: id.0.to_vec(), claimed_ms: now.0, ends_ms: patience(now).0, ..found.row.clone() };
-    // Cannot fail with `Taken`: it keeps its own token.
+    // Cannot fail with `Taken`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key.clone(), row)?;
     request_approval(tx, realm, &found, id, random)?;
     domain::record(tx, &allowed, "invitation.claim", &named, of)?;

@@ -1,4 +1,4 @@
-//! What those who may invite decide about an invitation afterwards.
+//! Revokes invitations, and approves or rejects members' claims to them.
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -12,7 +12,7 @@ use super::give::fulfil;
 use super::mail::tell_claimant;
 use super::{NoInvitation, gone};
 
-/// Takes an invitation back: its link works no more, and a member who wanted to use it gets nothing by it.
+/// Revokes an invitation. Its link stops working, and a member who has claimed it gets nothing.
 ///
 /// # Errors
 /// Inner: [`NoInvitation`].
@@ -24,10 +24,10 @@ pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Cal
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Lets the member with another address have what the invitation is for.
+/// Approves a claim: the member with a different address joins the invitation's groups.
 ///
 /// # Errors
-/// Inner: [`NoInvitation`], also if nobody asks.
+/// Inner: [`NoInvitation`], also if the invitation has no claimant.
 pub fn allow(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -46,20 +46,21 @@ pub fn allow(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Does not let them. The invited person can still use the link, as long as it lives.
+/// Rejects a claim. The invitee can still use the link until it expires.
 ///
 /// # Errors
-/// Inner: [`NoInvitation`], also if nobody asks.
+/// Inner: [`NoInvitation`], also if the invitation has no claimant.
 pub fn turn_down(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> Decided<(), NoInvitation> {
     let Some((found, claimant, allowed)) = claimed(tx, realm, id, caller)? else { return gone() };
     let row = Invitation { claimant: Vec::new(), claimed_ms: 0, ends_ms: found.row.link_ends_ms, ..found.row };
-    // Cannot fail with `Taken`: it keeps its own token.
+    // Cannot fail with `Taken`: the invitation keeps its token.
     let _ = tx.put::<Invitations>(found.key, row)?;
     domain::record(tx, &allowed, "invitation.turn_down", &id.to_string(), json!({ "user": claimant.to_string() }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// An invitation that a member with another address wants to use, if this caller may decide about it.
+/// Returns an invitation that a member with a different address has claimed, after checking that the caller may decide
+/// on it.
 fn claimed<'a>(
     tx: &Tx<'_>,
     realm: &'a RealmId,

@@ -1,4 +1,4 @@
-//! Inviting somebody.
+//! Creates and resends invitations.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -14,37 +14,37 @@ use super::NoInvitation;
 use super::mail::invite;
 use crate::letter::Fresh;
 
-/// Groups of one invitation.
+/// The maximum number of groups per invitation.
 pub const MAX_GROUPS: usize = 20;
-/// Characters of a name.
+/// The maximum length of the invitee's name, in characters.
 const MAX_NAME: usize = 100;
 
-/// Whom to invite.
+/// The details of a new invitation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewInvitation {
-    /// The e-mail address.
+    /// The invitee's email address.
     pub email: String,
-    /// The name, for the greeting; may be empty.
+    /// The invitee's name, for the greeting; may be empty.
     pub name: String,
-    /// The language of the mail, as `de`; empty: the realm's.
+    /// The language of the email, such as `de`; empty for the realm's language.
     pub language: String,
-    /// The groups that await them.
+    /// The groups that the invitee will join.
     pub groups: Vec<GroupId>,
 }
 
-/// Why nobody was invited.
+/// An error from creating or resending an invitation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InviteError {
-    /// There is no such group.
+    /// One of the groups does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// More than [`MAX_GROUPS`].
-    #[error("an invitation is for at most {MAX_GROUPS} groups")]
+    /// There are more than [`MAX_GROUPS`] groups.
+    #[error("an invitation can have at most {MAX_GROUPS} groups")]
     TooManyGroups,
-    /// It was to be sent again, and is gone.
+    /// The invitation to resend no longer exists.
     #[error(transparent)]
     Gone(#[from] NoInvitation),
-    /// The mail can't be sent.
+    /// The email cannot be sent.
     #[error(transparent)]
     Mail(#[from] OutboxError),
 }
@@ -60,16 +60,17 @@ impl Refusal for InviteError {
     }
 }
 
-/// Nothing is written.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Returns an error without writing anything.
+#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
 const fn refuse<T>(error: InviteError) -> Decided<T, InviteError> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
 
-/// Invites somebody by mail. If there is an invitation with this id already, the request was sent twice: that one is returned.
+/// Creates an invitation and emails it. If an invitation with this ID already exists, the request is a duplicate and
+/// that invitation is returned.
 ///
 /// # Errors
-/// Inner: see [`InviteError`]; nothing is written then.
+/// Inner: see [`InviteError`]; nothing is written in that case.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -112,10 +113,10 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(stored)))
 }
 
-/// Sends an invitation again, with a fresh link that lives its full time. The earlier link ends.
+/// Resends an invitation with a new link that has its full lifetime. The earlier link is revoked.
 ///
 /// # Errors
-/// Inner: see [`InviteError`]; nothing is written then.
+/// Inner: see [`InviteError`]; nothing is written in that case.
 pub fn send_again(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! What an invited member gets.
+//! Adds an invited member to the invitation's groups.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,8 @@ use woad_identity::invitation::Invitations;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, UserId, domain, group};
 
-/// Puts a member into the groups of an invitation, which is used up by that. A group that is gone since is left out.
+/// Adds a member to the groups of an invitation and deletes the invitation. Groups that have since been deleted are
+/// skipped.
 pub(super) fn fulfil(
     tx: &mut Tx<'_>,
     invitation: &Stored<Invitations>,
@@ -23,7 +24,7 @@ pub(super) fn fulfil(
     Ok(())
 }
 
-/// The full names of the groups that a member would join by an invitation, including parent groups.
+/// Returns the full names of the groups that a member would join through an invitation, including parent groups.
 pub(super) fn groups_to_join(
     read: &impl Read,
     invitation: &Stored<Invitations>,

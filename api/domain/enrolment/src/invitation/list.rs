@@ -1,4 +1,4 @@
-//! Invitations as people see them.
+//! Lists and looks up invitations for display.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -16,20 +16,20 @@ use woad_identity::{RealmId, UserId};
 use super::give::groups_to_join;
 use crate::offered::{OfferedGroup, offered_groups};
 
-/// An invitation, with what its record names by ids.
+/// An invitation with its groups and users resolved.
 #[derive(Clone, Debug)]
 pub struct Open {
-    /// The invitation.
+    /// The stored invitation.
     pub invitation: Stored<Invitations>,
-    /// The full names of its groups.
+    /// The full names of the invitation's groups.
     pub groups: Vec<String>,
-    /// The member who invites; `None`: an operator, or somebody who is gone.
+    /// The member who sent the invitation, or `None` for an operator or a deleted user.
     pub inviter: Option<User>,
-    /// The member who waits for approval to use it.
+    /// The member who is waiting for approval to use the invitation.
     pub claimant: Option<User>,
     /// The groups that the claimant would join. Only [`list`] sets this, and only if its caller can approve.
     pub approvable_groups: Option<Vec<String>>,
-    /// What became of the mail; `None`: that is forgotten.
+    /// The outbox record of the invitation email, or `None` if it is no longer stored.
     pub mail: Option<Message>,
 }
 
@@ -54,7 +54,7 @@ impl Open {
     }
 }
 
-/// The invitation whose mailed link has this token, for whoever holds it. Changes nothing.
+/// Finds the invitation whose emailed link has this token. Any holder of the token may do this. Changes nothing.
 ///
 /// # Errors
 /// When storage fails.
@@ -62,15 +62,16 @@ pub fn open(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Opti
     invitation::by_token(read, realm, token)?.map(|found| Open::new(read, found)).transpose()
 }
 
-/// Whether a caller may invite to any group, and to none.
+/// Returns whether a caller may send invitations for any group, including invitations without a group.
 ///
 /// # Errors
-/// When storage fails, or the caller's session has ended.
+/// When storage fails, or the caller's session is no longer valid.
 pub fn invites_all(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
     access::can_admit(read, realm, &[], caller)
 }
 
-/// The groups to which a caller may invite, of those that the realm offers. Whoever may decide about everybody may also name others.
+/// Lists the groups offered by the realm to which a caller may invite. A caller who may approve every registration can
+/// also specify other groups.
 ///
 /// # Errors
 /// When storage fails.
@@ -84,16 +85,16 @@ pub fn invitable_groups(read: &impl Read, realm: &Stored<Realms>, caller: &Calle
     Ok(kept)
 }
 
-/// The invitations about which a caller may decide: first those that wait for a decision, then the newest.
+/// Lists the invitations that a caller may decide on: those awaiting a decision first, then the newest.
 ///
 /// # Errors
 /// When storage fails.
 pub fn list(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<Open>, Abort> {
-    // Each combination of groups is looked at once.
+    // Check each combination of groups only once.
     let mut known: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut all = Vec::new();
     for found in invitation::list(view, &realm.key)? {
-        // Some are kept for a while, since a registration names them.
+        // Some invitations are kept after their link expires, because a registration refers to them.
         let waits = view.now().0 < found.row.link_ends_ms || !found.row.claimant.is_empty();
         let may = match known.get(&found.row.groups) {
             Some(may) => *may,

@@ -1,4 +1,4 @@
-//! The mails about an invitation.
+//! The emails about an invitation.
 
 use std::time::Duration;
 
@@ -14,10 +14,10 @@ use super::give::groups_to_join;
 use crate::group_request::{called, in_charge};
 use crate::letter::{self, Fresh, Letter, Mailing, To};
 
-/// How long the link lives: over holidays, and with a mail server that is down for days.
+/// The lifetime of the link: long enough to cover holidays and a mail server outage of several days.
 pub const LINK_LIFE: Duration = Duration::from_secs(7 * 86_400);
 
-/// Mails an invitation with a fresh link, and writes its record. An earlier link ends.
+/// Emails an invitation with a new link and writes its record. Any earlier link is revoked.
 pub(super) fn invite(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -52,13 +52,13 @@ pub(super) fn invite(
         ..row
     };
     let at = (realm.key.clone(), id);
-    // Cannot fail with `Taken`: nobody else has this token.
+    // Cannot fail with `Taken`: no other invitation has this token.
     let _ = tx.put::<Invitations>(at.clone(), row)?;
     Ok(Ok(tx.get::<Invitations>(&at)?.ok_or_else(|| Abort::corrupt("invitation"))?))
 }
 
-/// A user who can approve a member's use of an invitation: the inviter, else a manager of a group above, else an administrator.
-/// `None` for an operator's invitation.
+/// Finds a user who can approve a member's use of an invitation: the inviter, or else a manager of the group or an
+/// ancestor, or else an administrator. Returns `None` for an operator's invitation.
 fn approver(view: &View<'_>, realm: &RealmId, invitation: &Invitation, claimant: UserId) -> Result<Option<To>, Abort> {
     let Some(inviter) = invitation.inviter()? else { return Ok(None) };
     let mut candidates = Vec::from_iter(user::get(view, realm, inviter)?);
@@ -85,7 +85,7 @@ pub(super) fn request_approval(
     claimant: UserId,
     random: [u8; 10],
 ) -> Result<(), Abort> {
-    // An operator's invitation is the affair of those who get the realm's mails about requests.
+    // Claims to an operator's invitation go to the realm's shared mailbox for requests.
     let office = || To { address: realm.row.requests_mail.clone(), ..To::default() };
     let to = approver(tx.unguarded(), &realm.key, &invitation.row, claimant)?.unwrap_or_else(office);
     let Some(person) = user::get(tx, &realm.key, claimant)?.filter(|_| !to.address.is_empty()) else { return Ok(()) };
@@ -107,7 +107,7 @@ pub(super) fn request_approval(
     Ok(())
 }
 
-/// Tells a member that they got what the invitation was for.
+/// Notifies a member that their claim to an invitation was approved.
 pub(super) fn tell_claimant(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,8 +1,9 @@
-//! Invitations: somebody who may decide on registrations asks one address to join, with the groups that await its owner.
+//! Invitations: a user who may approve registrations invites the owner of an email address to join, optionally with a
+//! set of groups.
 //!
-//! The mailed link is for that address. Whoever opens it may [`accept`] as the member who they are, or
-//! [`register`] for an account. With the invited address they get everything at once; with another one, whoever invites
-//! sees both addresses and decides. Opening the link changes nothing.
+//! The emailed link is meant for that address. Its holder can [`accept`] as an existing member, or [`register`] for an
+//! account. With the invited address they are admitted immediately. With another address, the inviter sees both
+//! addresses and decides. Opening the link changes nothing.
 
 mod accept;
 mod change;
@@ -25,9 +26,9 @@ pub use register::{RegisterError, Registered, register};
 use raft_store_core::TxDecision;
 use woad_identity::{Class, Decided, Refusal};
 
-/// There is no such invitation, or no longer; or it waits for nobody's decision. Callers are not told which.
+/// The invitation does not exist, no longer exists, or is not awaiting a decision. Callers are not told which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("there is no such invitation any more")]
+#[error("the invitation no longer exists")]
 pub struct NoInvitation;
 
 impl Refusal for NoInvitation {
@@ -36,8 +37,8 @@ impl Refusal for NoInvitation {
     }
 }
 
-/// Nothing is written.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Returns the not-found error without writing anything.
+#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
 const fn gone<T>() -> Decided<T, NoInvitation> {
     Ok(TxDecision::NoWrite(Err(NoInvitation)))
 }

@@ -1,4 +1,4 @@
-//! People without an account who are invited.
+//! Registers invitees who have no account.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use woad_identity::access;
@@ -13,25 +13,25 @@ use super::accept::patience;
 use crate::letter::Fresh;
 use crate::registration::{self, AccountError, AdmitError, ApplyError, NewRegistration};
 
-/// What the form of an invited person led to.
+/// The result of submitting an invitee's registration form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Registered {
-    /// They have an account, and the secret of `fresh` leads to its first password, at `/link/…`.
+    /// The account was created. The secret in `fresh` leads to the page for its first password, at `/link/…`.
     Admitted,
-    /// They gave another address: they have a mail there to confirm it, and whoever invited decides.
+    /// The invitee entered a different address. A confirmation email was sent to it, and the inviter decides.
     Applied,
 }
 
-/// Why an invited person did not get on.
+/// An error from registering an invitee.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegisterError {
-    /// The invitation is gone.
+    /// The invitation no longer exists.
     #[error(transparent)]
     Gone(#[from] NoInvitation),
-    /// Something in the form is at fault.
+    /// The form contains invalid input.
     #[error(transparent)]
     Form(#[from] ApplyError),
-    /// They can't have this account.
+    /// The account cannot be created.
     #[error(transparent)]
     Account(#[from] AccountError),
 }
@@ -63,11 +63,11 @@ impl Refusal for RegisterError {
     }
 }
 
-/// Takes the form of somebody who holds the mailed link. Whoever gives the invited address has shown by the link that it is theirs, and
-/// has the account at once. `person` is the id that it gets.
+/// Processes the registration form of the holder of an invitation link. If they enter the invited address, the link has
+/// verified it and the account is created immediately. `person` is the ID for the new account.
 ///
 /// # Errors
-/// Inner: see [`RegisterError`]; nothing is written then.
+/// Inner: see [`RegisterError`]; nothing is written in that case.
 pub fn register(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -88,9 +88,9 @@ pub fn register(
     }
     let applied = registration::apply(tx, realm, &new, id, person, fresh, caller)?;
     if let TxDecision::Commit(Ok(_)) = &applied {
-        // Whoever decides sees which address was invited.
+        // Keep the invitation, so that the approver can see which address was invited.
         let row = Invitation { ends_ms: patience(tx.now()).0, ..found.row };
-        // Cannot fail with `Taken`: it keeps its own token.
+        // Cannot fail with `Taken`: the invitation keeps its token.
         let _ = tx.put::<Invitations>(found.key, row)?;
     }
     Ok(applied.map(|done| done.map(|_| Registered::Applied).map_err(RegisterError::from)))

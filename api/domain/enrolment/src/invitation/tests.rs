@@ -1,4 +1,4 @@
-//! Who joins by an invitation, and when.
+//! Tests for who joins through an invitation, and when.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ use crate::letter::Fresh;
 
 const BERT: &str = "bert@example.org";
 
-/// People apply to `cms`, so that its managers may let them in.
+/// Creates a fixture that offers `cms` at registration, so that its managers may admit users.
 pub(super) fn scene() -> Scene {
     let scene = Scene::new();
     let settings = SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() };
@@ -32,7 +32,7 @@ impl Scene {
         Fresh::new([seed; 4].concat().try_into().unwrap(), self.random())
     }
 
-    /// Invites somebody; the secret of the link.
+    /// Creates an invitation and returns it with the secret of its link.
     pub(super) fn invite(
         &self,
         by: &Caller,
@@ -63,7 +63,7 @@ impl Scene {
         self.seen(|seen| seen.user(person)).unwrap().row
     }
 
-    /// For whom the mails are, and what they are about; the oldest first.
+    /// Returns the recipient and kind of each email, oldest first.
     fn sent(&self) -> Vec<String> {
         let all = self.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system())).unwrap();
         all.into_iter().rev().map(|mail| format!("{} {}", mail.row.to, mail.row.about)).collect()

@@ -1,18 +1,19 @@
-//! The kinds of mail.
+//! The kinds of email.
 //!
-//! A new one is an entry in the list below and its texts, `letters/LANGUAGE/NAME.txt` for each language. The first line of a text is
-//! `Subject: …`, then comes an empty line, and then what the mail says, as a [template](super::template).
+//! To add one, add an entry to the list below and a template, `letters/LANGUAGE/NAME.txt`, for each language. A
+//! template's first line is `Subject: …`, followed by an empty line and the body, written as a
+//! [template](super::template).
 
 use serde_json::{Map, Value, json};
 
-/// A value that a mail may name, with an example of it.
+/// A variable that an email template can use, with an example value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sample {
-    /// Its name in the template.
+    /// The variable's name in the template.
     pub name: &'static str,
-    /// An example.
+    /// An example value.
     pub value: Value,
-    /// Whether it may be missing, so that the template has to ask for it by `{% if … %}`.
+    /// Whether the variable may be missing, so that the template must test for it with `{% if … %}`.
     pub optional: bool,
 }
 
@@ -25,17 +26,17 @@ impl Sample {
 
 macro_rules! letters {
     ($($(#[doc = $when:tt])+ $letter:ident $name:literal $({ $($value:literal: $sample:expr),+ $(,)? })?,)+) => {
-        /// A kind of mail.
+        /// A kind of email.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Letter {
             $($(#[doc = $when])+ $letter,)+
         }
 
         impl Letter {
-            /// All of them, in the order in which people read them.
+            /// All kinds, in display order.
             pub const ALL: &[Self] = &[$(Self::$letter),+];
 
-            /// Its name in the outbox, in `woadctl letter`, and of its texts' files.
+            /// Returns the name used in the outbox, in `woadctl letter` and for the template files.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -43,7 +44,7 @@ macro_rules! letters {
                 }
             }
 
-            /// When it is sent, in a sentence.
+            /// Returns a sentence that describes when the email is sent.
             #[must_use]
             pub fn when(self) -> &'static str {
                 match self {
@@ -51,7 +52,7 @@ macro_rules! letters {
                 }
             }
 
-            /// Its texts by language.
+            /// Returns the built-in templates by language.
             pub(super) const fn texts(self) -> [(&'static str, &'static str); 4] {
                 match self {
                     $(Self::$letter => [
@@ -63,7 +64,7 @@ macro_rules! letters {
                 }
             }
 
-            /// The values that its texts may name, besides `organisation` and `name`.
+            /// Returns the variables that the templates can use, besides `organisation` and `name`.
             #[must_use]
             pub fn samples(self) -> Vec<Sample> {
                 let all: Vec<(&'static str, Value)> = match self {
@@ -75,15 +76,17 @@ macro_rules! letters {
     };
 }
 
-/// A link as mails have it.
+/// An example of a link in an email.
 const LINK: &str = "https://iam.example.org/link/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA";
 
-// The comment says when the mail is sent; operators read it. The values are those that its sender gives, each with an example: by
-// these, texts are tried. `"reason?"` may be missing.
+// Each doc comment says when the email is sent, and is shown to operators. The variables are those that the sender
+// provides, each with an example value that is used to test templates. A name such as `"reason?"` marks an optional
+// variable.
 letters! {
-    /// Somebody asked for a new password on the sign-in page.
+    /// A password reset was requested on the sign-in page.
     ForgottenPassword "forgotten-password" { "user": "mira", "link": LINK, "minutes": 60 },
-    /// A new password was requested for a user who signs in at an identity provider and may have no local one.
+    /// A password reset was requested for a user who signs in at an identity provider and is not allowed a local
+    /// password.
     ExternalSignIn "external-sign-in" {
         "user": "mira",
         "provider": "Example University",
@@ -91,7 +94,7 @@ letters! {
     },
     /// A password was set or changed.
     PasswordChanged "password-changed" { "user": "mira", "link": "https://iam.example.org/forgotten" },
-    /// Somebody has to add their first second factor, and opens this link before.
+    /// A user must add their first second factor, and has to open this link first.
     FactorConfirm "factor-confirm" {
         "user": "mira",
         "link": "https://iam.example.org/login/factor/mail/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
@@ -108,45 +111,47 @@ letters! {
         "link": "https://iam.example.org/account",
         "help?": "help@example.org",
     },
-    /// Somebody signed in to an account in a browser that had not signed in to it before.
+    /// An account was signed in to from a browser that had not been used for it before.
     NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account" },
-    /// Somebody wants to use this address for their account, and has to confirm it.
+    /// A user wants to use this email address for their account, and must confirm it.
     AddressConfirm "address-confirm" {
         "link": "https://iam.example.org/account/email/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
         "hours": 24,
     },
-    /// An account has another address: the former one gets it.
+    /// An account's email address was changed; sent to the previous address.
     AddressChanged "address-changed" { "user": "mira", "help?": "help@example.org" },
-    /// An administrator made an account for somebody, who has no password yet.
+    /// An administrator created an account for a user who has no password yet.
     AccountCreated "account-created" { "user": "mira", "link": LINK, "days": 7 },
     /// An account was suspended.
     AccountSuspended "account-suspended" { "user": "mira", "help?": "help@example.org" },
-    /// A suspended account works again.
+    /// A suspended account was resumed.
     AccountRestored "account-restored" { "user": "mira", "link": "https://iam.example.org/account" },
-    /// An account was made one of a program, or one of a person.
+    /// An account was converted to a service account, or back to a user account.
     AccountKind "account-kind" { "user": "mira", "service": true },
-    /// An application was suspended, or works again; its owners and contacts get it.
+    /// A client was suspended or resumed; sent to its owners and contacts.
     ClientStatus "client-status" { "client": "Data portal", "id": "data-portal", "active": false },
-    /// Somebody applied for an account with this address, and has to confirm it.
+    /// A registration request was submitted with this email address, which must be confirmed.
     RegistrationConfirm "registration-confirm" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
         "days": 7,
     },
-    /// Somebody applied for an account with the address of a member.
+    /// A registration request was submitted with the email address of an existing member.
     RegistrationKnown "registration-known" {
         "user": "mira",
         "link": "https://iam.example.org/login",
         "help?": "help@example.org",
     },
-    /// A registration was approved. Without a link, the one that confirmed it leads to the password.
+    /// A registration request was approved. If there is no link, the confirmation link leads to the page for the first
+    /// password.
     RegistrationApproved "registration-approved" { "user": "mira", "link?": LINK, "days": 7 },
-    /// A registration was refused.
+    /// A registration request was rejected.
     RegistrationRefused "registration-refused" { "reason?": "Please apply with the address of your institute." },
-    /// Somebody who applied seems to be a member already, and is asked.
+    /// An applicant appears to be a member already, and is asked whether the account is theirs.
     RegistrationSimilar "registration-similar" {
         "link": "https://iam.example.org/register/confirm/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
     },
-    /// Registrations or requests to join groups wait for somebody who may decide; at most once an hour.
+    /// Registration requests or group membership requests are awaiting a decision; sent to approvers at most once an
+    /// hour.
     RequestsWaiting "requests-waiting" {
         "registrations": 2,
         "group_requests": 1,
@@ -154,32 +159,32 @@ letters! {
         "more": 1,
         "link": "https://iam.example.org/requests",
     },
-    /// A member was let into a group that they asked to join.
+    /// A member's request to join a group was approved.
     GroupApproved "group-approved" {
         "group": "array/pulsars",
         "until?": "2027-01-31",
         "link": "https://iam.example.org/account",
     },
-    /// A member was not let into a group that they asked to join.
+    /// A member's request to join a group was rejected.
     GroupRefused "group-refused" {
         "group": "array/pulsars",
         "reason": "The group is for members of the shift crew.",
         "link": "https://iam.example.org/account/groups",
     },
-    /// Requests to join groups have waited for days for somebody who may decide; at most once a day.
+    /// Group membership requests have been pending for days; sent to approvers at most once a day.
     GroupRequestsOld "group-requests-old" {
         "count": 3,
         "requests": ["Mira Vogt: array/pulsars", "Bert Lund: array"],
         "more": 1,
         "link": "https://iam.example.org/requests/groups",
     },
-    /// A member's time in a group ends soon.
+    /// A member's group membership expires soon.
     MembershipEnds "membership-ends" {
         "group": "array/pulsars",
         "until": "2027-01-31",
         "link": "https://iam.example.org/account",
     },
-    /// The time of members in a group ends soon: for those who look after it, at most once a week.
+    /// Memberships in a group expire soon; sent to its managers at most once a week.
     MembershipsEnd "memberships-end" {
         "group": "array/pulsars",
         "count": 3,
@@ -188,14 +193,14 @@ letters! {
         "until": "2027-01-31",
         "link": "https://iam.example.org/requests/groups/01890a5d-ac96-774b-bcce-b302099a8057",
     },
-    /// Somebody is invited to join.
+    /// The recipient is invited to join.
     Invitation "invitation" {
         "inviter?": "Ines Falk",
         "groups": ["array/pulsars"],
         "link": "https://iam.example.org/invitation/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
         "days": 7,
     },
-    /// A member wants to use an invitation that was sent to another address: whoever invited decides.
+    /// A member wants to use an invitation that was sent to another address, and the inviter must decide.
     InvitationClaimed "invitation-claimed" {
         "inviter?": "Ines Falk",
         "invited": "bert@example.org",
@@ -204,17 +209,17 @@ letters! {
         "groups": ["array/pulsars"],
         "link": "https://iam.example.org/requests/invitations",
     },
-    /// A member may use an invitation that was sent to another address.
+    /// A member was approved to use an invitation that was sent to another address.
     InvitationAllowed "invitation-allowed" { "groups": ["array/pulsars"], "link": "https://iam.example.org/account" },
-    /// Somebody has to sign the rules of use: they are new, or were changed, or an administrator asks for it.
+    /// A user must sign the acceptable use policy because it is new, has changed, or an administrator requires it.
     RulesToSign "rules-to-sign" { "by?": "2027-01-31", "link": "https://iam.example.org/rules" },
-    /// A signature under the rules of use ends soon, or has ended.
+    /// A user's signature of the acceptable use policy expires soon or has expired.
     RulesSignatureEnds "rules-signature-ends" { "ends?": "2027-01-31", "link": "https://iam.example.org/rules" },
-    /// An account's end date comes within two weeks.
+    /// An account's end time is within two weeks.
     AccountEnds "account-ends" { "user": "mira", "until": "2027-12-31", "help?": "help@example.org" },
-    /// An account's end date has passed, and it works for some more days.
+    /// An account's end time has passed, and its grace period has started.
     AccountInGrace "account-in-grace" { "user": "mira", "until": "2028-01-07", "help?": "help@example.org" },
-    /// Nobody has used an account for long, and it will be suspended.
+    /// An account has not been used for a long time and will be suspended.
     AccountUnused "account-unused" {
         "user": "mira",
         "days": 400,
@@ -222,28 +227,29 @@ letters! {
         "help?": "help@example.org",
         "link": "https://iam.example.org/account",
     },
-    /// An account has ended: its end date has passed, or nobody used it.
+    /// An account has expired because its end time has passed or it was not used.
     AccountEnded "account-ended" { "user": "mira", "unused": false, "kept?": "2028-02-06", "help?": "help@example.org" },
-    /// An account was removed that had ended.
+    /// An expired account was removed.
     AccountRemoved "account-removed" { "user": "mira" },
-    /// Nobody has used an application for long, and it will be suspended; its owners and contacts get it.
+    /// A client has not been used for a long time and will be suspended; sent to its owners and contacts.
     ClientUnused "client-unused" { "client": "Data portal", "id": "data-portal", "days": 200, "until": "2028-01-14" },
-    /// An application was suspended that nobody used; its owners and contacts get it.
+    /// An unused client was suspended; sent to its owners and contacts.
     ClientEnded "client-ended" { "client": "Data portal", "id": "data-portal", "kept?": "2028-02-06" },
-    /// A receiver of events was switched off, after days of failures or at its own wish; administrators get it.
+    /// An event subscription was disabled after days of failures or at its endpoint's request; sent to administrators.
     ReceiverOff "receiver-off" { "receiver": "crm", "answer": "503 Service Unavailable", "link": "https://iam.example.org/access/receivers" },
-    /// Many accounts or applications are to be suspended or removed, and an administrator has to agree; at most once a week.
+    /// Many accounts or clients are due to be suspended or removed, and an administrator must approve; sent at most
+    /// once a week.
     EndsWaiting "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
 }
 
 impl Letter {
-    /// The one of that name.
+    /// Returns the kind with this name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|letter| letter.name() == name)
     }
 
-    /// The samples as a mail's values; without those that may be missing, if so wished.
+    /// Returns the example values as template variables. Optional variables are null unless `whole` is set.
     #[must_use]
     pub fn example(self, whole: bool) -> Map<String, Value> {
         let samples = self.samples().into_iter();

@@ -1,6 +1,7 @@
-//! Mails to people: what they say, in whose language, and in a realm's own words.
+//! Emails to users: their templates, the choice of language, and a realm's custom templates.
 //!
-//! [`send`] writes one into the [outbox](woad_identity::outbox), in the transaction of what causes it. Each kind of mail is a
+//! [`send`] writes an email to the [outbox](woad_identity::outbox) in the transaction that causes it. Each kind of
+//! email is a
 //! [`Letter`]: a line in `kind.rs`, and a text for each language in `letters/`. A realm can [replace](own) each text.
 
 mod fresh;

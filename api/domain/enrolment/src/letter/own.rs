@@ -1,4 +1,4 @@
-//! The texts of a realm: how its administrators and operators read, replace and try them.
+//! A realm's email templates: listing, overriding and previewing them, for administrators and operators.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -11,32 +11,32 @@ use super::kind::Letter;
 use super::send::whole;
 use super::template::{TemplateFault, Written, normalized, render};
 
-/// A text of a kind of mail.
+/// The template for one kind of email in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Text {
-    /// The kind of mail.
+    /// The kind of email.
     pub letter: Letter,
-    /// Its language.
+    /// The template's language.
     pub language: String,
-    /// Whether it is the realm's own, and not Woad's.
+    /// Whether this is the realm's custom template rather than the built-in one.
     pub replaced: bool,
-    /// The template.
+    /// The template source.
     pub source: String,
 }
 
-/// Why there is no such text, or why it was not replaced.
+/// An error from looking up or overriding an email template.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
-    /// There is no such kind of mail.
-    #[error("there is no mail {0:?}; woadctl letter list names them all")]
+    /// There is no such kind of email.
+    #[error("there is no email template {0:?}; woadctl letter list shows all of them")]
     NoSuchLetter(String),
-    /// Not a language.
-    #[error("the language has to be a code of two or three letters, such as en or de")]
+    /// The language code is invalid.
+    #[error("the language must be a code of two or three letters, such as en or de")]
     Language,
-    /// There is no text in this language.
-    #[error("there is no text in this language")]
+    /// There is no template in this language.
+    #[error("there is no template in this language")]
     NoSuchText,
-    /// It gives no mail.
+    /// The template does not render.
     #[error(transparent)]
     Template(#[from] TemplateFault),
 }
@@ -52,7 +52,7 @@ impl Refusal for TextError {
     }
 }
 
-/// A kind of mail and a language, as an operator names them.
+/// A kind of email and a language, as specified by an operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     letter: Letter,
@@ -60,10 +60,10 @@ pub struct Place {
 }
 
 impl Place {
-    /// Checks both.
+    /// Parses and validates the kind and the language.
     ///
     /// # Errors
-    /// When there is no such kind of mail, or it is no language.
+    /// When the kind of email does not exist, or the language code is invalid.
     pub fn parse(letter: &str, language: &str) -> Result<Self, TextError> {
         let name = letter.trim().to_ascii_lowercase();
         let letter = Letter::by_name(&name).ok_or(TextError::NoSuchLetter(name))?;
@@ -72,7 +72,7 @@ impl Place {
     }
 }
 
-/// All texts of a realm.
+/// Lists all email templates of a realm.
 ///
 /// # Errors
 /// When storage fails, or the caller may not see the realm.
@@ -98,10 +98,10 @@ fn of_realm(letter: Letter, text: &Stored<LetterTexts>) -> Text {
     Text { letter, language: text.key.2.clone(), replaced: true, source: text.row.source.clone() }
 }
 
-/// One text.
+/// Loads one email template.
 ///
 /// # Errors
-/// Inner: there is none in this language. Outer: when storage fails, or the caller may not see the realm.
+/// Inner: there is no template in this language. Outer: when storage fails, or the caller may not see the realm.
 pub fn show(
     read: &impl Read,
     realm: &RealmId,
@@ -117,10 +117,12 @@ pub fn show(
     Ok(given.ok_or(TextError::NoSuchText))
 }
 
-/// A mail as people would get it, with examples for its values: by this template, else by the one that the realm has.
+/// Renders an email as a user would receive it, with example values. Uses `source` if it is given, and otherwise the
+/// realm's current template.
 ///
 /// # Errors
-/// Inner: there is no text in this language, or it gives no mail. Outer: when storage fails, or the caller may not see the realm.
+/// Inner: there is no template in this language, or it does not render. Outer: when storage fails, or the caller may
+/// not see the realm.
 pub fn preview(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -137,16 +139,16 @@ pub fn preview(
     Ok(tried(realm, place.letter, &source).map_err(TextError::from))
 }
 
-/// Renders a template with all values, after it has rendered without those that may be missing.
+/// Renders a template with all example values, after checking that it also renders without the optional ones.
 pub(super) fn tried(realm: &Stored<Realms>, letter: Letter, source: &str) -> Result<Written, TemplateFault> {
     render(source, &whole(letter, realm, "", &letter.example(false).into()))?;
     render(source, &whole(letter, realm, "Mira Vogt", &letter.example(true).into()))
 }
 
-/// Replaces a text, or adds one in another language.
+/// Overrides a template, or adds one in another language.
 ///
 /// # Errors
-/// Inner: it gives no mail; nothing is written then.
+/// Inner: the template does not render; nothing is written in that case.
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -167,10 +169,10 @@ pub fn set(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Goes back to Woad's own text. Where there is none in this language, its readers get another one.
+/// Reverts to the built-in template. If there is none in this language, recipients get another language.
 ///
 /// # Errors
-/// Inner: the realm has no text of its own there.
+/// Inner: the realm has no custom template for this kind and language.
 pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, place: &Place, caller: &Caller) -> Decided<(), TextError> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     let Place { letter, language } = place;

@@ -1,15 +1,16 @@
-//! How urgent each kind of email is.
+//! The priority of each kind of email.
 
 use woad_identity::outbox::Priority;
 
 use super::kind::Letter;
 
 impl Letter {
-    /// Its priority in the outbox.
+    /// Returns the priority of this kind of email in the outbox.
     #[must_use]
     pub const fn priority(self) -> Priority {
         match self {
-            // One request causes one of these. The last two tell administrators that something has stopped, and are rare.
+            // Each of these is caused by a single request. The last two tell administrators that something has stopped,
+            // and are rare.
             Self::ForgottenPassword
             | Self::ExternalSignIn
             | Self::FactorConfirm

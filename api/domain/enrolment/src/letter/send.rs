@@ -1,4 +1,4 @@
-//! Sending a mail.
+//! Renders an email and queues it in the outbox.
 
 use raft_store_core::{Abort, Level, Read as _, Stored, Timestamp, Tx};
 use serde_json::{Map, Value};
@@ -11,22 +11,22 @@ use woad_identity::user::User;
 use super::kind::Letter;
 use super::text;
 
-/// Characters of a name in a greeting.
+/// The maximum length of the name in a greeting, in characters.
 const MAX_NAME: usize = 100;
 
-/// Who gets a mail.
+/// The recipient of an email.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct To {
-    /// The e-mail address.
+    /// The email address.
     pub address: String,
-    /// The whole name, for the greeting. May be empty.
+    /// The full name, for the greeting. May be empty.
     pub name: String,
-    /// The languages that they have chosen, as in the `Accept-Language` header. May be empty.
+    /// The preferred languages, in the format of the `Accept-Language` header. May be empty.
     pub language: String,
 }
 
 impl To {
-    /// At the address that a person uses. `None`: they have none.
+    /// Returns the recipient for a user's primary email address, or `None` if they have none.
     #[must_use]
     pub fn person(person: &User) -> Option<Self> {
         let address = person.primary_email()?.value.clone();
@@ -35,7 +35,7 @@ impl To {
     }
 }
 
-/// What a person is called.
+/// Returns a user's display name or full name. It is empty if they have neither.
 #[must_use]
 pub fn name(person: &User) -> String {
     let parts = person.name.as_ref();
@@ -44,27 +44,28 @@ pub fn name(person: &User) -> String {
     given.into_iter().flatten().find(|name| !name.is_empty()).unwrap_or_default()
 }
 
-/// A mail to be sent.
+/// An email to be sent.
 #[derive(Clone, Debug)]
 pub struct Mailing<'a> {
-    /// What it says.
+    /// The kind of email.
     pub letter: Letter,
-    /// Who gets it.
+    /// The recipient.
     pub to: &'a To,
-    /// What its text names, as in `json!({ "group": name, "link": url })`: all that the letter's entry in `kind.rs` lists, but for
-    /// what may be missing. `organisation` and `name` are always there.
+    /// The template variables, such as `json!({ "group": name, "link": url })`: all that the kind's entry in `kind.rs`
+    /// lists, except optional ones. `organisation` and `name` are always added.
     pub values: Value,
-    /// Of several waiting mails of a realm with one topic only the newest is sent, so it has to name the reader as well; empty: none.
+    /// The deduplication key, or empty for none. Of a realm's queued emails with the same topic only the newest is
+    /// sent, so the topic must also identify the recipient.
     pub topic: &'a str,
-    /// When the link in it ends; `None`: it has none that does.
+    /// The expiry time of the link in the email, or `None` if it has no expiring link.
     pub valid_until: Option<Timestamp>,
 }
 
-/// Writes a mail, which is sent soon after the commit. `random` makes its id.
+/// Queues an email, which is sent soon after the commit. `random` is used for its ID.
 ///
 /// # Errors
-/// Inner: it can't be sent, and nothing is written. What members and administrators do goes on without the mail; strangers are asked
-/// to come back later. Outer: when storage fails.
+/// Inner: the email cannot be sent, and nothing is written. Actions of members and administrators continue without the
+/// email; anonymous callers are asked to try again later. Outer: when storage fails.
 pub fn send(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -74,7 +75,7 @@ pub fn send(
     send_with_priority(tx, realm, mailing, mailing.letter.priority(), random)
 }
 
-/// As [`send`], with another priority than the usual one of its kind.
+/// Like [`send`], but overrides the default priority of the email's kind.
 pub(crate) fn send_with_priority(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -94,18 +95,18 @@ pub(crate) fn send_with_priority(
     Ok(outbox::put(tx, Some(&realm.key), &new, random)?.into_inner())
 }
 
-/// The whole address of a page, for links: `address(&realm.row, "/account")`.
+/// Returns the absolute URL of a page, for links: `address(&realm.row, "/account")`.
 #[must_use]
 pub fn address(realm: &Realm, path: &str) -> String {
     woad_identity::discovery::endpoint(&realm.issuer, path)
 }
 
-/// What a realm is called.
+/// Returns the realm's display name, or its ID if it has none.
 fn organisation(realm: &Stored<Realms>) -> String {
     if realm.row.display_name.is_empty() { realm.key.to_string() } else { realm.row.display_name.clone() }
 }
 
-/// The values with those that are always there, and an empty one for each that is missing and may be.
+/// Adds the variables that are always present, and a null value for each optional variable that is missing.
 pub(super) fn whole(letter: Letter, realm: &Stored<Realms>, name: &str, values: &Value) -> Map<String, Value> {
     let mut all: Map<String, Value> = letter
         .samples()
@@ -119,11 +120,11 @@ pub(super) fn whole(letter: Letter, realm: &Stored<Realms>, name: &str, values: 
     all
 }
 
-/// A name as it may stand in a greeting; empty: it is none. Strangers say who they are, and whom we write to: an advertisement must
-/// not reach others as their "name".
+/// Returns the name to use in a greeting, or an empty string if it does not look like a name. Anonymous callers choose
+/// both the name and the recipient, so an advertisement must not reach others as their "name".
 fn greeted(name: &str) -> String {
     let name = one_line(name, MAX_NAME);
-    // `J.R. Tolkien` has a dot, too, but no top-level domain behind it.
+    // `J.R. Tolkien` also has a dot, but no top-level domain after it.
     let is_host =
         |word: &str| word.split('.').skip(1).any(|label| label.chars().take_while(|c| c.is_alphabetic()).count() > 1);
     if name.contains(['/', '@', ':']) || name.split(' ').any(is_host) { String::new() } else { name }

@@ -1,4 +1,4 @@
-//! Texts as templates.
+//! Renders email templates.
 //!
 //! ```text
 //! Subject: You are a member of {{ group }}
@@ -14,30 +14,30 @@ use minijinja::{Environment, ErrorKind, UndefinedBehavior};
 use serde_json::{Map, Value};
 use woad_identity::text::one_line;
 
-/// Bytes of a template: a mail is read by people.
+/// The maximum size of a template in bytes. Emails are meant for human readers.
 pub const MAX_SOURCE: usize = 16 * 1024;
-/// Bounds the work and the memory that a template may take: some ten thousand steps, and 64 bytes for each.
+/// Limits the work and the memory that a template may use: a few tens of thousands of steps, with 64 bytes for each.
 const FUEL: u64 = 20_000;
-/// Characters of a subject: more is cut by the programs that show it.
+/// The maximum length of a subject, in characters. Email clients truncate longer ones.
 const MAX_SUBJECT: usize = 150;
 const SUBJECT: &str = "subject:";
 
-/// A mail in words.
+/// A rendered email.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Written {
-    /// One line.
+    /// The subject, a single line.
     pub subject: String,
-    /// Plain text.
+    /// The plain-text body.
     pub text: String,
 }
 
-/// Why a template gives no mail.
+/// An error from rendering a template.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {what}")]
 pub struct TemplateFault {
-    /// The line at fault, from 1.
+    /// The line with the error, starting at 1.
     pub line: usize,
-    /// What is wrong there.
+    /// A description of the error.
     pub what: String,
 }
 
@@ -51,42 +51,42 @@ static ENGINE: LazyLock<Environment<'static>> = LazyLock::new(|| {
     let mut engine = Environment::new();
     engine.set_undefined_behavior(UndefinedBehavior::Strict);
     engine.set_fuel(Some(FUEL));
-    // Names the value that is not there.
+    // Makes error messages include the name of an undefined variable.
     engine.set_debug(true);
-    // A line with nothing but `{% … %}` leaves no empty line. Fails for other delimiters only.
+    // A line with only `{% … %}` leaves no empty line. Building the syntax can fail only with custom delimiters.
     let syntax = SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).build();
     engine.set_syntax(syntax.unwrap_or_default());
     engine
 });
 
-/// A template as files have it: without byte order mark, whatever ends its lines.
+/// Normalises a template that was read from a file: removes the byte order mark and converts the line endings.
 pub(super) fn normalized(source: &str) -> String {
     let lines = source.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     format!("{}\n", lines.trim())
 }
 
-/// The mail that a template gives with these values.
+/// Renders a template with these variables.
 ///
 /// # Errors
 /// See [`TemplateFault`].
 pub(super) fn render(source: &str, values: &Map<String, Value>) -> Result<Written, TemplateFault> {
     if source.len() > MAX_SOURCE {
-        return Err(TemplateFault::new(1, format!("a text has at most {MAX_SOURCE} bytes")));
+        return Err(TemplateFault::new(1, format!("a template can have at most {MAX_SOURCE} bytes")));
     }
     let (first, rest) = source.split_once('\n').unwrap_or((source, ""));
     let subject = first.split_at_checked(SUBJECT.len()).filter(|(key, _)| key.eq_ignore_ascii_case(SUBJECT));
     let Some((_, subject)) = subject else {
-        return Err(TemplateFault::new(1, "the first line has to be the subject, as in `Subject: Welcome`"));
+        return Err(TemplateFault::new(1, "the first line must be the subject, as in `Subject: Welcome`"));
     };
     let Some(("", text)) = rest.split_once('\n').map(|(empty, text)| (empty.trim(), text)) else {
-        return Err(TemplateFault::new(2, "an empty line has to stand between subject and text"));
+        return Err(TemplateFault::new(2, "an empty line must separate the subject from the text"));
     };
     let subject = one_line(&filled(subject, 1, values)?, MAX_SUBJECT);
     if subject.is_empty() {
         return Err(TemplateFault::new(1, "the subject is empty"));
     }
     let mut text = filled(text, 3, values)?;
-    // What people wrote may have come along.
+    // User input in the variables may contain control characters.
     text.retain(|c| c == '\n' || !c.is_control());
     if text.trim().is_empty() {
         return Err(TemplateFault::new(3, "the text is empty"));
@@ -96,11 +96,11 @@ pub(super) fn render(source: &str, values: &Map<String, Value>) -> Result<Writte
     Ok(Written { subject, text })
 }
 
-/// A part that begins at this line, with the values in their places.
+/// Renders the part of a template that starts at line `begins`.
 fn filled(part: &str, begins: usize, values: &Map<String, Value>) -> Result<String, TemplateFault> {
     ENGINE.render_str(part, Serde(values)).map_err(|error| {
         let what = match (error.kind(), error.detail()) {
-            (ErrorKind::OutOfFuel, _) => "the text takes too much work".to_owned(),
+            (ErrorKind::OutOfFuel, _) => "the template takes too much work to render".to_owned(),
             (ErrorKind::UndefinedError, Some(detail)) => detail.to_owned(),
             (kind, None) => kind.to_string(),
             (kind, Some(detail)) => format!("{kind}: {detail}"),

@@ -1,4 +1,4 @@
-//! What mails say, and to whom.
+//! Tests for the content and the recipients of emails.
 
 use raft_store_core::TxDecision;
 use serde_json::json;
@@ -21,7 +21,7 @@ fn root() -> Caller {
     Caller::system()
 }
 
-/// What a mail to somebody who reads these languages says.
+/// Sends an example email to a recipient with these languages, and returns it.
 fn sent(world: &TestRealm, language: &str, letter: Letter) -> Mail {
     let to = To { address: "mira@example.org".into(), name: "Mira Vogt".into(), language: language.into() };
     let values = letter.example(true).into();
@@ -48,14 +48,14 @@ fn set(world: &TestRealm, letter: &str, language: &str, source: &str) -> Result<
     world.memory.run(set).unwrap()
 }
 
-/// If this fails for your new mail: its entry in `kind.rs` has to name an example of each value.
+/// If this fails for a new kind of email, its entry in `kind.rs` lacks an example for one of its variables.
 #[test]
 fn every_letter_renders_in_every_language() {
     let world = world();
     let realm = world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap();
     for letter in Letter::ALL {
         assert!(letter.when().ends_with('.'), "{letter:?}");
-        // An invitation may be for no group.
+        // An invitation may have no groups.
         let mut least = letter.example(false);
         if let Some(groups) = least.get_mut("groups") {
             *groups = json!([]);
@@ -109,7 +109,7 @@ fn a_text_that_does_not_render_is_refused_with_its_line() {
     let world = world();
     let why = |source| set(&world, "account-suspended", "en", source).unwrap_err().to_string();
     assert!(why("Subject: a\n\nHello\n{{ usr }}").starts_with("line 4: "), "{}", why("Subject: a\n\nHello\n{{ usr }}"));
-    // `help` may be missing, so nothing can be done with it unasked.
+    // `help` is optional, so a template cannot use it without testing for it.
     assert!(why("Subject: a\n\n{{ help | upper }}{{ help.address }}").starts_with("line 3: "));
     assert!(why("Hello").contains("subject"));
     assert_eq!(set(&world, "welcome", "en", "").unwrap_err(), TextError::NoSuchLetter("welcome".into()));

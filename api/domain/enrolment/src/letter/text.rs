@@ -1,4 +1,4 @@
-//! Which text a mail has: the realm's own or Woad's, in the language of its reader.
+//! Selects an email's template: the realm's custom one or the built-in one, in the recipient's language.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde_json::{Map, Value};
@@ -8,26 +8,27 @@ use woad_identity::realm::Realms;
 use super::kind::Letter;
 use super::template::{Written, render};
 
-/// Languages of one person that are looked at.
+/// The maximum number of a user's languages that are considered.
 const MAX_LANGUAGES: usize = 4;
-/// What everybody reads who has chosen no other language that there is a text in.
+/// The language used when there is no template in any preferred language.
 const LAST: &str = "en";
 
 impl Letter {
-    /// Woad's own text in this language.
+    /// Returns the built-in template in this language.
     pub(super) fn own_text(self, language: &str) -> Option<&'static str> {
         self.texts().into_iter().find_map(|(of, text)| (of == language).then_some(text))
     }
 }
 
-/// The languages of a person, the dearest first: `de-CH, fr;q=0.8` are `de` and `fr`.
+/// Parses a user's languages, most preferred first: `de-CH, fr;q=0.8` gives `de` and `fr`.
 fn languages(chosen: &str) -> Vec<String> {
     let tags = chosen.split([',', ' ']).filter_map(|range| range.split([';', '-', '_']).next());
     let tags = tags.map(|tag| tag.trim().to_ascii_lowercase()).filter(|tag| letter_text::is_language(tag));
     tags.take(MAX_LANGUAGES).collect()
 }
 
-/// Writes a mail in the first of the reader's languages that there is a text in, else in the realm's, else in English.
+/// Renders an email in the first of the recipient's languages that has a template, falling back to the realm's language
+/// and then to English.
 pub(super) fn write(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -39,16 +40,17 @@ pub(super) fn write(
     wanted.extend([realm.row.mail_language.clone(), LAST.to_owned()].into_iter().filter(|tag| !tag.is_empty()));
     for language in wanted {
         let replaced = letter_text::get(read, &realm.key, letter.name(), &language)?;
-        // It rendered when it was set. A later release may have taken a value away; then Woad's own text is better than no mail.
+        // The custom template rendered when it was saved, but a later release may have removed a variable. The built-in
+        // template is then better than no email.
         if let Some(written) = replaced.and_then(|text| render(&text.row.source, values).ok()) {
             return Ok(written);
         }
         if let Some(text) = letter.own_text(&language) {
-            // The tests render all of them: this can only fail if the sender left out a value.
-            return render(text, values).map_err(|fault| Abort::corrupt(&format!("mail {}: {fault}", letter.name())));
+            // The tests render every built-in template, so this can fail only if the sender omitted a variable.
+            return render(text, values).map_err(|fault| Abort::corrupt(&format!("email {}: {fault}", letter.name())));
         }
     }
-    Err(Abort::corrupt("a mail without an English text"))
+    Err(Abort::corrupt("an email without an English template"))
 }
 
 #[cfg(test)]

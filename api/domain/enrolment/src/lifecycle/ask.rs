@@ -1,4 +1,4 @@
-//! Asking the administrators before many people or clients are suspended or removed.
+//! Asks the administrators for approval before many users or clients are suspended or removed.
 
 use std::time::Duration;
 
@@ -14,11 +14,12 @@ use super::{Tally, mail};
 use crate::letter::{Letter, To};
 use crate::several::nth;
 
-/// How long after a mail the next one comes while nobody decides. Meanwhile a metric tells.
+/// The interval between emails while no decision has been made. A metric reports the state in between.
 const AGAIN: Duration = Duration::from_secs(7 * 86_400);
 
-/// Writes to the administrators that a run waits for them, unless they got such a mail within a week. `people` and `clients` are
-/// those of the run. If no mail can be written, `woadctl lifecycle show` tells all the same.
+/// Emails the administrators that a run awaits their approval, unless they received such an email within the last week.
+/// `people` and `clients` are the run's counts. If no email can be queued, `woadctl lifecycle show` still reports the
+/// run.
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.
@@ -50,7 +51,7 @@ pub fn ask(
     Ok(TxDecision::Commit(()))
 }
 
-/// Notes that nothing waits for the administrators any more.
+/// Records that no run awaits the administrators' approval any more.
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.

@@ -1,4 +1,4 @@
-//! The facts from which a step follows.
+//! Loads the facts that determine the next lifecycle action.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::access::{Right, see};
@@ -34,7 +34,7 @@ impl Days {
     }
 }
 
-/// A person's account.
+/// Loads the lifecycle state of a user's account.
 pub(super) fn of_person(read: &impl Read, realm: &Stored<Realms>, person: &Stored<Users>) -> Result<Case, Abort> {
     let (row, id, now) = (&person.row, person.key.1, read.now());
     let days = Days::of_people(&realm.row);
@@ -45,7 +45,7 @@ pub(super) fn of_person(read: &impl Read, realm: &Stored<Realms>, person: &Store
         let seen = [last_login(read, &realm.key, id)?, last_use::at(read, &realm.key, Moment::Used(id))?];
         let seen = seen.into_iter().flatten().map(|at| at.0).max().unwrap_or_default();
         let known_since = last_use::known_since(read, &realm.key, Moment::AccountsWatched)?.0;
-        // Whoever was let in again has all the days before them.
+        // A user who was resumed gets the full number of days again.
         seen.max(row.created_ms).max(row.status_changed_ms).max(known_since)
     };
     Ok(Case {
@@ -59,8 +59,8 @@ pub(super) fn of_person(read: &impl Read, realm: &Stored<Realms>, person: &Store
     })
 }
 
-/// A client. One that goes by itself when nobody uses it, and one that nobody answers for, are exempt: the first needs no mail, and
-/// for the second there is nobody who could say what it is for.
+/// Loads the lifecycle state of a client. Two kinds of client are exempt: one that expires automatically when unused
+/// needs no email, and one without owners or contacts has no one who could say what it is for.
 pub(super) fn of_client(
     read: &impl Read,
     realm: &Stored<Realms>,

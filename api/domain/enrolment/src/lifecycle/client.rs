@@ -1,4 +1,4 @@
-//! Steps of clients that nobody uses. Their owners and contacts get the mails.
+//! Lifecycle actions for unused clients. The emails go to their owners and contacts.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::day::last_whole_day;
 use crate::letter::{Letter, To};
 use crate::several::nth;
 
-/// Whoever answers for a client, each address once.
+/// Returns a client's owners and contacts, without duplicate addresses.
 fn readers(seen: Seen<'_, Tx<'_>>, client: &Stored<Clients>) -> Result<Vec<To>, Abort> {
     let mut all = Vec::new();
     for owner in seen.owners(&client.key.1)? {
@@ -28,7 +28,8 @@ fn readers(seen: Seen<'_, Tx<'_>>, client: &Stored<Clients>) -> Result<Vec<To>, 
     Ok(all)
 }
 
-/// Takes a step, if it is still due. Inner: see [`NotTaken`]; then, and where the answer is `false`, nothing may be committed.
+/// Applies an action if it is still due. Inner: see [`NotTaken`]. After an inner error or a result of `false`, the
+/// transaction must not be committed.
 pub(super) fn take(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -61,7 +62,7 @@ pub(super) fn take(
         Step::Keep(cause) => (Stage::Suspended, cause, 0, None),
         Step::Remove(_) => return Ok(Ok(client::delete(tx, &realm.key, id, caller)?.into_inner().is_ok())),
         Step::PutOff => return Ok(Ok(ending::put_off(tx, &realm.key, &whose)?.is_some())),
-        // Clients have no end date.
+        // Clients have no end time.
         Step::Announce | Step::Forget => return Ok(Ok(ending::forget(tx, &realm.key, whose)?)),
     };
     let mut message = None;
@@ -70,7 +71,7 @@ pub(super) fn take(
             let topic = format!("end {id} {}", to.address.to_lowercase());
             match mail::send(tx, realm, letter.clone(), Some(to), &topic, nth(random, place))? {
                 Ok(id) => message = message.or(id),
-                // The days until a removal begin with a later step, which writes the emails.
+                // The days until removal start with a later action, which queues the emails.
                 Err(_) if step.ends() => (stage, until_ms) = (Stage::Suspended, 0),
                 Err(full) => return Ok(Err(full.into())),
             }

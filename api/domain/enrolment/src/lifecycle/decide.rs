@@ -1,4 +1,4 @@
-//! What somebody decides who was asked.
+//! The administrators' decisions on a run: approving it, or exempting an account or client.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -10,16 +10,16 @@ use woad_identity::realm::Realms;
 use woad_identity::user::{self, Label, Provenance, UpdateUserError, UserPatch};
 use woad_identity::{Caller, Class, ClientId, Decided, RealmId, Refusal, UserId};
 
-/// Why somebody is not exempt.
+/// An error from exempting an account or client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SpareError {
-    /// There is no such client.
+    /// The client does not exist.
     #[error("no such client")]
     NoSuchClient,
-    /// An end date acts by itself where the realm grants no grace.
-    #[error("their end date has passed, and this realm grants no grace after it: give them another end date")]
+    /// The end time has passed, and takes effect by itself because the realm has no grace period.
+    #[error("the user's end time has passed, and this realm has no grace period: set a new end time")]
     EndDate,
-    /// Their record can't be changed.
+    /// The user's record cannot be updated.
     #[error(transparent)]
     Update(#[from] UpdateUserError),
 }
@@ -38,7 +38,8 @@ impl Refusal for SpareError {
     }
 }
 
-/// Agrees to the next stage of these ends; answers of how many. An end that has come to another stage meanwhile is left out.
+/// Approves the next stage of these expiries and returns how many were approved. An expiry that has moved to another
+/// stage in the meantime is skipped.
 ///
 /// # Errors
 /// When storage fails, or the caller may not change the realm.
@@ -67,11 +68,12 @@ pub fn approve(
     Ok(TxDecision::Commit(approved))
 }
 
-/// Takes somebody's account or a client out of all this. A person gets INDIGO IAM's label `lifecycle.ignore`, and stays exempt as
-/// long as they have it. For a client it counts as a use. Whoever was suspended by a stage is let in again.
+/// Exempts an account or a client from the lifecycle. A user gets INDIGO IAM's label `lifecycle.ignore` and stays
+/// exempt as long as they have it. For a client, this counts as a use. An account or client that the lifecycle
+/// suspended is resumed.
 ///
 /// # Errors
-/// Inner: see [`SpareError`]; nothing is written then.
+/// Inner: see [`SpareError`]; nothing is written in that case.
 pub fn spare(tx: &mut Tx<'_>, realm: &Stored<Realms>, whose: &Whose, caller: &Caller) -> Decided<(), SpareError> {
     access::may(tx, &realm.key, caller, Right::Administer)?;
     let ending = ending::get(tx, &realm.key, whose)?;

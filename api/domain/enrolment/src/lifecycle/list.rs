@@ -1,4 +1,4 @@
-//! Whose end comes, as operators see it.
+//! Lists upcoming and ongoing expiries for operators.
 
 use raft_store_core::{Abort, Read as _, View};
 use woad_identity::access::{self, Right};
@@ -9,26 +9,26 @@ use woad_identity::{Caller, RealmId};
 use super::RUN_MS;
 use super::next::Known;
 
-/// An account or a client, and how far its end has come.
+/// An account or a client, and the stage of its expiry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
-    /// Whose end it is.
+    /// The account or client.
     pub whose: Whose,
-    /// The user name, or the client's name; empty: it is being deleted.
+    /// The user name or the client's name; empty if it is being deleted.
     pub name: String,
-    /// How far it has come.
+    /// The current stage.
     pub stage: Stage,
-    /// What ends it.
+    /// The cause of the expiry.
     pub cause: Cause,
-    /// Since when it is at this stage, cluster time in ms.
+    /// When the current stage started, in cluster time in ms.
     pub since_ms: u64,
-    /// When the next stage may come, cluster time in ms; zero: there is none.
+    /// The earliest time of the next stage, in cluster time in ms; zero if there is none.
     pub until_ms: u64,
-    /// Whether the next stage waits for somebody's agreement.
+    /// Whether the next stage awaits an administrator's approval.
     pub waits: bool,
 }
 
-/// At most `limit` ends of a realm, people's before clients', after `after`.
+/// Lists at most `limit` expiries of a realm, users before clients, starting after `after`.
 ///
 /// # Errors
 /// When storage fails, or the caller may not see the realm.

@@ -1,4 +1,4 @@
-//! The mails with which stages begin.
+//! The emails that start lifecycle stages.
 
 use raft_store_core::{Abort, Stored, Tx};
 use serde_json::Value;
@@ -8,7 +8,8 @@ use woad_identity::realm::Realms;
 
 use crate::letter::{self, Letter, Mailing, To};
 
-/// Writes one. Inner: no mail can be written now, so that the stage must not begin. `None`: there is nobody whom it could reach.
+/// Queues one email. An inner error means that no email can be queued now, so the stage must not start. `None` means
+/// that there is no reachable recipient.
 pub(super) fn send(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,18 +1,19 @@
-//! What becomes of accounts whose end date passes, and of accounts and clients that nobody uses.
+//! The lifecycle of accounts whose end time passes, and of unused accounts and clients.
 //!
-//! | stage | begins | lasts |
+//! | stage | starts | lasts |
 //! |---|---|---|
-//! | announced | [`NOTICE`] before the end date | until that date |
-//! | pending suspension | when the end date has passed and the realm grants a grace, or after the days without use | the grace |
-//! | suspended | after that | for ever |
-//! | pending removal | with the suspension, or later, if the realm removes what has ended | the days until a removal |
+//! | announced | [`NOTICE`] before the end time | until the end time |
+//! | pending suspension | when the end time has passed and the realm has a grace period, or after the days without use | the grace period |
+//! | suspended | after the grace period | indefinitely |
+//! | pending removal | with the suspension, or later, if the realm removes expired accounts | the days until removal |
 //!
-//! Each stage begins with its mail, and lasts until the day that the mail names. In people's records it has INDIGO IAM's labels.
-//! A full outbox delays warnings, but neither a suspension nor a removal: these go ahead without their email.
-//! Without a grace an end date acts by itself when it comes; then only the announcement and the removal are left.
+//! Each stage starts with its email and lasts until the date that the email states. User records show the stage with
+//! INDIGO IAM's labels. A full outbox delays warnings, but suspensions and removals go ahead without their email.
+//! Without a grace period the end time takes effect by itself, and only the announcement and the removal remain.
 //!
-//! A job of the node that leads looks at all [people] and [clients] of a realm, page by page, and [takes](take) the steps that are
-//! due. Before it suspends or removes many it [asks](ask) the administrators ([`Tally`]), who [approve] or [spare].
+//! A job on the leader scans all users ([`people`]) and clients ([`clients`]) of a realm, page by page, and
+//! [applies](take) the actions that are due. Before it suspends or removes many at once, it [asks](ask) the
+//! administrators ([`Tally`]), who can [`approve`] or [`spare`] them.
 
 mod ask;
 mod case;
@@ -44,47 +45,47 @@ use next::Case;
 pub use next::Step;
 pub use tally::Tally;
 
-/// How long before an end date its person is told.
+/// How long before the end time the user is notified.
 pub const NOTICE: Duration = Duration::from_secs(14 * 86_400);
-/// Days of grace for accounts and clients that nobody uses, where the realm grants none after an end date.
+/// The grace period in days for unused accounts and clients, if the realm has none after an end time.
 pub const IDLE_GRACE_DAYS: u32 = 14;
-/// What falls due within this time counts as one run: an end that comes to many takes some passes of the job.
+/// Actions that fall due within this time count as one run, because a mass expiry takes several passes of the job.
 const RUN_MS: u64 = 86_400_000;
 
-/// A step that is due.
+/// A lifecycle action that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Due {
-    /// For whom.
+    /// The account or client to act on.
     pub whose: Whose,
-    /// Which one.
+    /// The action to apply.
     pub step: Step,
-    /// Whether somebody who was asked has agreed.
+    /// Whether an administrator has approved the action.
     pub approved: bool,
 }
 
-/// A part of a realm's people or clients.
+/// The result of scanning one page of a realm's users or clients.
 #[derive(Clone, Debug)]
 pub struct Page<Id> {
-    /// What is due.
+    /// The actions that are due.
     pub due: Vec<Due>,
-    /// How many there are, and how many of them are to be suspended or removed soon.
+    /// The number scanned, and how many of them are to be suspended or removed soon.
     pub tally: Tally,
-    /// Where the next part begins; `None`: this was the last.
+    /// The cursor for the next page, or `None` if this was the last.
     pub next: Option<Id>,
 }
 
-/// Why a step was not taken. It will be tried again.
+/// An error from applying a lifecycle action. The action is retried later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotTaken {
-    /// The mail that begins the stage can't be written.
+    /// The email that starts the stage cannot be queued.
     #[error(transparent)]
     Mail(#[from] OutboxError),
-    /// The realm would be without an administrator.
+    /// The action would leave the realm without an administrator.
     #[error("the realm would be without an active administrator")]
     LastAdministrator,
 }
 
-/// Whether the realm has any of this switched on, or something is left of when it had.
+/// Returns whether the realm has any lifecycle setting enabled, or still has records from when it did.
 ///
 /// # Errors
 /// When storage fails.
@@ -94,10 +95,10 @@ pub fn is_on(view: &View<'_>, realm: &Stored<Realms>) -> Result<bool, Abort> {
     Ok(on || !ending::list(view, &realm.key, None, 1)?.is_empty())
 }
 
-/// Looks at `limit` people of a realm at most, after `after`.
+/// Scans at most `limit` users of a realm, starting after `after`.
 ///
 /// # Errors
-/// When storage fails, or the caller may not see them.
+/// When storage fails, or the caller may not see the users.
 pub fn people(
     view: &View<'_>,
     realm: &Stored<Realms>,
@@ -114,10 +115,10 @@ pub fn people(
     Ok(page)
 }
 
-/// Looks at some clients of a realm, after `after`.
+/// Scans one page of a realm's clients, starting after `after`.
 ///
 /// # Errors
-/// When storage fails, or the caller may not see them.
+/// When storage fails, or the caller may not see the clients.
 pub fn clients(
     view: &View<'_>,
     realm: &Stored<Realms>,
@@ -141,10 +142,10 @@ impl<Id> Page<Id> {
     }
 }
 
-/// Takes a step, if it is still due. Answers whether it was. `random` makes the ids of its mails.
+/// Applies an action if it is still due, and returns whether it was. `random` is used for the IDs of its emails.
 ///
 /// # Errors
-/// Inner: see [`NotTaken`]; nothing is written then.
+/// Inner: see [`NotTaken`]; nothing is written in that case.
 pub fn take(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Which step comes next: decided from plain facts.
+//! Determines the next lifecycle action from plain facts.
 
 use woad_identity::ending::{Cause, Stage};
 use woad_identity::outbox::Priority;
@@ -7,36 +7,36 @@ use super::{IDLE_GRACE_DAYS, NOTICE};
 use crate::day::DAY_MS;
 use crate::letter::Letter;
 
-/// Something that is done with somebody's account, or with a client.
+/// An action on a user's account or on a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Say that the end date comes.
+    /// Announce the upcoming end time.
     Announce,
-    /// Say that it has passed, or that nobody uses the account or client: the grace begins.
+    /// Warn that the end time has passed or that the account or client is unused. This starts the grace period.
     Warn(Cause),
-    /// Suspend.
+    /// Suspend the account or client.
     Suspend(Cause),
-    /// Say that what is suspended, or has ended by itself, will be removed.
+    /// Announce the removal of an account or client that is suspended or has expired by itself.
     AnnounceRemoval(Cause),
-    /// Delete.
+    /// Delete the account or client.
     Remove(Cause),
-    /// Leave it suspended: the realm does not remove any more.
+    /// Leave it suspended, because the realm no longer removes expired accounts and clients.
     Keep(Cause),
-    /// Let the stage last longer, since its mail came late.
+    /// Extend the current stage, because its email was delivered late.
     PutOff,
-    /// Forget what was announced: it has another end, is used again, or is exempt.
+    /// Cancel the announced expiry, because the account or client has a new end time, is in use again, or is exempt.
     Forget,
 }
 
 impl Step {
-    /// Whether it takes something away, so that many of them at once need somebody's agreement.
+    /// Returns whether the action suspends or removes, so that many of them at once need an administrator's approval.
     #[must_use]
     pub const fn ends(self) -> bool {
         matches!(self, Self::Suspend(_) | Self::Remove(_))
     }
 
-    /// The priority of the email without which this step is not taken. `None`: it waits for no email, as suspensions and removals
-    /// never do.
+    /// Returns the priority of the email that must be queued for this action to be applied, or `None` if it waits for
+    /// no email. Suspensions and removals never wait.
     #[must_use]
     pub const fn required_email(self) -> Option<Priority> {
         match self {
@@ -48,75 +48,75 @@ impl Step {
     }
 }
 
-/// The days that a realm's settings give.
+/// The lifecycle periods in a realm's settings, in days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Days {
-    /// That people work on after their end date.
+    /// How long users keep access after their end time.
     pub(super) grace: u32,
-    /// From the suspension to the removal.
+    /// The time from suspension to removal.
     pub(super) removal: u32,
-    /// Without use.
+    /// The time without use after which an account or client counts as unused.
     pub(super) unused: u32,
 }
 
 impl Days {
-    /// How long the grace lasts, in ms.
+    /// Returns the length of the grace period, in ms.
     pub(super) fn grace_ms(self, cause: Cause) -> u64 {
         let days = if self.grace == 0 && cause == Cause::Unused { IDLE_GRACE_DAYS } else { self.grace };
         u64::from(days) * DAY_MS
     }
 
-    /// How long it is until the removal, in ms; zero: there is none.
+    /// Returns the time until removal, in ms; zero if removal is disabled.
     pub(super) fn removal_ms(self) -> u64 {
         u64::from(self.removal) * DAY_MS
     }
 }
 
-/// What was announced.
+/// The state of an expiry that has been announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Known {
     pub(super) stage: Stage,
     pub(super) cause: Cause,
-    /// When the next stage may come, in ms; zero: there is none, or no mail was written yet.
+    /// The earliest time of the next stage, in ms; zero if there is none, or no email has been queued yet.
     pub(super) until_ms: u64,
-    /// Whether it may come now.
+    /// Whether the next stage may start now.
     pub(super) is_due: bool,
-    /// Whether the stage's mail came late.
+    /// Whether the stage's email was delivered late.
     pub(super) is_late: bool,
     pub(super) approved: bool,
 }
 
 impl Known {
-    /// Whether it is to be suspended or removed by then, and nobody has agreed.
+    /// Returns whether a suspension or removal is due by `ms` and has not been approved.
     pub(super) fn ends_by(&self, ms: u64) -> bool {
         let ends = matches!(self.stage, Stage::PendingSuspension | Stage::PendingRemoval);
         ends && !self.approved && self.until_ms != 0 && self.until_ms <= ms
     }
 
-    /// The step that ends the stage, if it may come.
+    /// Returns the action that finishes the stage if it is due, or a postponement if the stage's email was late.
     fn end(&self, step: Step) -> Option<Step> {
         if self.is_due { Some(step) } else { self.is_late.then_some(Step::PutOff) }
     }
 }
 
-/// A person's account, or a client.
+/// The lifecycle facts about a user's account or a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Case {
     pub(super) now: u64,
     pub(super) days: Days,
-    /// The end date in ms; zero: there is none.
+    /// The end time in ms; zero if there is none.
     pub(super) end_ms: u64,
-    /// When it was last used, or could be used at first, in ms.
+    /// When it was last used, or first became usable, in ms.
     pub(super) idle_since_ms: u64,
-    /// Whether it can be used now.
+    /// Whether it can currently be used.
     pub(super) works: bool,
-    /// Whether none of this is for it.
+    /// Whether it is exempt from the lifecycle.
     pub(super) is_exempt: bool,
     pub(super) ending: Option<Known>,
 }
 
 impl Case {
-    /// The step that is due; `None`: none is.
+    /// Returns the action that is due, if any.
     pub(super) fn next(&self) -> Option<Step> {
         let forget = self.ending.map(|_| Step::Forget);
         let has_end = self.end_ms != 0 && (self.days.grace != 0 || self.days.removal != 0);
@@ -137,7 +137,7 @@ impl Case {
         }
     }
 
-    /// The next step of what ends for this cause.
+    /// Returns the next action of an expiry with this cause.
     fn of(&self, cause: Cause) -> Option<Step> {
         let removes = self.days.removal != 0;
         let known = self.ending.filter(|known| known.cause == cause && known.stage != Stage::Announced);
@@ -148,12 +148,12 @@ impl Case {
             return if removes { Some(Step::AnnounceRemoval(cause)) } else { self.ending.map(|_| Step::Forget) };
         };
         match known.stage {
-            // Nobody has told them yet, or they were let in again.
+            // The user has not been warned yet, or was resumed.
             _ if self.works && (known.until_ms == 0 || known.stage != Stage::PendingSuspension) => {
                 Some(Step::Warn(cause))
             }
             Stage::PendingSuspension if self.works => known.end(Step::Suspend(cause)),
-            // Somebody suspended it meanwhile, and decides what becomes of it.
+            // It was suspended manually in the meantime, so what happens next is that administrator's decision.
             Stage::PendingSuspension if cause == Cause::Unused => Some(Step::Forget),
             Stage::Announced | Stage::PendingSuspension | Stage::Suspended if removes => {
                 Some(Step::AnnounceRemoval(cause))
@@ -196,12 +196,12 @@ mod tests {
             (Some(at(Announced, EndDate, false)), true, Some(Step::Warn(EndDate))),
             (Some(at(PendingSuspension, EndDate, false)), true, None),
             (Some(at(PendingSuspension, EndDate, true)), true, Some(Step::Suspend(EndDate))),
-            // Somebody suspended them by hand.
+            // The user was suspended manually.
             (Some(at(PendingSuspension, EndDate, false)), false, Some(Step::AnnounceRemoval(EndDate))),
             (Some(at(Suspended, EndDate, false)), false, Some(Step::AnnounceRemoval(EndDate))),
             (Some(at(PendingRemoval, EndDate, false)), false, None),
             (Some(at(PendingRemoval, EndDate, true)), false, Some(Step::Remove(EndDate))),
-            // They were let in again.
+            // The user was resumed.
             (Some(at(PendingRemoval, EndDate, true)), true, Some(Step::Warn(EndDate))),
         ] {
             assert_eq!(case(ending, works).next(), step, "{ending:?} {works}");
@@ -249,7 +249,7 @@ mod tests {
         assert_eq!(Case { works: false, ..idle }.next(), None, "somebody suspended it");
         for (ending, works, of_idle, of_used) in [
             (Some(at(PendingSuspension, Unused, true)), true, Some(Step::Suspend(Unused)), Some(Step::Forget)),
-            // A suspension is a change, too, from which the days count.
+            // A suspension is also a status change, from which the days without use are counted.
             (Some(at(PendingRemoval, Unused, false)), false, None, None),
             (Some(at(PendingRemoval, Unused, true)), false, Some(Step::Remove(Unused)), Some(Step::Remove(Unused))),
             (Some(at(PendingSuspension, Unused, true)), false, Some(Step::Forget), Some(Step::Forget)),

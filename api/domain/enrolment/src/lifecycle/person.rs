@@ -1,4 +1,4 @@
-//! Steps of people's accounts.
+//! Lifecycle actions for user accounts.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx};
 use serde_json::{Value, json};
@@ -14,13 +14,13 @@ use super::{NotTaken, Step, case, mail};
 use crate::day::{last_day, last_whole_day};
 use crate::letter::{self, Letter, To};
 
-/// What begins with a step.
+/// The stage that an action starts.
 struct Begun {
     stage: Stage,
     cause: Cause,
-    /// Until when it lasts, cluster time in ms; zero: for ever.
+    /// When the stage ends, in cluster time in ms; zero if it lasts indefinitely.
     until_ms: u64,
-    /// The mail that says so.
+    /// The email that announces the stage.
     letter: Option<(Letter, Value)>,
 }
 
@@ -60,7 +60,8 @@ fn begun(step: Step, days: Days, now: u64, realm: &Stored<Realms>, person: &Stor
     })
 }
 
-/// Takes a step, if it is still due. Inner: see [`NotTaken`]; then, and where the answer is `false`, nothing may be committed.
+/// Applies an action if it is still due. Inner: see [`NotTaken`]. After an inner error or a result of `false`, the
+/// transaction must not be committed.
 pub(super) fn take(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -98,7 +99,7 @@ pub(super) fn take(
     let message = match begun.letter.take() {
         Some(letter) => match mail::send(tx, realm, letter, to.as_ref(), &topic, random)? {
             Ok(message) => message,
-            // The days until a removal begin with a later step, which writes the email.
+            // The days until removal start with a later action, which queues the email.
             Err(_) if step.ends() => {
                 (begun.stage, begun.until_ms) = (Stage::Suspended, 0);
                 None
@@ -125,7 +126,8 @@ pub(super) fn take(
     Ok(Ok(true))
 }
 
-/// Shows a stage by INDIGO IAM's labels, or none. Where a record has no room for further labels, it goes on without.
+/// Sets INDIGO IAM's lifecycle labels for a stage, or removes them. If the record has no room for more labels, the
+/// lifecycle continues without them.
 fn show(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

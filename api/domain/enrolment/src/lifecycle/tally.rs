@@ -1,39 +1,40 @@
-//! When a run is too large to go on by itself.
+//! Decides when a run is too large to proceed without approval.
 
-/// So many may always be suspended or removed at once.
+/// This many may always be suspended or removed at once.
 const FEW: usize = 10;
-/// Beyond that, one in so many: 5 %.
+/// Above that, the limit is one in this many: 5 %.
 const ONE_IN: usize = 20;
 
-/// How many people or clients there are, and how many of them are to be suspended or removed within a day.
+/// The number of users or clients, and how many of them are due to be suspended or removed within a day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// All.
+    /// The total number.
     pub all: usize,
-    /// Those whom it would hit, without those for whom it is approved.
+    /// The number affected, excluding those already approved.
     pub hit: usize,
 }
 
 impl Tally {
-    /// Counts one.
+    /// Counts one user or client.
     pub(super) fn count(&mut self, is_hit: bool) {
         self.all += 1;
         self.hit += usize::from(is_hit);
     }
 
-    /// Adds those of another page.
+    /// Adds the counts of another page.
     pub fn add(&mut self, other: Self) {
         self.all += other.all;
         self.hit += other.hit;
     }
 
-    /// Whether somebody has to agree first: a directory that answers with an empty list must not end everybody's account.
+    /// Returns whether an administrator must approve first. A directory that returns an empty list must not expire
+    /// every account.
     #[must_use]
     pub const fn is_too_many(self) -> bool {
         self.hit > FEW && self.hit * ONE_IN > self.all
     }
 
-    /// How many wait for somebody's agreement.
+    /// Returns the number that await an administrator's approval.
     #[must_use]
     pub const fn waiting(self) -> usize {
         if self.is_too_many() { self.hit } else { 0 }

@@ -1,4 +1,4 @@
-//! Accounts and clients that come to their end, as the job sees to it.
+//! Tests for the expiry of accounts and clients, as the job carries it out.
 
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::last_use::{self, Moment};
@@ -18,7 +18,7 @@ fn by() -> Caller {
     Caller::job("lifecycle")
 }
 
-/// Mira and Bert, in a realm with these settings.
+/// Creates a realm with these settings and the users Mira and Bert.
 fn world(settings: SettingsPatch) -> TestRealm {
     let world = TestRealm::new(woad_identity::tables());
     for (id, name) in [(MIRA, "mira"), (BERT, "bert")] {
@@ -37,7 +37,7 @@ fn realm_row(world: &TestRealm) -> Stored<Realms> {
     world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap()
 }
 
-/// One run. Returns the new mails, the oldest first.
+/// Runs the job once and returns the new emails, oldest first.
 fn run(world: &TestRealm) -> Vec<String> {
     let (known, realm) = (mails(world).len(), realm_row(world));
     let people = world.memory.look(|view| people(view, &realm, None, 100, &by())).unwrap();
@@ -46,13 +46,13 @@ fn run(world: &TestRealm) -> Vec<String> {
     for due in people.due.into_iter().chain(clients.due) {
         let random = [world.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         assert!(world.decided(|tx| take(tx, &realm, &due, random, &by())), "{due:?}");
-        // Another node that leads at the same time does nothing.
+        // A concurrent leader that repeats the action does nothing.
         assert!(!world.decided(|tx| take(tx, &realm, &due, random, &by())), "{due:?}");
     }
     mails(world).split_off(known)
 }
 
-/// What all mails are about, and to whom they go.
+/// Returns the recipient and kind of each email.
 fn mails(world: &TestRealm) -> Vec<String> {
     let all = world.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &Caller::system())).unwrap();
     all.into_iter().rev().map(|mail| format!("{} {}", mail.row.to, mail.row.about)).collect()
@@ -66,7 +66,7 @@ fn status(world: &TestRealm, id: UserId) -> Option<Status> {
     person(world, id).map(|row| row.status().unwrap())
 }
 
-/// INDIGO's label for the stage.
+/// Returns the value of INDIGO IAM's label for the stage.
 fn stage(world: &TestRealm, id: UserId) -> Option<String> {
     let labels = person(world, id)?.labels;
     labels.into_iter().find(|label| label.name == "lifecycle.status").map(|label| label.value)
@@ -76,7 +76,7 @@ fn end(world: &TestRealm, id: UserId, at: u64) {
     world.decided(|tx| user::set_end_time(tx, &vo(), id, Some(at), &by()));
 }
 
-/// INDIGO IAM counts the days until removal from the end date, which may be typed.
+/// INDIGO IAM counts the days until removal from the end time, which can be entered manually.
 #[test]
 fn an_old_end_date_deletes_nobody_without_all_the_warnings() {
     let world = world(SettingsPatch { end_grace_days: Some(7), removal_days: Some(23), ..SettingsPatch::default() });
@@ -131,7 +131,7 @@ fn a_removal_waits_as_long_as_its_mail_was_late() {
         world.memory.run(|tx| outbox::end(tx, &mail.key, &sender, false, &sent)).unwrap();
     }
     assert!(run(&world).is_empty());
-    // By now the outbox has forgotten it.
+    // By now the outbox no longer has the email.
     world.pass(DAY * 29);
     assert!(mails(&world).is_empty() && run(&world).is_empty());
     assert!(person(&world, MIRA).is_some());
@@ -157,11 +157,11 @@ fn whoever_fetches_proxies_alone_is_no_idle_account() {
     let world = world(SettingsPatch { unused_account_days: Some(100), ..SettingsPatch::default() });
     for _ in 0..10 {
         world.pass(DAY * 10);
-        // As the attribute authority notes it.
+        // Record the use as the VOMS attribute authority does.
         world.commit(|tx| last_use::note(tx, &vo(), Moment::Used(MIRA)).unwrap());
     }
     assert_eq!(run(&world), ["bert@example.org account-unused"]);
-    // He signs in.
+    // Bert signs in.
     world.commit(|tx| last_use::note(tx, &vo(), Moment::Used(BERT)).unwrap());
     run(&world);
     world.pass(DAY * 20);

@@ -1,4 +1,4 @@
-//! Saying which address one wants to have.
+//! Requests a change of email address.
 
 use raft_store_core::{Abort, Denied, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -13,23 +13,23 @@ use super::link::{LIFE, Wish};
 use super::{is_offered, mark};
 use crate::letter::{self, Letter, Mailing, To, may_cause_mail, send};
 
-/// Why no link was mailed.
+/// An error from requesting a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AskError {
-    /// The realm does not let people change their address, or sends no mails.
-    #[error("people of this realm don't change their e-mail address themselves")]
+    /// The realm does not let users change their address, or sends no email.
+    #[error("users of this realm cannot change their own email address")]
     Closed,
-    /// Not an address.
-    #[error("this is not an e-mail address")]
+    /// The text is not an email address.
+    #[error("this is not an email address")]
     Invalid,
-    /// They have it, and have shown that it is theirs.
-    #[error("this is their address already")]
+    /// The user already has this address, and it is verified.
+    #[error("the user already has this email address")]
     Same,
-    /// They have asked too often, or too many mails went to this address.
-    #[error("too many mails were asked for: try again in an hour")]
+    /// The user has made too many requests, or too many emails were sent to this address.
+    #[error("too many emails were requested: try again in an hour")]
     TooMany,
-    /// Nothing can be sent now.
-    #[error("no mail can be sent now: try again later")]
+    /// No email can be sent at the moment.
+    #[error("no email can be sent at the moment: try again later")]
     TryLater,
 }
 
@@ -45,11 +45,11 @@ impl Refusal for AskError {
     }
 }
 
-/// Mails a link to the address that the caller wants to have. Earlier links end. Whether somebody else has the address makes no
-/// difference here.
+/// Emails a confirmation link to the caller's new address. Earlier links are revoked. The result does not depend on
+/// whether another user has the address.
 ///
 /// # Errors
-/// Inner: see [`AskError`]; nothing is written then.
+/// Inner: see [`AskError`]; nothing is written in that case.
 pub fn ask(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -58,7 +58,7 @@ pub fn ask(
     caller: &Caller,
 ) -> Decided<(), AskError> {
     let refuse = |error| Ok(TxDecision::NoWrite(Err(error)));
-    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a person's session")))?;
+    let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user session")))?;
     access::may(tx, &realm.key, caller, Right::ActFor(person))?;
     let Some(stored) = domain::user::get(tx, &realm.key, person)?.filter(|_| is_offered(&realm.row)) else {
         return refuse(AskError::Closed);
@@ -71,7 +71,7 @@ pub fn ask(
     if stored.row.primary_email().is_some_and(|now| now.verified && same(&now.value)) {
         return refuse(AskError::Same);
     }
-    // By the person as well: nobody writes to a hundred strangers in our name.
+    // Rate-limit by user as well, so that no user can email a hundred strangers in Woad's name.
     for of in [person.to_string().as_str(), address] {
         if !may_cause_mail(tx, &realm.key, of, caller.address())? {
             return refuse(AskError::TooMany);
@@ -83,7 +83,7 @@ pub fn ask(
     let language = To::person(&stored.row).map(|to| to.language).unwrap_or_default();
     let mailing = Mailing {
         letter: Letter::AddressConfirm,
-        // Without a name: the address may be mistyped, and somebody else's.
+        // Omit the name, because the address may be mistyped and belong to a third party.
         to: &To { address: address.to_owned(), name: String::new(), language },
         values: json!({
             "link": letter::address(&realm.row, &format!("/account/email/{secret}")),

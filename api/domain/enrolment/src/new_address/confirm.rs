@@ -1,4 +1,4 @@
-//! Taking the new address into use.
+//! Confirms a change of email address.
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -13,20 +13,20 @@ use super::link::look;
 use super::{is_offered, mark};
 use crate::letter::{Letter, Mailing, To, send};
 
-/// Why the address stays as it is.
+/// An error from confirming a change of email address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ConfirmError {
-    /// The link is over or was used, or is for somebody else.
-    #[error("the link is unknown, used, over, or another person's")]
+    /// The link has expired, was already used, or belongs to another user.
+    #[error("the link is unknown, already used, expired, or belongs to another user")]
     NoLink,
     /// Another account has the address.
     #[error("another account has this address")]
     Taken,
-    /// Something else is wrong with their addresses.
+    /// The user's email addresses cannot be updated for another reason.
     #[error(transparent)]
     Unfit(UpdateUserError),
-    /// The old address can't be told now.
-    #[error("no mail can be sent now: try again later")]
+    /// The old address cannot be notified at the moment.
+    #[error("no email can be sent at the moment: try again later")]
     TryLater,
 }
 
@@ -41,7 +41,7 @@ impl Refusal for ConfirmError {
     }
 }
 
-/// A person's addresses with another one in the place of that which counts.
+/// Returns a user's email addresses with the primary one replaced by `address`.
 fn replaced(person: &User, address: &str) -> Vec<Email> {
     let old = person.primary_email();
     let new = Email {
@@ -55,10 +55,10 @@ fn replaced(person: &User, address: &str) -> Vec<Email> {
     [new].into_iter().chain(person.emails.iter().filter(stays).cloned()).collect()
 }
 
-/// Gives the caller the address that their link is for, and tells the one that they had.
+/// Sets the caller's email address to the one in their link, and notifies the previous address.
 ///
 /// # Errors
-/// Inner: see [`ConfirmError`]; nothing is written then.
+/// Inner: see [`ConfirmError`]; nothing is written in that case.
 pub fn confirm(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -72,7 +72,7 @@ pub fn confirm(
     access::may(tx, &realm.key, caller, Right::ActFor(wish.person))?;
     let Some(before) = domain::user::get(tx, &realm.key, wish.person)? else { return refuse(ConfirmError::NoLink) };
     let patch = UserPatch { emails: Some(replaced(&before.row, &wish.address)), ..UserPatch::default() };
-    // They have shown that the address is theirs; no other way lets them change it.
+    // The user has verified the address. This is the only way in which they can change it.
     let (by, entrusted) = (Provenance::Themselves, domain::entrusted(caller));
     let changed = match user::update(tx, realm, wish.person, &patch, None, by, &entrusted)?.into_inner() {
         Ok(changed) => changed,
@@ -86,7 +86,8 @@ pub fn confirm(
     Ok(TxDecision::Commit(Ok(changed)))
 }
 
-/// Tells somebody at the address that they had. Not the new one: others may read the old mailbox by now.
+/// Notifies a user at their previous address. The email omits the new address, because others may read the old mailbox
+/// by now.
 fn tell_old(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

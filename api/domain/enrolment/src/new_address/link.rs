@@ -1,4 +1,4 @@
-//! The secret of the mailed link: who wants which address.
+//! The secret in the confirmation link, which encodes the user and the new address.
 
 use std::time::Duration;
 
@@ -10,20 +10,20 @@ use woad_identity::{RealmId, UserId, mail_mark};
 
 use super::mark;
 
-/// How long the link works.
+/// The lifetime of the link.
 pub const LIFE: Duration = Duration::from_secs(86_400);
 
-/// An address that somebody wants to have.
+/// A requested change of email address that has not been confirmed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wish {
-    /// Who.
+    /// The user who requested the change.
     pub person: UserId,
-    /// The address, as they typed it.
+    /// The new address, as the user typed it.
     pub address: String,
 }
 
 impl Wish {
-    /// Seals it. `born` is the state in which it was made.
+    /// Seals the change into a link secret. `born` is the revision at which it was requested.
     pub(super) fn seal(&self, read: &impl Read, realm: &RealmId, born: Revision) -> Result<String, Abort> {
         let payload = [&self.person.0[..], &born.0.to_be_bytes(), self.address.as_bytes()].concat();
         continuation::write(read, realm, Kind::Address, &payload)
@@ -37,9 +37,10 @@ impl Wish {
     }
 }
 
-/// What a mailed link is for; `None`: it is none of ours, is over or was used, or there is a newer one. It ends with the person's
-/// sessions when they have another password, or are signed out everywhere. Changes nothing: programs, such as mail filters, open
-/// links before people do.
+/// Returns the change that an emailed link confirms, or `None` if the link was not issued by Woad, has expired, was
+/// used, or has been superseded. The link is revoked with the user's sessions when their password changes or they are
+/// signed out everywhere. This function changes nothing, because programs such as mail filters open links before users
+/// do.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,11 +1,12 @@
-//! People change their e-mail address.
+//! Self-service change of a user's email address.
 //!
-//! They say the new one while they are signed in, and get a link there. Once they open it, signed in again, and agree, the address
-//! counts, and the old one is told. Both are needed: the link shows whose the address is, and the session that it was not mistyped.
-//! Whoever would get the mail otherwise could have a new password sent to it.
+//! A signed-in user enters the new address and receives a link there. When they open it, again signed in, and confirm,
+//! the address takes effect and the old address is notified. Both steps are needed: the link proves ownership of the
+//! address, and the session proves that it was not mistyped. Otherwise the recipient of the email could have a password
+//! reset link sent to it.
 //!
-//! Until then nothing is stored of the new address: it travels in the link. Whether somebody else has it is told only to who reads
-//! its mails.
+//! Until then the new address is not stored; it travels in the link. Only the reader of that mailbox learns whether
+//! another user has the address.
 
 mod ask;
 mod confirm;
@@ -23,13 +24,13 @@ use woad_identity::realm::{EditableField, Realm};
 
 use crate::forgotten_password;
 
-/// Whether people of this realm can change their address: it lets them, and sends mails.
+/// Returns whether users of this realm can change their email address: the realm allows it and sends email.
 #[must_use]
 pub fn is_offered(realm: &Realm) -> bool {
     forgotten_password::is_offered(realm) && realm.editable_fields().has(&EditableField::Email)
 }
 
-/// The bookmark that says which of a person's links counts: the newest, until it is used.
+/// Returns the name of the cursor that records which of a user's links is valid: the newest, until it is used.
 fn mark(person: UserId) -> String {
     format!("new address of {person}")
 }

@@ -1,4 +1,4 @@
-//! From one address to another.
+//! Tests for changing an email address.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ impl Scene {
         self.memory.run(|tx| confirm(tx, &realm, secret, random, &caller)).unwrap().map(drop)
     }
 
-    /// The secret in the newest mail.
+    /// Returns the link secret in the newest email.
     fn secret(&self) -> String {
         let (.., text) = self.letters().pop().unwrap();
         let link = text.lines().find_map(|line| line.strip_prefix("https://iam.example.org/account/email/"));

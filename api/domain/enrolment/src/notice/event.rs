@@ -1,4 +1,4 @@
-//! Events of which somebody is told.
+//! The audit events that cause a notice.
 
 use std::borrow::Cow;
 
@@ -7,40 +7,40 @@ use serde::Deserialize;
 use serde_json::Value;
 use woad_identity::{ClientId, UserId};
 
-/// What happened, and to whom.
+/// An event that causes a notice, with the affected user or client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum What {
-    /// A person was suspended, or is no longer.
+    /// A user was suspended or resumed.
     Person { id: UserId, active: bool },
-    /// A person has another password.
+    /// A user's password was changed.
     Password(UserId),
-    /// Something happened to a person's second factors.
+    /// A user's second factors changed.
     Factors(UserId, FactorNews),
-    /// A person signed in with a browser that they had not used before.
+    /// A user signed in with a browser that they had not used before.
     NewBrowser(UserId),
-    /// An account was made one of a program, or one of a person.
+    /// An account was converted to a service account, or back to a user account.
     ServiceAccount(UserId),
-    /// A client was suspended, or is no longer.
+    /// A client was suspended or resumed.
     Client { id: ClientId, active: bool },
 }
 
-/// What happened to second factors.
+/// A change to a user's second factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FactorNews {
     Added,
     Removed,
-    /// There are new recovery codes.
+    /// New recovery codes were generated.
     Renewed,
     /// A recovery code was used.
     Recovered,
-    /// The counter of a passkey fell back.
+    /// A passkey's signature counter went backwards.
     Copied,
 }
 
 impl FactorNews {
     pub(super) const ALL: [Self; 5] = [Self::Added, Self::Removed, Self::Renewed, Self::Recovered, Self::Copied];
 
-    /// The value of the mail that is true for it.
+    /// Returns the name of the template variable that is true for this change.
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::Added => "added",
@@ -52,7 +52,7 @@ impl FactorNews {
     }
 }
 
-/// What of an event counts here.
+/// The fields of an audit event that notices need.
 #[derive(Deserialize)]
 struct Said<'a> {
     #[serde(borrow)]
@@ -75,10 +75,10 @@ fn said(event: &StoredEvent) -> Option<Said<'_>> {
 }
 
 impl What {
-    /// `None`: nobody is told. `among` are events around it.
+    /// Classifies an audit event, or returns `None` if it causes no notice. `among` holds the surrounding events.
     pub(super) fn of(event: &StoredEvent, among: &[StoredEvent]) -> Option<Self> {
         let Said { what, actor, object, changes } = said(event)?;
-        // What the cluster's jobs do, they tell themselves.
+        // The cluster's jobs send their own notifications.
         if actor.kind == "system" {
             return None;
         }
@@ -102,9 +102,9 @@ impl What {
                 let has = fields.iter().any(|field| field == "serviceAccount");
                 person().filter(|_| has).map(Self::ServiceAccount)
             }
-            // A temporary one, somebody hands over.
+            // A temporary password is handed over directly, so it needs no notice.
             "user.set_password" if changes.get("temporary").is_none() => {
-                // Whoever used a link reads this mailbox, or has the link from somebody who does.
+                // A user who used a link reads this mailbox, or got the link from its reader.
                 let of_link = |other: &StoredEvent| {
                     other.index == event.index
                         && said(other).is_some_and(|said| said.what == "link.redeem" && said.object == object)

@@ -1,4 +1,4 @@
-//! The mails about events.
+//! The emails that report audit events.
 
 use raft_store_core::{Abort, Stored, Tx};
 use serde_json::{Value, json};
@@ -12,18 +12,18 @@ use super::event::{FactorNews, What};
 use crate::letter::{self, Letter, Mailing, To, address};
 use crate::several::nth;
 
-/// Mails about one client.
+/// The maximum number of emails about one client.
 const MAX_OWNERS: usize = 10;
 
-/// A mail without its receiver.
+/// An email without its recipient.
 struct Notice {
     letter: Letter,
     values: Value,
-    /// Only the newest mail about the same goes out.
+    /// Only the newest queued email with the same topic is sent.
     topic: String,
 }
 
-/// Writes the mails about an event.
+/// Queues the emails about an event.
 pub(super) fn send(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -48,7 +48,7 @@ pub(super) fn send(
         if letter::send(tx, realm, &mailing, nth(random, number))? == Err(OutboxError::Full) {
             return Ok(Err(OutboxError::Full));
         }
-        // An address that no mail can go to stops nobody else's.
+        // An undeliverable address does not block the other recipients' emails.
     }
     Ok(Ok(()))
 }
@@ -79,7 +79,7 @@ fn of_person(realm: &Stored<Realms>, person: &Stored<Users>, what: &What) -> Not
     Notice { letter, values, topic: format!("{about}/{id}") }
 }
 
-/// Owners and contacts of a client are told, each address once.
+/// Builds the notice about a client and lists its owners and contacts, without duplicate addresses.
 fn of_client(tx: &Tx<'_>, realm: &Stored<Realms>, id: &ClientId, active: bool) -> Result<(Notice, Vec<To>), Abort> {
     let caller = Caller::system();
     let seen = access::see(tx, &realm.key, &caller, Right::ReadRealm)?;

@@ -1,7 +1,8 @@
-//! Tells people what others did to their account, and owners what became of their application.
+//! Notifies users of changes that others made to their account, and owners of changes to their client.
 //!
-//! A job follows the realm's audit chain with a bookmark, so that it makes no difference by which way somebody was suspended. The
-//! mail and the bookmark are written in one transaction: each event is told once. What jobs do, they tell themselves.
+//! A job follows the realm's audit chain with a cursor, so it does not matter through which interface a user was
+//! suspended. The email and the cursor are written in one transaction, so each event is reported exactly once. Jobs
+//! send their own notifications for what they do.
 
 mod event;
 mod mail;
@@ -19,25 +20,25 @@ use woad_identity::{RealmId, mail_mark, realm};
 use crate::forgotten_password::is_offered;
 use event::What;
 
-/// The bookmark's name.
+/// The name of the cursor.
 const MARK: &str = "notices";
-/// Events that are looked at together.
+/// The number of events that are read at a time.
 const STEP: usize = 250;
-/// After a day nobody needs to be told any more: whoever was stopped has noticed.
+/// Events older than a day are not reported: a user who was locked out has noticed by then.
 const NEWS_MS: u64 = 86_400_000;
 
-/// What is to be done next for a realm.
+/// The next unit of notification work for a realm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Due {
-    /// The bookmark on which this rests.
+    /// The cursor position that this work is based on.
     from: Option<u64>,
-    /// Where it goes; `None`: it is removed.
+    /// The new cursor position, or `None` to remove the cursor.
     to: Option<u64>,
-    /// Of what somebody is told.
+    /// The event to report, if any.
     what: Option<What>,
 }
 
-/// What is to be done next for a realm; `None`: nothing. Only realms that have a language for their mails tell anybody.
+/// Returns the next unit of work for a realm, if any. Only realms that have an email language send notices.
 ///
 /// # Errors
 /// When storage fails.
@@ -49,17 +50,17 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Option<Due>, Abort
     let last = match (from, is_offered(&realm.row)) {
         (None, false) => return Ok(None),
         (Some(_), false) => return mark(None),
-        // What was before is no news.
+        // Events from before notices were enabled are not reported.
         (None, true) => return mark(Some(head)),
         (Some(last), true) => last,
     };
     if last >= head {
         return Ok(None);
     }
-    // The event before them may be of the same commit, and say why.
+    // Start one event earlier: it may belong to the same commit and explain the next one.
     let begin = last.max(view.audit_base(chain)?.head.count).max(1);
     let events = view.audit_events(chain, begin, STEP)?;
-    // A copy that is restored for a trial tells nobody what happened before.
+    // A trial restore must not send notices about events from before the restore.
     let life = life_of(view.revision());
     let is_of_today = |event: &StoredEvent| event.stamp.plus_ms(NEWS_MS) > view.now() && life_of(event.index) == life;
     let news = |event: &&StoredEvent| event.number > last && is_of_today(event);
@@ -70,12 +71,13 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Option<Due>, Abort
     }
     match events.last() {
         Some(read) if events.len() == STEP => mark(Some(read.number)),
-        // So few are read again next time: that costs less than a transaction.
+        // Reading these few events again next time costs less than a transaction.
         _ => Ok(None),
     }
 }
 
-/// Does it, unless another node has meanwhile. `false`: the outbox is full, and it has to wait.
+/// Queues the notice and moves the cursor, unless another node has already done so. Returns `false` if the outbox is
+/// full and the notice has to wait.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Who is told of what, and how often.
+//! Tests for who is notified of which events, and how often.
 
 use std::time::Duration;
 
@@ -20,14 +20,14 @@ fn speak(world: &TestRealm, language: &str) {
     world.decided(|tx| realm::update(tx, &vo(), &patch, None, &by()));
 }
 
-/// Does what is due; returns what the new mails are about.
+/// Runs all due work and returns the kinds of the new emails.
 fn round(world: &TestRealm) -> Vec<String> {
     let known = about(world);
     let next = || world.memory.look(|view| due(view, &realm::get(view, &vo())?.unwrap())).unwrap();
     while let Some(due) = next() {
         let random = [world.revision().0.to_be_bytes().as_slice(), &[0, 0]].concat().try_into().unwrap();
         assert!(world.memory.run(|tx| tell(tx, &vo(), &due, random)).unwrap());
-        // Another node that leads at the same time does nothing.
+        // A concurrent leader that repeats the work writes nothing.
         let revision = world.revision();
         assert!(world.memory.run(|tx| tell(tx, &vo(), &due, random)).unwrap());
         assert_eq!(world.revision(), revision);
@@ -35,7 +35,7 @@ fn round(world: &TestRealm) -> Vec<String> {
     about(world).split_off(known.len())
 }
 
-/// What all mails are about, the oldest first.
+/// Returns the kinds of all emails, oldest first.
 fn about(world: &TestRealm) -> Vec<String> {
     let all = world.memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 99, &by())).unwrap();
     all.into_iter().rev().map(|mail| mail.row.about).collect()

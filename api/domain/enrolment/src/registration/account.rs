@@ -1,4 +1,4 @@
-//! Making the account of somebody who applied.
+//! Creates an applicant's account.
 
 use std::time::Duration;
 
@@ -14,25 +14,25 @@ use woad_identity::{Caller, Class, Refusal, group, rules};
 use super::after;
 use super::new::fields;
 
-/// Names that are tried if the wanted one is taken: `mira`, `mira2`, `mira3`…
+/// The number of user names that are tried if the requested one is taken: `mira`, `mira2`, `mira3`…
 const NAMES: u32 = 100;
 
-/// Why somebody can't have an account.
+/// An error from creating an applicant's account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AccountError {
-    /// The user name and a hundred like it are taken.
+    /// The user name and all its numbered alternatives are taken.
     #[error("the user name is taken")]
     NameTaken,
-    /// A member has the e-mail address.
-    #[error("a member has this e-mail address already")]
+    /// A member already has the email address.
+    #[error("a member already has this email address")]
     EmailTaken,
-    /// A member has the certificate.
-    #[error("a member has this certificate already")]
+    /// A member already has the certificate.
+    #[error("a member already has this certificate")]
     CertificateTaken,
-    /// The address or the certificate was that of somebody who was erased.
-    #[error("the address or the certificate was that of somebody who was erased: woadctl user readmit gives it back")]
+    /// The email address or the certificate belonged to a user who was erased.
+    #[error("the email address or the certificate belonged to a user who was erased: release it with woadctl user readmit")]
     Erased,
-    /// A field is at fault: the realm's rules have changed since.
+    /// A field is invalid, because the realm's requirements have changed since the request was submitted.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
 }
@@ -53,8 +53,8 @@ impl Refusal for AccountError {
     }
 }
 
-/// Makes the account, with all that the application and the realm's settings give it. Whether somebody wants it so, the caller has
-/// checked. If there is none, nothing is written.
+/// Creates the account with everything that the request and the realm's settings specify. The caller has already
+/// checked that this is authorized. If the account cannot be created, nothing is written.
 pub(super) fn make(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -82,11 +82,11 @@ pub(super) fn make(
         added.map_err(|_| Abort::corrupt("certificate of a registration request"))?;
     }
     if let Some(account) = &row.account_elsewhere {
-        // If somebody has linked it since, the new member signs in by a password.
+        // If another user has linked the upstream account in the meantime, the new member signs in with a password.
         let _ = user::link_identity(tx, &realm.key, id, account, Provenance::Themselves, &by)?;
     }
     for group in row.groups()? {
-        // A group that is gone since is left out.
+        // A group that has since been deleted is skipped.
         let _ = group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &by)?;
     }
     let days = u64::from(realm.row.membership_days);
@@ -98,7 +98,7 @@ pub(super) fn make(
     Ok(Ok(people::get(tx, &realm.key, id)?.ok_or_else(|| Abort::corrupt("new account"))?))
 }
 
-/// Makes the record, under the first free name.
+/// Creates the user record under the first available user name.
 fn create(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -120,7 +120,7 @@ fn create(
             Ok(_) => Ok(()),
             Err(CreateUserError::NameTaken) => continue,
             Err(CreateUserError::EmailTaken) => Err(AccountError::EmailTaken),
-            // If only the name was theirs, this is somebody else, who gets another one.
+            // If only the name belonged to the erased user, this is a different user, who gets another name.
             Err(CreateUserError::Erased) => {
                 refused = AccountError::Erased;
                 continue;

@@ -1,4 +1,4 @@
-//! People who need nobody's decision any more: they are invited, and have shown by the mailed link that the address is theirs.
+//! Registers invitees who need no approval, because the invitation link has verified their email address.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use woad_identity::realm::Realms;
@@ -12,13 +12,13 @@ use super::new::{ApplyError, NewRegistration};
 use super::{put, refuse};
 use crate::letter::Fresh;
 
-/// Why an invited person got no account.
+/// An error from creating an invitee's account.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum AdmitError {
-    /// Something in the form is at fault.
+    /// The form contains invalid input.
     #[error(transparent)]
     Form(#[from] ApplyError),
-    /// They can't have this account.
+    /// The account cannot be created.
     #[error(transparent)]
     Account(#[from] AccountError),
 }
@@ -39,11 +39,12 @@ impl Refusal for AdmitError {
     }
 }
 
-/// Makes an account at once, in the groups of the invitation. The caller has checked that the invitation is for this address, and that
-/// whoever sends the form holds its secret. No mail is sent: the secret of `fresh` leads to the first password, at `/link/…`.
+/// Creates an account immediately, in the invitation's groups. The caller has checked that the invitation is for this
+/// address and that the submitter of the form holds its secret. No email is sent: the secret in `fresh` leads to the
+/// page for the first password, at `/link/…`.
 ///
 /// # Errors
-/// Inner: see [`AdmitError`]; nothing is written then.
+/// Inner: see [`AdmitError`]; nothing is written in that case.
 pub(crate) fn admit(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

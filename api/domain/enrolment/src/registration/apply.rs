@@ -1,4 +1,4 @@
-//! Applying for an account.
+//! Submits a registration request.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -15,12 +15,13 @@ use super::rights::is_trusted;
 use super::{put, refuse};
 use crate::letter::{Fresh, may_cause_mail};
 
-/// Takes an application, and asks the owner of the address by mail whether it was them. `person` is the id that the account will have.
+/// Accepts a registration request and emails the owner of the address to confirm it. `person` is the ID that the
+/// account will have.
 ///
-/// If the address is a member's, the mail tells them so, and nothing is stored; the answer is the same.
+/// If the address belongs to a member, the email tells them so and nothing is stored. The response is the same.
 ///
 /// # Errors
-/// Inner: see [`ApplyError`]; nothing is written then.
+/// Inner: see [`ApplyError`]; nothing is written in that case.
 pub fn apply(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -65,7 +66,7 @@ pub fn apply(
 
 const fn unsent(error: OutboxError) -> ApplyError {
     match error {
-        // Before the upgrade is finalised there is nowhere to keep an application either.
+        // Until the upgrade is finalised, registration requests cannot be stored either.
         OutboxError::NotYet => ApplyError::Closed,
         error => ApplyError::Mail(error),
     }

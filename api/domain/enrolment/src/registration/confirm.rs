@@ -1,4 +1,4 @@
-//! Applicants show that the address is theirs.
+//! Verifies an applicant's email address.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -13,8 +13,8 @@ use super::decide::approved;
 use super::mail::{LINK_LIFE, tell_admitted};
 use super::{NoSuchRequest, account, put, refuse};
 
-/// The application whose mailed link has this secret, for whoever holds it. Changes nothing: programs, such as mail filters, open
-/// links before people do.
+/// Finds the registration request whose emailed link has this secret. Any holder of the link may do this. It changes
+/// nothing, because programs such as mail filters open links before users do.
 ///
 /// # Errors
 /// When storage fails.
@@ -26,11 +26,12 @@ pub fn look(
     registration::by_link(read, realm, token)
 }
 
-/// Notes that the owner of the address has applied, and forgets other applications with it that nobody proved. Somebody decides then;
-/// in an open realm there is an account at once, and the same secret leads to its first password, at `/link/…`.
+/// Records that the owner of the address has confirmed the request, and deletes other unverified requests with that
+/// address. An approver then decides. In an open realm the account is created immediately, and the same secret leads to
+/// the page for its first password, at `/link/…`.
 ///
-/// Used late, after somebody has decided, the link proves the address of the account and does nothing else. `random` makes the id of a
-/// mail.
+/// If the link is used after a decision, it only verifies the account's email address. `random` is used for the ID of
+/// an email.
 ///
 /// # Errors
 /// Inner: [`NoSuchRequest`].
@@ -69,7 +70,8 @@ pub fn confirm(
     Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, row)?)))
 }
 
-/// Forgets other applications with this address: those that nobody proved and, where no two people share one, all that wait.
+/// Deletes other requests with this address: the unverified ones and, if the realm requires unique addresses, all
+/// pending ones.
 fn end_others(tx: &mut Tx<'_>, realm: &Stored<Realms>, proved: &Stored<RegistrationRequests>) -> Result<(), Abort> {
     for other in registration::with_address(tx, &realm.key, &proved.row.email)? {
         let is_over = match other.row.status()? {
@@ -84,8 +86,8 @@ fn end_others(tx: &mut Tx<'_>, realm: &Stored<Realms>, proved: &Stored<Registrat
     Ok(())
 }
 
-/// The application after an open realm has made the account. Whoever wants to join a group, or came by somebody else's invitation,
-/// waits for a decision as elsewhere; so does whoever can't have what they want.
+/// Creates the account if the realm is open, and returns the updated request. The request still waits for a decision if
+/// it asks for a group, came through an invitation to another address, or the account cannot be created as requested.
 fn admitted(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Deciding on an application.
+//! Approves or rejects a registration request.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,45 +17,45 @@ use super::rights::may_decide;
 use super::{KEPT, NoSuchRequest, after, put, refuse};
 use crate::letter::Fresh;
 
-/// Characters of a reason.
+/// The maximum length of a rejection reason, in characters.
 const MAX_REASON: usize = 1_000;
 
-/// What somebody decides.
+/// An approver's decision on a registration request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// The person gets an account.
+    /// The applicant gets an account.
     Approve {
-        /// Labels of the account, besides those of the application. They count only from administrators, and from programs that may
-        /// decide on any application.
+        /// Labels for the account, in addition to those of the request. They are accepted only from administrators, and
+        /// from clients that may decide any registration request.
         labels: Vec<Label>,
     },
-    /// They get none.
+    /// The applicant gets no account.
     Refuse {
-        /// Why not; may be empty.
+        /// The reason for the rejection; may be empty.
         reason: String,
-        /// Whether the person gets a mail with the reason. Whoever has not proved the address gets none.
+        /// Whether the applicant is emailed the reason. An applicant who has not verified their address gets no email.
         tell: bool,
     },
 }
 
-/// Why a decision was not taken.
+/// An error from deciding a registration request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DecideError {
-    /// There is no such application.
+    /// The registration request does not exist.
     #[error(transparent)]
     NoSuchRequest(#[from] NoSuchRequest),
-    /// Somebody has decided, and decisions are final.
-    #[error("this registration is {} already", .from.name())]
+    /// The request has already been decided, and decisions are final.
+    #[error("this registration has already been {}", .from.name())]
     Decided {
-        /// What was decided.
+        /// The earlier decision.
         from: RequestStatus,
-        /// What was to be decided now.
+        /// The attempted decision.
         to: RequestStatus,
     },
-    /// The reason can't be read.
+    /// The reason is not valid text.
     #[error("reason: {0}")]
     Reason(TextFault),
-    /// The person can't have an account.
+    /// The account cannot be created.
     #[error(transparent)]
     Account(#[from] AccountError),
 }
@@ -75,7 +75,8 @@ impl Refusal for DecideError {
     }
 }
 
-/// An application that a caller may decide on, with the permission. Others don't learn which there are.
+/// Finds a request that the caller may decide, and returns it with the permission. Other callers do not learn which
+/// requests exist.
 pub(super) fn find<'a>(
     tx: &Tx<'_>,
     realm: &'a Stored<Realms>,
@@ -91,11 +92,11 @@ pub(super) fn find<'a>(
     }
 }
 
-/// Decides on an application, also on one whose address is not proved yet. Who is approved gets an account, and a mail with a link by
-/// which they choose a password. If no mail can be written, the decision stands without it.
+/// Decides a registration request, even if its email address is not verified yet. An approved applicant gets an account
+/// and an email with a link to choose a password. If no email can be queued, the decision still stands.
 ///
 /// # Errors
-/// Inner: see [`DecideError`]; nothing is written then.
+/// Inner: see [`DecideError`]; nothing is written in that case.
 pub fn decide(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -150,7 +151,7 @@ fn add_labels(row: &mut RegistrationRequest, labels: &[Label]) {
     }
 }
 
-/// The application of somebody who has an account now. An invitation that led to it is used up.
+/// Marks the request of a user who now has an account as approved. Any invitation that led to it is used up.
 pub(super) fn approved(
     tx: &mut Tx<'_>,
     allowed: &Allowed<'_>,
@@ -164,7 +165,7 @@ pub(super) fn approved(
         tx.delete::<Invitations>(&(realm.clone(), invitation))?;
     }
     domain::record(tx, allowed, "registration.approve", &id.to_string(), json!({ "account": account.to_string() }))?;
-    // The name that they wanted may have been taken meanwhile.
+    // The requested user name may have been taken in the meantime.
     let row = RegistrationRequest { user_name: person.row.user_name.clone(), ..row };
     Ok(decided(tx, row, RequestStatus::Approved, message))
 }

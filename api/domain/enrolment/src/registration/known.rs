@@ -1,12 +1,12 @@
-//! Members whom an address belongs to.
+//! Finds the member to whom an email address belongs.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::domain::user;
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
-/// The member for whom nobody else could have an account with this address: it is theirs, and the realm has addresses once, or it is
-/// their user name.
+/// Finds a member who prevents a new account with this address: it is their user name, or it is their address and the
+/// realm requires unique addresses.
 pub(super) fn member_at(
     read: &impl Read,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Which applications there are, as far as somebody may see them.
+//! Lists the registration requests that a caller may see.
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use woad_identity::registration::{self, RegistrationRequests, RequestStatus};
 
 use super::rights::decides;
 
-/// The applications that this caller may decide on, the oldest first. Those with the status `new` wait for the applicant, but can be
-/// decided as well.
+/// Lists the requests that this caller may decide, oldest first. Those with the status `new` await the applicant's
+/// confirmation, but can also be decided.
 ///
 /// # Errors
 /// When storage fails.
@@ -21,7 +21,7 @@ pub fn waiting(
     realm: &Stored<Realms>,
     caller: &Caller,
 ) -> Result<Vec<Stored<RegistrationRequests>>, Abort> {
-    // Each combination of groups is looked at once: there are few of these, and perhaps a thousand applications.
+    // Check each combination of groups only once: there are few combinations, but perhaps a thousand requests.
     let mut known: BTreeMap<Vec<Vec<u8>>, bool> = BTreeMap::new();
     let mut kept = Vec::new();
     for request in all(view, realm, &[RequestStatus::New, RequestStatus::Confirmed])? {
@@ -37,10 +37,10 @@ pub fn waiting(
     Ok(kept)
 }
 
-/// The applications with one of these statuses, the oldest first, for callers who may see all.
+/// Lists the requests with one of these statuses, oldest first, for callers who may see all requests.
 ///
 /// # Errors
-/// When storage fails, or the caller may not.
+/// When storage fails, or the caller lacks permission.
 pub fn list(
     view: &View<'_>,
     realm: &Stored<Realms>,
@@ -64,18 +64,19 @@ fn all(
     Ok(all)
 }
 
-/// An application, with what its record names by ids.
+/// A registration request with its groups and email resolved.
 #[derive(Clone, Debug)]
 pub struct Application {
-    /// The application.
+    /// The stored request.
     pub request: Stored<RegistrationRequests>,
-    /// The full names of the groups to which it leads.
+    /// The full names of the groups that the applicant would join.
     pub groups: Vec<String>,
-    /// What became of the last mail to the applicant, in the mail server's own words; `None`: there was none, or that is forgotten.
+    /// The outbox record of the last email to the applicant, including the mail server's response. `None` if there was
+    /// no email or it is no longer stored.
     pub mail: Option<Message>,
 }
 
-/// An application as those who may see it are shown it.
+/// Builds the view of a registration request for a caller who may see it.
 ///
 /// # Errors
 /// When storage fails.

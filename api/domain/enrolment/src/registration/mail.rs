@@ -1,4 +1,4 @@
-//! The mails about an application.
+//! The emails about a registration request.
 
 use std::time::Duration;
 
@@ -16,8 +16,8 @@ use woad_identity::{Caller, RequestId, domain};
 use super::after;
 use crate::letter::{Fresh, Letter, Mailing, To, address, send};
 
-/// How long a mailed link works that confirms an application, or leads to the first password: over holidays, and with a mail
-/// server that is down for days.
+/// The lifetime of a link that confirms a request or sets the first password: long enough to cover holidays and a mail
+/// server outage of several days.
 pub const LINK_LIFE: Duration = LinkKind::NewAccount.longest();
 const DAYS: u64 = LINK_LIFE.as_secs() / 86_400;
 
@@ -25,7 +25,7 @@ fn to(row: &RegistrationRequest) -> To {
     To { address: row.email.clone(), name: row.full_name(), language: row.language.clone() }
 }
 
-/// Asks the owner of the address whether it was them. The link that was sent before ends.
+/// Asks the owner of the address to confirm the request. Any earlier link is revoked.
 pub(super) fn ask_to_confirm(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -37,7 +37,7 @@ pub(super) fn ask_to_confirm(
     let link = address(&realm.row, &format!("/register/confirm/{}", fresh.token.reveal()));
     let mailing = Mailing {
         letter: Letter::RegistrationConfirm,
-        // Nothing that a stranger typed: the address may be somebody else's.
+        // Include nothing that the anonymous applicant typed, because the address may belong to a third party.
         to: &To { name: String::new(), ..to(&row) },
         values: json!({ "link": link, "days": DAYS }),
         topic: &format!("registration/{id}"),
@@ -53,7 +53,7 @@ pub(super) fn ask_to_confirm(
     Ok(Ok(row))
 }
 
-/// Asks an applicant whether an account that is there is theirs. The link that was sent before ends.
+/// Asks an applicant whether an existing account is theirs. Any earlier link is revoked.
 pub(super) fn ask_to_merge(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -78,7 +78,7 @@ pub(super) fn ask_to_merge(
     Ok(Ok(row))
 }
 
-/// Tells somebody who has an account that nobody needs a second one.
+/// Tells a member who already has an account that they do not need a second one.
 pub(super) fn tell_member(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -88,12 +88,13 @@ pub(super) fn tell_member(
 ) -> Result<Result<MessageId, OutboxError>, Abort> {
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let link = address(&realm.row, "/login");
-    // The typed address only resembles the stored one, and may be another mailbox. Without a match, it was the user name.
+    // The typed address only resembles the stored one, and may be another mailbox. If no stored address matches, it
+    // matched the user name.
     let stored = member.row.emails.iter().find(|email| fold::email(&email.value) == fold::email(&row.email));
     let recipient = stored.map_or(&member.row.user_name, |email| &email.value).clone();
     let mailing = Mailing {
         letter: Letter::RegistrationKnown,
-        // Not by any name: whoever applied has chosen one, and the member's is nobody else's affair.
+        // Omit the name: the applicant chose theirs freely, and the member's must not be disclosed.
         to: &To { address: recipient, name: String::new(), ..to(row) },
         values: json!({ "user": member.row.user_name, "link": link, "help": help }),
         topic: &format!("registration-known/{}", member.key.1),
@@ -102,8 +103,9 @@ pub(super) fn tell_member(
     send(tx, realm, &mailing, random)
 }
 
-/// Sends the owner of a new account the link by which they choose their password, to the address that the account has: that of the
-/// application may have been corrected since. `None`: no mail can be written, and the approval stands without it.
+/// Sends the owner of a new account the link with which they choose their password. It goes to the account's address,
+/// because the address in the request may have been corrected since. Returns `None` if no email can be queued; the
+/// approval still stands.
 pub(super) fn tell_approved(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -127,7 +129,8 @@ pub(super) fn tell_approved(
     Ok(send(tx, realm, &mailing, fresh.message)?.ok())
 }
 
-/// The same for somebody who got the account by confirming: their link leads to the password already.
+/// Notifies a user whose account was created on confirmation. Their confirmation link already leads to the password
+/// page.
 pub(super) fn tell_admitted(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -145,7 +148,8 @@ pub(super) fn tell_admitted(
     Ok(send(tx, realm, &mailing, random)?.ok())
 }
 
-/// Makes the link by which the owner of a new account chooses their password. `false`: they can't use one.
+/// Creates the link with which the owner of a new account chooses their password. Returns `false` if they cannot use
+/// one.
 pub(super) fn link_to_password(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -154,12 +158,12 @@ pub(super) fn link_to_password(
     caller: &Caller,
 ) -> Result<bool, Abort> {
     let how = (fresh.token.hash(), LINK_LIFE);
-    // Only the owner of the mailbox sees it, so the caller needs no right over the account.
+    // Only the owner of the mailbox sees the link, so the caller needs no permission on the account.
     let by = domain::entrusted(caller);
     Ok(link::create(tx, &realm.key, person.key.1, LinkKind::NewAccount, how, &by)?.into_inner().is_ok())
 }
 
-/// Tells somebody that they get no account. Whoever never answered is not written to again.
+/// Notifies an applicant of the rejection. An applicant who never confirmed their address is not emailed again.
 pub(super) fn tell_refused(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,5 +1,5 @@
-//! Somebody applied who has an account already: whoever decides asks them, and they say so themselves, signed in to that account.
-//! Nothing merges by itself.
+//! Merges a registration request into the applicant's existing account. The approver offers the merge, and the user
+//! confirms it while signed in to that account. Nothing is merged automatically.
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -19,28 +19,28 @@ use super::mail::ask_to_merge;
 use super::{NoSuchRequest, put, refuse};
 use crate::letter::Fresh;
 
-/// Why an application does not go to an account that is there.
+/// An error from merging a registration request into an existing account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MergeError {
-    /// There is no such application, or nobody was asked whether it is theirs.
+    /// The request does not exist, or no merge was offered for it.
     #[error(transparent)]
     NoSuchRequest(#[from] NoSuchRequest),
-    /// The applicant has not proved the address yet, or somebody has decided.
-    #[error("only a registration that is confirmed can go to a member: this one is {}", .0.name())]
+    /// The applicant has not verified their address yet, or the request has been decided.
+    #[error("only a confirmed registration can be merged into an account: this one is {}", .0.name())]
     Status(RequestStatus),
-    /// There is no such member.
+    /// The member does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// Somebody else is signed in.
+    /// A different user is signed in.
     #[error("sign in to the account that you were asked about")]
     SomebodyElse,
-    /// The account can't have the certificate.
+    /// The certificate cannot be added to the account.
     #[error(transparent)]
     Certificate(#[from] LinkError),
-    /// The account can't have the address.
+    /// The email address cannot be added to the account.
     #[error(transparent)]
     Address(#[from] UpdateUserError),
-    /// No mail can be written now.
+    /// No email can be queued at the moment.
     #[error(transparent)]
     Mail(#[from] OutboxError),
 }
@@ -59,10 +59,11 @@ impl Refusal for MergeError {
     }
 }
 
-/// Asks an applicant by mail whether an account is theirs already. The application waits on, and can still be decided.
+/// Asks an applicant by email whether an existing account is theirs. The request stays pending and can still be
+/// decided.
 ///
 /// # Errors
-/// Inner: see [`MergeError`]; nothing is written then.
+/// Inner: see [`MergeError`]; nothing is written in that case.
 pub fn offer(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -94,11 +95,11 @@ pub fn offer(
     Ok(TxDecision::Commit(Ok(put(tx, &realm.key, id, row)?)))
 }
 
-/// The member who is signed in says that the application is theirs: their account gets its certificate, its address and its groups, and
-/// stays as it is otherwise. `token` is the secret from the newest mail to the applicant.
+/// Merges the request into the signed-in member's account, which gets the request's certificate, email address and
+/// groups and is otherwise unchanged. `token` is the secret from the newest email to the applicant.
 ///
 /// # Errors
-/// Inner: see [`MergeError`]; nothing is written then.
+/// Inner: see [`MergeError`]; nothing is written in that case.
 pub fn merge(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -115,7 +116,8 @@ pub fn merge(
         return refuse(MergeError::SomebodyElse);
     }
     let allowed = access::may(tx, &realm.key, caller, Right::ActFor(member))?;
-    // The offer is an invitation: since then, its author may have lost a role, or a group may have gained one.
+    // Treat the offer like an invitation: since it was made, its author may have lost a role, or a group may have
+    // gained one.
     if let Some(author) = found.row.decided_by()? {
         group::may_add_member(tx, &realm.key, member, &found.row.groups()?, &domain::inviter(&realm.key, author))?;
     }
@@ -155,7 +157,7 @@ fn give(
         }
     }
     for group in row.groups()? {
-        // A group that is gone since is left out.
+        // A group that has since been deleted is skipped.
         let _ = group::add_member(tx, &realm.key, member, group, None, Provenance::Administrator, &by)?;
     }
     Ok(Ok(()))

@@ -1,4 +1,4 @@
-//! Somebody applies who has an account already.
+//! Tests for registration requests from users who already have an account.
 
 use woad_identity::access::Caller;
 use woad_identity::registration::{self, RequestStatus};
@@ -13,7 +13,7 @@ fn certificate(subject: &str, issuer: &str) -> CertificateIdentity {
     CertificateIdentity::from_names(subject, issuer).unwrap()
 }
 
-/// Mira Vogt is a member, with a certificate.
+/// Creates a fixture in which Mira Vogt is a member with a certificate.
 fn scene() -> Scene {
     let (scene, system) = (Scene::with_registration(), Caller::system());
     let name = Name { given: "Mira".into(), family: "Vogt".into(), ..Name::default() };
@@ -26,7 +26,7 @@ fn scene() -> Scene {
     scene
 }
 
-/// Mira applies again, with another certificate and another address.
+/// Registers Mira again, with a different certificate and email address.
 fn again(scene: &Scene, certificate: CertificateIdentity) -> RequestId {
     let new = NewRegistration {
         given_name: "Mira Anna".into(),

@@ -1,12 +1,14 @@
-//! Registration: people apply for an account, show by a mailed link that their address is theirs, and somebody decides.
+//! Registration: an applicant requests an account, verifies their email address through a link, and an approver
+//! decides.
 //!
 //! ```text
 //! apply ──▶ new ──(confirm)──▶ confirmed ──(decide)──▶ approved: there is an account, and a link to choose its password
 //!            └───────────────────(decide)───────────▶ refused
 //! ```
 //!
-//! An application that nobody has proved blocks nobody: neither its user name nor its address is taken. Strangers never learn here
-//! who is a member; if the address belongs to one, the mail says so. Approved and refused are final.
+//! An unverified request blocks no one: it reserves neither its user name nor its email address. Anonymous callers
+//! never learn who is a member; if the address belongs to a member, only the email says so. Approval and rejection are
+//! final.
 
 mod account;
 mod admit;
@@ -51,12 +53,12 @@ use raft_store_core::{Abort, Read, Stored, Timestamp, Tx, TxDecision};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests};
 use woad_identity::{Class, Decided, RealmId, Refusal, RequestId};
 
-/// How long an application is listed after the decision. Its link tells the applicant so long what became of it.
+/// How long a request stays listed after the decision. For that long, its link shows the applicant the result.
 pub const KEPT: Duration = Duration::from_secs(30 * 86_400);
 
-/// There is no such application, or no longer.
+/// The registration request does not exist, or no longer exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("there is no such registration, or no longer")]
+#[error("the registration request does not exist, or no longer exists")]
 pub struct NoSuchRequest;
 
 impl Refusal for NoSuchRequest {
@@ -65,8 +67,8 @@ impl Refusal for NoSuchRequest {
     }
 }
 
-/// Nothing is written.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Returns an error without writing anything.
+#[expect(clippy::unnecessary_wraps, reason = "matches the return type of every function that writes")]
 const fn refuse<T, E>(error: E) -> Decided<T, E> {
     Ok(TxDecision::NoWrite(Err(error)))
 }
@@ -75,7 +77,7 @@ fn after(now: Timestamp, time: Duration) -> Timestamp {
     now.plus_ms(u64::try_from(time.as_millis()).unwrap_or(u64::MAX))
 }
 
-/// Writes an application, and reads it back.
+/// Writes a registration request and reads it back.
 fn put(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -83,7 +85,7 @@ fn put(
     row: RegistrationRequest,
 ) -> Result<Stored<RegistrationRequests>, Abort> {
     let at = (realm.clone(), id);
-    // Only the secret of its link is unique, and that is random.
+    // The only unique value is the link's secret, which is random.
     tx.put::<RegistrationRequests>(at.clone(), row)?.map_err(|_| Abort::corrupt("link of a registration request"))?;
     tx.get::<RegistrationRequests>(&at)?.ok_or_else(|| Abort::corrupt("registration request"))
 }

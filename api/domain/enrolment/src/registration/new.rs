@@ -1,4 +1,4 @@
-//! What somebody fills in to apply, and what is wrong with it.
+//! The contents of the registration form, and their validation.
 
 use std::collections::BTreeMap;
 
@@ -15,61 +15,63 @@ use woad_identity::{Class, GroupId, InvitationId, Refusal, UserId};
 
 use crate::offered_groups;
 
-/// Characters of what applicants write about themselves.
+/// The maximum length of an applicant's notes, in characters.
 pub const MAX_NOTES: usize = 2_000;
 
-/// An application to be.
+/// The input for a new registration request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewRegistration {
-    /// The user name that they would like to have.
+    /// The requested user name.
     pub user_name: String,
-    /// First name.
+    /// The given name.
     pub given_name: String,
-    /// Last name.
+    /// The family name.
     pub family_name: String,
-    /// The e-mail address.
+    /// The email address.
     pub email: String,
-    /// Why they want to join.
+    /// The applicant's reason for joining.
     pub notes: String,
-    /// One of the groups that the realm offers to applicants: its managers may decide, and the person joins it.
+    /// One of the groups that the realm offers to applicants. Its managers may decide the request, and the user joins
+    /// it.
     pub group: Option<GroupId>,
-    /// Further profile fields by their name. Those that the realm doesn't ask for are left out.
+    /// Further profile fields, by name. Fields that the realm does not ask for are ignored.
     pub values: BTreeMap<String, String>,
-    /// The certificate that the connection has proved.
+    /// The client certificate with which the connection was authenticated.
     pub certificate: Option<CertificateIdentity>,
-    /// The account at a provider that the browser has proved.
+    /// The upstream account with which the browser has authenticated.
     pub account_elsewhere: Option<LinkedIdentity>,
-    /// What the account is labelled with. Counts only from administrators, and from programs that may decide on any application.
+    /// Labels for the account. They are accepted only from administrators, and from clients that may decide any
+    /// registration request.
     pub labels: Vec<Label>,
-    /// The language of mails to them, as `de`; empty: the realm's.
+    /// The language of emails to the applicant, such as `de`; empty for the realm's language.
     pub language: String,
-    /// The invitation that they answer. Its groups take the place of `group`.
+    /// The invitation that the applicant is responding to. Its groups replace `group`.
     pub invitation: Option<InvitationId>,
 }
 
-/// Why nobody could apply. None of these tells whether somebody is a member.
+/// An error from submitting a registration request. None of the variants reveals whether a member exists.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ApplyError {
-    /// The realm takes no applications.
-    #[error("nobody can apply for an account here: ask an administrator")]
+    /// The realm does not accept registration requests.
+    #[error("registration is closed: ask an administrator for an account")]
     Closed,
-    /// A field that the realm asks for is empty.
+    /// A required field is empty.
     #[error("{} is required", .0.name())]
     Missing(ProfileField),
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
-    /// The realm offers no such group to applicants.
-    #[error("people can't apply to this group")]
+    /// The realm does not offer this group to applicants.
+    #[error("this group is not offered at registration")]
     NoSuchGroup,
-    /// The invitation was used or withdrawn, or has ended.
-    #[error("the invitation is used, withdrawn or over")]
+    /// The invitation has been used or revoked, or has expired.
+    #[error("the invitation has been used or revoked, or has expired")]
     NoInvitation,
-    /// Strangers have caused too many mails to the address, or from the network.
-    #[error("too many people have applied from your network, or with this address: try again in an hour")]
+    /// Anonymous callers have caused too many emails to this address, or from this network.
+    #[error("too many registration requests from your network or with this email address: try again in an hour")]
     TooMany,
-    /// No mail can be written now.
-    #[error("no mail can be sent now: try again later")]
+    /// No email can be queued at the moment.
+    #[error("no email can be sent at the moment: try again later")]
     Mail(OutboxError),
 }
 
@@ -102,7 +104,8 @@ const fn invalid(field: &'static str, why: &'static str) -> ApplyError {
 }
 
 impl NewRegistration {
-    /// The record of the application, without what its course adds. `labelled`: whether its labels count.
+    /// Validates the input and builds the request's record, without the fields that the workflow adds later. `labelled`
+    /// says whether its labels are kept.
     pub(super) fn record(
         &self,
         read: &impl Read,
@@ -172,7 +175,7 @@ impl NewRegistration {
             return Ok(String::new());
         }
         let notes = lines(&self.notes, MAX_NOTES)
-            .map_err(|_| invalid("notes", "is too long, or holds a character that is not allowed"))?;
+            .map_err(|_| invalid("notes", "is too long, or contains a character that is not allowed"))?;
         if notes.is_empty() && need == Need::Mandatory { Err(invalid("notes", "is required")) } else { Ok(notes) }
     }
 
@@ -191,7 +194,7 @@ impl NewRegistration {
     }
 }
 
-/// The fields of the account that an application asks for.
+/// Builds the user fields of the account that a request asks for.
 pub(super) fn fields(row: &RegistrationRequest) -> Result<UserPatch, InvalidUser> {
     let email = Email { value: row.email.clone(), primary: true, verified: row.proved, ..Email::default() };
     let mut patch = UserPatch {
@@ -203,7 +206,7 @@ pub(super) fn fields(row: &RegistrationRequest) -> Result<UserPatch, InvalidUser
         ..UserPatch::default()
     };
     for given in &row.values {
-        // A field that the realm has dropped since is left out.
+        // A field that the realm has since dropped is skipped.
         if let Some(field) = ProfileField::parse(&given.field) {
             ProfileFields::set(&field, &given.value, &mut patch)?;
         }

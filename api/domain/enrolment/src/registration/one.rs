@@ -1,4 +1,4 @@
-//! One application, for whoever may decide on it.
+//! Looks up a single registration request for an approver.
 
 use raft_store_core::{Abort, Read};
 use woad_identity::access::Caller;
@@ -7,7 +7,8 @@ use woad_identity::{RealmId, RequestId, registration};
 use super::list::{Application, show};
 use super::rights::decides;
 
-/// An application, also one that is decided. `None`: there is none, or the caller may not decide on it.
+/// Finds a registration request, pending or decided. Returns `None` if it does not exist or the caller may not decide
+/// it.
 ///
 /// # Errors
 /// When storage fails.

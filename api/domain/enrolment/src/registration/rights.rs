@@ -1,4 +1,4 @@
-//! Who may decide on an application.
+//! The permissions needed to decide a registration request.
 
 use raft_store_core::{Abort, Denied, Read, Stored};
 use woad_identity::RealmId;
@@ -6,10 +6,10 @@ use woad_identity::access::{self, Allowed, Caller, Right};
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
 
-/// Checks that a caller may decide on an application: for each group to which it leads or, if it leads to none, for everybody.
+/// Checks that a caller may decide a request: for each of its groups or, if it has none, for the whole realm.
 ///
 /// # Errors
-/// When they may not.
+/// When the caller lacks permission.
 pub(super) fn may_decide<'a>(
     read: &impl Read,
     realm: &'a RealmId,
@@ -19,7 +19,7 @@ pub(super) fn may_decide<'a>(
     access::may_admit(read, realm, &request.groups()?, caller)
 }
 
-/// Whether a caller may decide on any application, and so is no stranger.
+/// Returns whether a caller may decide any request, and is therefore not treated as anonymous.
 pub(super) fn is_trusted(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<bool, Abort> {
     match access::may(read, &realm.key, caller, Right::DecideRegistration(None)) {
         Ok(_) => Ok(true),
@@ -28,7 +28,7 @@ pub(super) fn is_trusted(read: &impl Read, realm: &Stored<Realms>, caller: &Call
     }
 }
 
-/// The same as an answer.
+/// Returns whether a caller may decide this request.
 pub(super) fn decides(
     read: &impl Read,
     realm: &RealmId,
@@ -37,7 +37,8 @@ pub(super) fn decides(
 ) -> Result<bool, Abort> {
     match may_decide(read, realm, request, caller) {
         Ok(_) => Ok(true),
-        // Whose session has ended is told so, and not that nothing waits.
+        // Other denials propagate, so that a caller whose session has ended is told that, and not that nothing is
+        // pending.
         Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_) | Denied::Outranked)) => Ok(false),
         Err(abort) => Err(abort),
     }

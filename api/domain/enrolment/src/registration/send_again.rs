@@ -1,4 +1,4 @@
-//! Sending the mail about an application once more, also to a corrected address.
+//! Resends the email about a registration request, optionally to a corrected address.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,25 +17,25 @@ use super::new::fields;
 use super::{NoSuchRequest, put, refuse};
 use crate::letter::Fresh;
 
-/// Why no mail was sent.
+/// An error from resending the email about a registration request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SendAgainError {
-    /// There is no such application.
+    /// The registration request does not exist.
     #[error(transparent)]
     NoSuchRequest(#[from] NoSuchRequest),
-    /// The applicant has done what the mail asked for, or there was none.
-    #[error("the applicant waits for no mail: the registration is {}", .0.name())]
+    /// The applicant has already done what the email asked for, or there was no email.
+    #[error("the applicant is not waiting for an email: the registration is {}", .0.name())]
     NothingToSend(RequestStatus),
-    /// The address is proved, or is that of an account.
-    #[error("the address can't be corrected any more: change that of the account instead")]
+    /// The address cannot be corrected, because it is verified or already belongs to an account.
+    #[error("the address can no longer be corrected: change the account's address instead")]
     TooLate,
-    /// A member has the corrected address.
-    #[error("a member has this e-mail address already")]
+    /// A member already has the corrected address.
+    #[error("a member already has this email address")]
     EmailTaken,
-    /// The corrected address is none.
+    /// The corrected address is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
-    /// No mail can be written now.
+    /// No email can be queued at the moment.
     #[error(transparent)]
     Mail(#[from] OutboxError),
 }
@@ -57,11 +57,12 @@ impl Refusal for SendAgainError {
     }
 }
 
-/// Sends the applicant the link for which they wait, with its full time: the one that confirms the application or, once it is approved,
-/// the one by which they choose a password. An earlier link that confirms ends. `corrected`: the right address, if the first was wrong.
+/// Resends the link that the applicant is waiting for, with its full lifetime: the confirmation link or, after
+/// approval, the link to choose a password. Any earlier confirmation link is revoked. `corrected` is the right address
+/// if the first one was wrong.
 ///
 /// # Errors
-/// Inner: see [`SendAgainError`]; nothing is written then.
+/// Inner: see [`SendAgainError`]; nothing is written in that case.
 pub fn send_again(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -122,7 +123,7 @@ fn password(
     if user::has_password(tx, &realm.key, account)? {
         return Ok(Err(nothing));
     }
-    // No link works for somebody who is suspended.
+    // No link works for a suspended user.
     let person = user::get(tx, &realm.key, account)?.filter(|person| user::is_active(&person.row, tx.now()));
     let Some(person) = person else { return Ok(Err(nothing)) };
     let message = tell_approved(tx, realm, id, &person, fresh, caller)?;

@@ -1,4 +1,5 @@
-//! Members who may be the same person as an applicant. Nothing merges by itself: people who are called alike are often two.
+//! Finds members who may be duplicates of an applicant. Nothing is merged automatically, because different users often
+//! have similar names.
 
 use std::collections::BTreeSet;
 
@@ -10,24 +11,24 @@ use woad_identity::{RealmId, UserId};
 
 use super::account::identity;
 
-/// Members who are named for one way of being alike.
+/// The maximum number of members reported for each kind of match.
 const MOST: usize = 5;
 
-/// What an applicant and a member have in common.
+/// The attribute that an applicant and a member have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likeness {
     /// The certificate.
     Certificate,
-    /// The name in their certificates, which are from different authorities.
+    /// The subject of their certificates, which were issued by different CAs.
     CertificateName,
-    /// The e-mail address.
+    /// The email address.
     Address,
-    /// First and last name, but for accents, order and further names.
+    /// The given name and family name, ignoring accents, order and additional names.
     Name,
 }
 
 impl Likeness {
-    /// Its name in the API.
+    /// Returns the name used in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -39,7 +40,8 @@ impl Likeness {
     }
 }
 
-/// The members who may be the same person, those who surely are first. A member is named once for each likeness.
+/// Finds the members who may be duplicates of an applicant, with the certain matches first. A member is listed once for
+/// each kind of match.
 ///
 /// # Errors
 /// When storage fails.
@@ -61,7 +63,7 @@ pub fn similar(
     let name = Name { given: request.given_name.clone(), family: request.family_name.clone(), ..Name::default() };
     let called = user::called_alike(view, realm, &name, MOST)?;
     found.extend(called.into_iter().map(|person| (Likeness::Name, person.key.1)));
-    // The account that came of this application.
+    // Exclude the account that was created from this request.
     let own = request.account()?;
     Ok(found.into_iter().filter(|(_, id)| *id != own).map(|(likeness, id)| (id, likeness)).collect())
 }

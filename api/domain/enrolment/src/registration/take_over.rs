@@ -1,4 +1,4 @@
-//! An application that waits for a decision at another server.
+//! Imports a registration request that is awaiting a decision at another server.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::Value;
@@ -12,10 +12,11 @@ use woad_identity::{Caller, Decided, RequestId, domain};
 use super::new::{MAX_NOTES, fields};
 use super::{put, refuse};
 
-/// Stores it as confirmed: `row` has what the applicant gave, the id of their account to be, and when they applied. Nobody gets a mail.
+/// Stores the request as confirmed. `row` holds the applicant's input, the ID of their future account, and the time of
+/// submission. No email is sent.
 ///
 /// # Errors
-/// Inner: no account could be made of it; nothing is written then.
+/// Inner: the request's data is not valid for an account; nothing is written in that case.
 pub fn take_over(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

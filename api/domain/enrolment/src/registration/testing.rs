@@ -1,4 +1,4 @@
-//! A realm that takes applications.
+//! A test realm that accepts registration requests.
 
 use raft_store_core::{StoreError, Stored};
 use woad_identity::access::Caller;
@@ -14,7 +14,7 @@ use super::*;
 use crate::group_request::testing::Scene;
 use crate::letter::Fresh;
 
-/// The address, with the mail server's answer if there is one, at which Mira is reached who has no account yet.
+/// The email address of Lena, who has no account yet.
 pub(crate) const LENA: &str = "lena@example.org";
 
 pub(crate) fn lena() -> NewRegistration {
@@ -33,7 +33,7 @@ pub(crate) fn stranger() -> Caller {
 }
 
 impl Scene {
-    /// People apply for an account, and to `cms` if they like.
+    /// Creates a fixture in which users can register and optionally request `cms`.
     pub(crate) fn with_registration() -> Self {
         let scene = Self::new();
         let registration = Some("approval".into());
@@ -50,7 +50,7 @@ impl Scene {
         Fresh::new([self.revision().0.to_be_bytes(); 4].concat().try_into().unwrap(), self.random())
     }
 
-    /// What came of an application, with the secret of its link.
+    /// Submits a registration request and returns the result with the secret of its link.
     pub(crate) fn applies(
         &self,
         new: &NewRegistration,
@@ -68,7 +68,7 @@ impl Scene {
         self.memory.run(|tx| confirm(tx, &realm, &link.token.hash(), random, &stranger())).unwrap()
     }
 
-    /// Somebody who has applied and confirmed.
+    /// Submits and confirms a registration request.
     pub(crate) fn applicant(&self, new: &NewRegistration) -> (RequestId, Fresh) {
         let (request, link) = self.applies(new, &stranger()).unwrap();
         assert_eq!(self.confirms(&link).unwrap().row.status().unwrap(), RequestStatus::Confirmed);
@@ -106,7 +106,7 @@ impl Scene {
         self.seen(|seen| seen.user_by_name(user_name)).map(|person| person.row)
     }
 
-    /// The mails that wait, the oldest first: to whom, what about, and the text.
+    /// Returns the recipient, kind and text of each queued email, oldest first.
     pub(crate) fn letters(&self) -> Vec<(String, String, String)> {
         let read = self.memory.look(|view| {
             let waiting = outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system())?;

@@ -1,4 +1,4 @@
-//! From an application to an account.
+//! Tests for registration, from the request to the account.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ fn refused(reason: &str, tell: bool) -> Decision {
     Decision::Refuse { reason: reason.into(), tell }
 }
 
-/// The status of an application.
+/// Returns the status of a registration request.
 fn status(scene: &Scene, link: &crate::letter::Fresh) -> Option<RequestStatus> {
     scene.application(link).map(|request| request.row.status().unwrap())
 }
@@ -49,8 +49,8 @@ fn somebody_applies_confirms_is_approved_and_chooses_a_password() {
     assert!(letters[0].2.contains(&format!("/link/{}", password.token.reveal())), "{}", letters[0].2);
 }
 
-/// Whoever applied with another person's address, or left a page open, gets nothing by it: there is no password before the mail, and
-/// what applicants send has no place for one.
+/// Registering with another user's address, or leaving a page open, gains nothing: there is no password before the
+/// email, and the registration form has no field for one.
 #[test]
 fn only_the_mailed_link_leads_to_a_password() {
     let scene = Scene::with_registration();
@@ -91,7 +91,7 @@ fn applicants_do_not_label_themselves() {
     assert_eq!(request.row.labels, [], "people's administrators label nobody, however the account is made");
 }
 
-/// Removes what is left of somebody, as the cluster's job does.
+/// Removes the remaining data of an erased user, as the cluster's job does.
 fn finish_erasing(scene: &Scene, called: UserId) {
     let (at, job) = ((vo(), called), Caller::job("erasures"));
     let mut erasing = Erasing::new(at.clone());
@@ -172,7 +172,8 @@ fn an_application_that_nobody_proved_ends_and_blocks_nobody() {
     assert_eq!(scene.confirms(&link), Err(NoSuchRequest));
 }
 
-/// The answer is the same, so that strangers don't learn who is a member. The mail tells it to whom it concerns.
+/// The response is the same, so that anonymous callers do not learn who is a member. Only the email tells the owner of
+/// the address.
 #[test]
 fn whoever_applies_with_a_members_address_is_told_by_mail_alone() {
     let scene = Scene::with_registration();
@@ -186,7 +187,7 @@ fn whoever_applies_with_a_members_address_is_told_by_mail_alone() {
     assert!(text.contains("\"mira\"") && !text.contains("Lena"), "{text}");
 }
 
-/// A mail that was refused, and one that is repeated to the right address.
+/// Covers an email that the mail server rejected, and one that is resent to the right address.
 #[test]
 fn an_application_shows_what_became_of_its_mail_and_the_address_can_be_corrected() {
     let scene = Scene::with_registration();
@@ -319,7 +320,7 @@ fn an_open_realm_asks_nobody() {
 #[test]
 fn what_is_missing_or_wrong_is_named() {
     let scene = Scene::with_registration();
-    // From now on she would have to say where she works before she could sign in.
+    // Sign Ada in first: after this change she would have to enter her affiliation before signing in.
     let ada = scene.by(ADA);
     let fields = Some("affiliation=mandatory phone=optional".into());
     scene.set(SettingsPatch { profile_fields: fields, ..SettingsPatch::default() });

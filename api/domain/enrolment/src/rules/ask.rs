@@ -1,4 +1,4 @@
-//! Asking one person to sign again.
+//! Asks one user to sign the AUP again.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 use woad_identity::outbox::Priority;
@@ -9,11 +9,11 @@ use woad_identity::{Caller, Decided, UserId};
 
 use super::{Notice, mail};
 
-/// Makes somebody [sign again](rules::ask_again), and tells them by mail. If no mail can be written, they learn it at their next
-/// sign-in. `random` makes its id.
+/// Requires a user to [sign again](rules::ask_again) and notifies them by email. If no email can be queued, they find
+/// out at their next sign-in. `random` is used for the email's ID.
 ///
 /// # Errors
-/// Inner: see [`SignError`]; nothing is written then.
+/// Inner: see [`SignError`]; nothing is written in that case.
 pub fn ask(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,5 +1,5 @@
-//! Mails about the realm's [rules of use](woad_identity::rules): that they have to be signed, that a signature ends, or has ended.
-//! Realms without a language for their mails send none.
+//! Emails about the realm's [acceptable use policy](woad_identity::rules) (AUP): that it must be signed, or that a
+//! signature expires soon or has expired. Realms without an email language send none.
 
 mod ask;
 mod notice;
@@ -22,10 +22,10 @@ use crate::day::last_whole_day;
 use crate::forgotten_password::is_offered;
 use crate::letter::{self, Letter, Mailing, To};
 
-/// The page on which people read and sign the rules.
+/// The path of the page on which users read and sign the AUP.
 pub const PAGE: &str = "/rules";
 
-/// Writes a mail to a person. One that still waits for its turn is replaced: only the newest is true.
+/// Queues an email to a user. It replaces one that is still queued, because only the newest is accurate.
 fn mail(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,7 +1,7 @@
-//! Goes through all people of a realm, and tells those whose turn it is.
+//! Scans all users of a realm and sends the AUP reminders that are due.
 //!
-//! A run covers a stretch of time, from the end of the last one to its own beginning. Each reminder lies in one of them. How far a run
-//! is stands in the transaction of the mails, so that nobody is told twice, whatever becomes of the node that runs it.
+//! A run covers the time from the end of the previous run to its own start, so each reminder belongs to exactly one
+//! run. Progress is stored in the same transaction as the emails, so no user is notified twice, even if the node fails.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
 use woad_identity::domain::user;
@@ -15,28 +15,29 @@ use super::{Notice, mail};
 use crate::forgotten_password::is_offered;
 use crate::several::nth;
 
-/// From one run to the next, in ms. With new rules one begins at once.
+/// The interval between runs, in ms. A new AUP starts a run immediately.
 const EVERY_MS: u64 = 3_600_000;
-/// People who are read at once.
+/// The number of users that are read at a time.
 const PIECE: usize = 500;
-/// People that one step looks at, and those whom it tells: each mail is some ten mutations of the 1024 that a transaction may hold.
+/// The maximum number of users that one batch scans, and the maximum that it notifies. Each email takes about ten of
+/// the 1024 mutations that a transaction may hold.
 const LOOKED_AT: usize = 2_000;
 const TOLD: usize = 50;
 
-/// A part of a run.
+/// One batch of an AUP reminder run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// From where it goes on: another node may have done so meanwhile.
+    /// The stored progress that this batch continues from. Another node may have advanced it in the meantime.
     before: Option<Reminded>,
-    /// The run that it belongs to.
+    /// The run that the batch belongs to.
     run: Reminded,
-    /// Whom it tells.
+    /// The users to notify.
     people: Vec<UserId>,
-    /// The last person looked at; `None`: there are no more.
+    /// The last user scanned, or `None` if there are no more.
     after: Option<UserId>,
 }
 
-/// What is to be done next for a realm; `None`: nothing now.
+/// Returns the next batch for a realm, or `None` if nothing is due.
 ///
 /// # Errors
 /// When storage fails.
@@ -67,14 +68,14 @@ pub fn next(view: &View<'_>, realm: &RealmId) -> Result<Option<Step>, Abort> {
     Ok(Some(Step { before, run, people, after }))
 }
 
-/// The run that goes on, or begins now.
+/// Returns the run that is in progress, or a new one if it is due.
 fn run(rules: &Rules, before: Option<&Reminded>, now: u64) -> Option<Reminded> {
     let through_ms = match before {
         Some(running) if running.to_ms != 0 => return Some(running.clone()),
         Some(done) => done.through_ms,
         None => rules.terms.since_ms.saturating_sub(1),
     };
-    // Where signatures never end, nobody's turn comes after the date by which all have to sign.
+    // If signatures never expire, no reminder is due after the deadline for signing.
     if rules.terms.validity_days == 0 && through_ms >= rules.terms.until_ms {
         return None;
     }
@@ -87,10 +88,11 @@ fn due(read: &impl Read, rules: &Rules, person: &User, run: &Reminded) -> Option
     Notice::due(rules, person, run.through_ms, run.to_ms).filter(|_| is_told)
 }
 
-/// Tells the people of a step, and says how many. `random` makes the mails' ids.
+/// Notifies the users in a batch and returns how many were notified. `random` is used for the emails' IDs.
 ///
 /// # Errors
-/// Inner: the outbox is full. Those who were told are noted, the others have their turn once there is room.
+/// Inner: the outbox is full. Progress is saved for the users already notified, and the others follow once there is
+/// room.
 pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, step: &Step, random: [u8; 10]) -> Decided<usize, OutboxError> {
     let before = tx.get::<RuleReminders>(realm)?.map(|stored| stored.row);
     let (Some(realm), Some(rules)) = (realm::get(tx, realm)?, rules::get(tx, realm)?) else {
@@ -106,7 +108,7 @@ pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, step: &Step, random: [u8; 10]) -> 
         {
             match mail(tx, &realm, &person, notice, Priority::Bulk, nth(random, told))? {
                 Err(OutboxError::Full) => return full(tx, &realm, step, last),
-                // An address that no mail server takes stops nobody else.
+                // An undeliverable address does not block the other users.
                 Ok(()) | Err(_) => told += 1,
             }
         }
@@ -120,7 +122,7 @@ pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, step: &Step, random: [u8; 10]) -> 
     Ok(TxDecision::Commit(Ok(told)))
 }
 
-/// Notes who was told before there was no more room.
+/// Records which users were notified before the outbox became full.
 fn full(tx: &mut Tx<'_>, realm: &Stored<Realms>, step: &Step, last: Option<UserId>) -> Decided<usize, OutboxError> {
     let Some(last) = last else { return Ok(TxDecision::NoWrite(Err(OutboxError::Full))) };
     put(tx, realm, Reminded { after: last.0.to_vec(), ..step.run.clone() })?;

@@ -1,4 +1,4 @@
-//! Who is told what about rules of use, and how often.
+//! Tests for which users are notified about the AUP, and how often.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -42,7 +42,7 @@ fn yearly() -> RulesPatch {
     RulesPatch { url, validity_days: Some(365), ..RulesPatch::default() }
 }
 
-/// Runs what is due, as the job does; returns how many were told.
+/// Runs all due batches, as the job does, and returns the number of users notified.
 fn remind(world: &TestRealm) -> usize {
     let mut told = 0;
     while let Some(step) = world.memory.look(|view| next(view, &vo())).unwrap() {
@@ -52,7 +52,7 @@ fn remind(world: &TestRealm) -> usize {
     told
 }
 
-/// The mails that wait: to whom, and which.
+/// Returns the kind of each queued email, by recipient.
 fn waiting(world: &TestRealm) -> BTreeMap<String, String> {
     let list =
         |view: &raft_store_core::View<'_>| outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system());
@@ -62,7 +62,7 @@ fn waiting(world: &TestRealm) -> BTreeMap<String, String> {
     found
 }
 
-/// The mail server takes everything.
+/// Simulates a mail server that accepts every email.
 fn deliver(world: &TestRealm) {
     let list =
         |view: &raft_store_core::View<'_>| outbox::list(view, Kind::Mail, &[State::Waiting], 99, &Caller::system());
@@ -120,7 +120,7 @@ fn after_an_outage_only_the_newest_reminder_goes_out() {
     }
     world.pass(361 * DAY);
     assert_eq!(remind(&world), 0);
-    // Nobody takes the mails; later no job runs, either.
+    // No emails are delivered, and later no job runs either.
     for _ in 0..3 {
         world.pass(DAY);
         assert_eq!(remind(&world), 2);
@@ -146,7 +146,7 @@ fn whoever_is_asked_to_sign_again_learns_it_by_mail() {
     assert_eq!(waiting(&world).into_keys().collect::<Vec<_>>(), ["anna@example.org"]);
 }
 
-/// Two nodes may believe to lead.
+/// Two nodes may both believe that they are the leader.
 #[test]
 fn a_step_is_taken_once() {
     let world = world();

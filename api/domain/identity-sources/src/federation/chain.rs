@@ -1,4 +1,4 @@
-//! Trust chains (§4, §10), their constraints (§6.2), and the metadata that they leave an entity.
+//! Trust chains (§4, §10), their constraints (§6.2) and the resolution of an entity's metadata.
 
 use url::Url;
 use woad_identity::federation::Anchor;
@@ -7,14 +7,14 @@ use super::Members;
 use super::policy::Policy;
 use super::statement::{Naming, Statement};
 
-/// A chain whose signatures and constraints hold.
+/// A trust chain whose signatures and constraints have been verified.
 #[derive(Clone, Debug)]
 pub struct Chain {
-    /// The entity's configuration.
+    /// The entity configuration of the leaf.
     pub(super) own: Statement,
-    /// What its superior says of it, what that one's superior says of the superior, and so on.
+    /// The subordinate statements, from the one about the leaf up to the one issued by the trust anchor.
     pub(super) above: Vec<Statement>,
-    /// The anchor's configuration.
+    /// The entity configuration of the trust anchor.
     pub(super) anchor: Statement,
 }
 
@@ -31,10 +31,10 @@ impl Naming {
 }
 
 impl Chain {
-    /// Verifies the statements from an entity's configuration up to that of an anchor.
+    /// Verifies the statements from the leaf's entity configuration up to the trust anchor's.
     ///
     /// # Errors
-    /// The first link or constraint that does not hold.
+    /// A description of the first invalid link or violated constraint.
     pub fn verify(
         own: Statement,
         above: Vec<Statement>,
@@ -47,7 +47,7 @@ impl Chain {
         let lower = [&own].into_iter().chain(&above);
         for (lower, upper) in lower.zip(above.iter().chain([&anchor])) {
             if lower.claims.iss != upper.claims.sub {
-                return Err(format!("{} tells of {}, not of {}", upper.claims.iss, upper.claims.sub, lower.claims.iss));
+                return Err(format!("the statement of {} is about {}, not about {}", upper.claims.iss, upper.claims.sub, lower.claims.iss));
             }
             lower.check_signed_by(&upper.keys)?;
         }
@@ -64,35 +64,36 @@ impl Chain {
         Ok(Self { own, above, anchor })
     }
 
-    /// The anchor's entity id.
+    /// Returns the trust anchor's entity ID.
     #[must_use]
     pub fn anchor(&self) -> &str {
         self.anchor.subject()
     }
 
-    /// That of the entity's superior.
+    /// Returns the entity ID of the leaf's immediate superior.
     #[must_use]
     pub fn superior(&self) -> &str {
         self.above.first().map_or("", |statement| &statement.claims.iss)
     }
 
-    /// When the first of its statements ends.
+    /// Returns the earliest expiry time of the chain's statements.
     #[must_use]
     pub fn ends(&self) -> u64 {
         self.above.iter().chain([&self.anchor]).map(|statement| statement.ends).fold(self.own.ends, u64::min)
     }
 
-    /// The entity's metadata for one type: its own, then its superior's word, then the policies of all above it (§6.1.4).
+    /// Resolves the leaf's metadata for one entity type: its own metadata, overridden by its immediate superior's, with
+    /// the policies of all superiors applied (§6.1.4).
     ///
     /// # Errors
-    /// When it is not of this type, the policies contradict each other, or they forbid what it has.
+    /// When the leaf is not of this type, the policies conflict, or its metadata violates them.
     pub fn metadata(&self, kind: &str) -> Result<Members, String> {
         let forbids = |one: &Statement| {
             one.claims.constraints.allowed_entity_types.as_ref().is_some_and(|all| !all.iter().any(|one| one == kind))
         };
         let own = self.own.claims.metadata.get(kind).filter(|_| !self.above.iter().any(forbids));
         let mut metadata =
-            own.cloned().ok_or_else(|| format!("{} is no {kind} under {}", self.own.subject(), self.anchor()))?;
+            own.cloned().ok_or_else(|| format!("{} has no entity type {kind} under {}", self.own.subject(), self.anchor()))?;
         metadata.extend(self.above.first().and_then(|one| one.claims.metadata.get(kind)).cloned().unwrap_or_default());
         let mut policy = Policy::default();
         for Statement { claims, .. } in self.above.iter().rev() {
@@ -100,6 +101,6 @@ impl Chain {
                 policy.merge(claims.metadata_policy.get(kind).into_iter().flatten(), &claims.metadata_policy_crit);
             merged.map_err(|why| format!("the policy of {} can't be used: {why}", claims.iss))?;
         }
-        policy.apply(metadata).map_err(|why| format!("the policies under {} forbid it: {why}", self.anchor()))
+        policy.apply(metadata).map_err(|why| format!("the metadata violates the policies under {}: {why}", self.anchor()))
     }
 }

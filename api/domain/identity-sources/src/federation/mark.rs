@@ -1,4 +1,4 @@
-//! Trust marks (§7): what somebody whom the anchor allows it attests of an entity.
+//! Trust marks (§7): attestations about an entity by an issuer that the trust anchor accepts.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -8,10 +8,11 @@ use woad_identity::federation::unverified;
 use super::chain::Chain;
 use super::statement::{end_if_current, has_signed};
 
-/// Marks of one type that are looked at: each may have another issuer, whose chain has to be fetched.
+/// The maximum number of marks of one type that are checked. Each may have a different issuer, whose trust chain must
+/// be fetched.
 const MAX_OF_TYPE: usize = 2;
 
-/// Those of a mark, or of a delegation.
+/// The claims of a trust mark or of a delegation.
 #[derive(Clone, Debug, Deserialize)]
 struct Claims {
     iss: String,
@@ -22,24 +23,26 @@ struct Claims {
     delegation: Option<String>,
 }
 
-/// One that counts if its issuer has signed it.
+/// A trust mark, valid only with its issuer's signature.
 #[derive(Clone, Debug)]
 pub struct Mark {
     text: String,
-    /// Its issuer's entity id.
+    /// The issuer's entity ID.
     pub issuer: String,
-    /// When it ends.
+    /// The expiry time.
     pub ends: u64,
 }
 
-/// The claims of a JWT of this type about this entity, and when it ends, if it counts now.
+/// Returns the unverified claims and the expiry time of a JWT, if it has this trust mark type and subject and is
+/// currently valid.
 fn read(jwt: &str, (kind, subject): (&str, &str), now: u64) -> Option<(Claims, u64)> {
     let claims = unverified::<Claims>(jwt).filter(|claims| claims.trust_mark_type == kind && claims.sub == subject)?;
     end_if_current(claims.iat, claims.exp, now).map(|ends| (claims, ends))
 }
 
 impl Chain {
-    /// The entity's marks of a type. A type for which the anchor names no issuers is the anchor's alone to issue.
+    /// Returns the leaf's trust marks of one type. If the trust anchor lists no issuers for the type, only the anchor
+    /// may issue it.
     #[must_use]
     pub fn marks(&self, kind: &str, now: u64) -> Vec<Mark> {
         let anchor = &self.anchor.claims;
@@ -60,7 +63,7 @@ impl Chain {
         all.filter_map(mark).take(MAX_OF_TYPE).collect()
     }
 
-    /// Whether a mark is the signed work of this chain's entity, or of its anchor.
+    /// Returns whether a trust mark was issued and signed by this chain's leaf or by its trust anchor.
     #[must_use]
     pub fn has_issued(&self, mark: &Mark) -> bool {
         let issuer = [&self.own, &self.anchor].into_iter().find(|one| one.subject() == mark.issuer);

@@ -1,6 +1,7 @@
-//! OpenID Federation 1.0: what entities say of themselves and of each other, and what follows from it. Nothing is fetched here.
+//! OpenID Federation 1.0: entity statements, trust chains, trust marks and metadata policies. This module fetches
+//! nothing.
 //!
-//! Times are seconds since 1970. Errors are words for logs, and for whoever runs the entity.
+//! Times are seconds since the Unix epoch. Errors are messages for logs and for the entity's operator.
 
 mod chain;
 mod mark;
@@ -15,9 +16,9 @@ pub use chain::Chain;
 pub use mark::Mark;
 pub use statement::{STATEMENT_TYPE, Statement, configuration_url};
 
-/// The type of entity that signs people in.
+/// The entity type of an OpenID provider.
 pub const PROVIDER: &str = "openid_provider";
-/// The type of entity that people sign in to.
+/// The entity type of a relying party.
 pub const RELYING_PARTY: &str = "openid_relying_party";
 
 /// A JSON object.

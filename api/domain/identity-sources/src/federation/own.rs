@@ -1,4 +1,4 @@
-//! What a realm says of itself in a federation.
+//! A realm's own entity configuration in an OpenID Federation.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -16,31 +16,31 @@ use super::{Members, PROVIDER, RELYING_PARTY};
 use crate::provider::redirect_uri;
 use crate::source::Source;
 
-/// Seconds for which our configuration counts.
+/// The lifetime of the realm's entity configuration, in seconds.
 const LIFE: u64 = 86_400;
 
-/// Whether a provider knows us through a federation.
+/// Returns whether the provider authenticates Woad through an OpenID Federation.
 #[must_use]
 pub fn is_federated(source: &Source) -> bool {
     source.kind.is_oauth() && source.text(idm::CLIENT_AUTH) == "federation"
 }
 
-/// The key with which we are such a provider's client.
+/// Parses the key with which Woad authenticates as a client of a federated provider.
 #[must_use]
 pub fn client_key(source: &Source) -> Option<EntityKey> {
     let lines = source.secret(idm::PRIVATE_KEY).lines().map(str::trim).filter(|line| !line.starts_with("-----"));
     EntityKey::parse(&Zeroizing::new(BASE64_STANDARD.decode(Zeroizing::new(lines.collect::<String>())).ok()?))
 }
 
-/// A new one, as the setting holds it.
+/// Generates a client key, in the PEM format that the setting stores.
 #[must_use]
 pub fn new_client_key() -> Option<Zeroizing<String>> {
     let encoded = Zeroizing::new(BASE64_STANDARD.encode(EntityKey::generate()?));
     Some(Zeroizing::new(["-----BEGIN PRIVATE KEY-----", &encoded, "-----END PRIVATE KEY-----"].join("\n")))
 }
 
-/// The query of an authorization request, as one that registers us by itself: all of it in a request object with this id, and beside
-/// that what OAuth 2.0 wants in the open.
+/// Converts an authorization request's query for automatic registration. All parameters go into a signed request object
+/// with this `jti`, and those that OAuth 2.0 requires are repeated in the query.
 pub(crate) fn signed_request(source: &Source, query: &str, jti: &str, now: u64) -> String {
     let value =
         |name: &str, value: &str| if name == "max_age" { json!(value.parse::<u32>().ok()) } else { json!(value) };
@@ -75,7 +75,8 @@ fn as_relying_party(realm: &Stored<Realms>, sources: &[Source]) -> Value {
     })
 }
 
-/// The claims of a realm's entity configuration. It is a provider if it has anchors, and a relying party if it has such providers.
+/// Builds the claims of a realm's entity configuration. The realm is a provider if it has trust anchors, and a relying
+/// party if it has federated providers.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

@@ -1,4 +1,5 @@
-//! Metadata policies (§6.1): the seven standard operators, how those of two superiors are merged, and how they are applied.
+//! Metadata policies (§6.1): the seven standard operators, the merging of two superiors' policies, and their
+//! application.
 
 use std::collections::BTreeMap;
 
@@ -9,18 +10,18 @@ use woad_identity::text::one_line;
 use super::Members;
 
 const OPERATORS: [&str; 7] = ["value", "add", "default", "one_of", "subset_of", "superset_of", "essential"];
-/// Its value is words between blanks, which operators take as a list.
+/// The parameter whose value is a space-separated string, which operators treat as a list.
 const SCOPE: &str = "scope";
-/// Values of one operator, or of a parameter that it is about: lists are compared pair by pair.
+/// The maximum number of values in an operator or in the parameter that it applies to. Lists are compared pairwise.
 const MAX_VALUES: usize = 256;
 
 type List = Vec<Value>;
 
-/// Those for one parameter. Others are ignored, unless a statement calls them critical.
+/// The policy operators for one parameter. Unknown operators are ignored unless a statement marks them as critical.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 struct Operators {
-    /// Null takes the parameter away.
+    /// A null value removes the parameter.
     #[serde(deserialize_with = "even_null")]
     value: Option<Value>,
     add: Option<List>,
@@ -56,7 +57,7 @@ fn is_too_long(value: &Value) -> bool {
     value.as_array().is_some_and(|all| all.len() > MAX_VALUES)
 }
 
-/// A value as operators see it.
+/// Converts a value to the form that operators work on: a `scope` string becomes a list.
 fn listed(parameter: &str, value: Value) -> Value {
     match value {
         Value::String(words) if parameter == SCOPE => words.split_whitespace().collect(),
@@ -84,12 +85,12 @@ impl Operators {
     fn parse(parameter: &str, members: &Members) -> Result<Self, &'static str> {
         let read =
             Self::deserialize(Value::Object(members.clone())).ok().filter(|_| !members.values().any(is_too_long));
-        let read = read.ok_or("an operator has a value of the wrong type, or more than 256")?;
+        let read = read.ok_or("an operator has a value of the wrong type, or more than 256 values")?;
         let [value, default] = [read.value, read.default].map(|value| value.map(|value| listed(parameter, value)));
         Self { value, default, ..read }.checked()
     }
 
-    /// Refuses the combinations that the specification does not allow.
+    /// Rejects the operator combinations that the specification does not allow.
     fn checked(self) -> Result<Self, &'static str> {
         let within =
             |some: Option<&[Value]>, of: Option<&[Value]>| some.zip(of).is_none_or(|(some, of)| is_subset(some, of));
@@ -101,18 +102,18 @@ impl Operators {
         let faults = [
             (
                 self.value == Some(Value::Null) && (self.essential || self.default.is_some()),
-                "value is null beside essential or default",
+                "value is null and is combined with essential or default",
             ),
             (
                 is_about_lists && (is_single || self.one_of.is_some()),
-                "operators for a list stand beside those for one value",
+                "list operators are combined with single-value operators",
             ),
-            (self.one_of.as_ref().is_some_and(Vec::is_empty), "one_of leaves nothing"),
+            (self.one_of.as_ref().is_some_and(Vec::is_empty), "one_of is empty"),
             (!within(self.value.as_ref().map(std::slice::from_ref), self.one_of.as_deref()), "value is not in one_of"),
-            (!within(add, values) || !within(superset_of, values), "value lacks something of add or superset_of"),
+            (!within(add, values) || !within(superset_of, values), "value does not contain all of add and superset_of"),
             (
                 ![values, add, superset_of].into_iter().all(|some| within(some, subset_of)),
-                "subset_of lacks something of value, add or superset_of",
+                "subset_of does not contain all of value, add and superset_of",
             ),
         ];
         faults.into_iter().find_map(|(applies, why)| applies.then_some(why)).map_or(Ok(self), Err)
@@ -134,14 +135,14 @@ impl Operators {
     fn apply(self, had: Option<Value>) -> Result<Option<Value>, &'static str> {
         let list = |value: Value| match value {
             Value::Array(all) if all.len() <= MAX_VALUES => Ok(all),
-            _ => Err("it is no list of at most 256 values"),
+            _ => Err("the value is not a list of at most 256 values"),
         };
         let mut now = self.value.or(had).filter(|value| !value.is_null());
         if let Some(add) = self.add {
             now = Some(union(now.map(list).transpose()?.unwrap_or_default(), add).into());
         }
         let Some(mut now) = now.or(self.default) else {
-            return if self.essential { Err("it is essential") } else { Ok(None) };
+            return if self.essential { Err("the parameter is essential but missing") } else { Ok(None) };
         };
         if self.one_of.is_some_and(|all| !all.contains(&now)) {
             return Err("it is not in one_of");
@@ -150,25 +151,25 @@ impl Operators {
             now = intersection(list(now)?, &allowed).into();
         }
         match self.superset_of {
-            Some(needed) if !is_subset(&needed, &list(now.clone())?) => Err("it lacks something of superset_of"),
+            Some(needed) if !is_subset(&needed, &list(now.clone())?) => Err("the value does not contain all of superset_of"),
             _ => Ok(Some(now)),
         }
     }
 }
 
-/// That of a chain for one type of entity, by parameter.
+/// A trust chain's merged policy for one entity type, keyed by parameter.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Policy(BTreeMap<String, Operators>);
 
 impl Policy {
-    /// Takes in the policy of the next statement, from the anchor's down.
+    /// Merges in the policy of the next statement. Statements are merged from the trust anchor downwards.
     pub(super) fn merge<'a>(
         &mut self,
         lower: impl IntoIterator<Item = (&'a String, &'a Members)>,
         critical: &[String],
     ) -> Result<(), String> {
         if let Some(unknown) = critical.iter().find(|name| !OPERATORS.contains(&name.as_str())) {
-            return Err(format!("the critical operator {} is not known here", one_line(unknown, 80)));
+            return Err(format!("the critical operator {} is not supported", one_line(unknown, 80)));
         }
         for (parameter, members) in lower {
             let upper = self.0.remove(parameter).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Each operator by itself, merged with its like, and beside the others.
+//! Tests each operator on its own, merged with the same operator, and combined with the others.
 
 use serde_json::{Value, json};
 
@@ -6,7 +6,7 @@ use super::policy::Policy;
 
 const ABSENT: Value = Value::Null;
 
-/// What these operators, the anchor's first, make of a parameter.
+/// Applies these policies, the trust anchor's first, to a parameter and returns the result.
 fn of(parameter: &str, had: Value, superiors: &[Value]) -> Result<Value, String> {
     let (mut policy, name) = (Policy::default(), parameter.to_owned());
     for operators in superiors {

@@ -1,4 +1,4 @@
-//! Entity statements (§3): what an entity says of itself, its configuration, or of one below it.
+//! Entity statements (§3): an entity's configuration, which describes itself, and its statements about subordinates.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +10,10 @@ use woad_identity::federation::{CONFIGURATION_PATH, is_entity_id, unverified};
 
 use super::Members;
 
-/// Their `typ`.
+/// The `typ` header of an entity statement.
 pub const STATEMENT_TYPE: &str = "entity-statement+jwt";
 
-/// Names of hosts, or with a dot in front of all hosts in a domain.
+/// Permitted and excluded host names. A leading dot matches all hosts in a domain.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Naming {
@@ -42,7 +42,7 @@ pub(super) struct Claims {
     authority_hints: Vec<String>,
     crit: Vec<String>,
     pub(super) metadata: BTreeMap<String, Members>,
-    /// By type of entity and parameter, the operators.
+    /// The policy operators, keyed by entity type and parameter.
     pub(super) metadata_policy: BTreeMap<String, BTreeMap<String, Members>>,
     pub(super) metadata_policy_crit: Vec<String>,
     pub(super) constraints: Constraints,
@@ -51,28 +51,28 @@ pub(super) struct Claims {
     pub(super) trust_mark_owners: BTreeMap<String, Members>,
 }
 
-/// One that is well-formed, and counts at this time. Who has signed it is not known yet.
+/// An entity statement that is well-formed and currently valid. Its signature has not been verified yet.
 #[derive(Clone, Debug)]
 pub struct Statement {
     text: String,
     pub(super) claims: Claims,
-    /// Those of its subject.
+    /// The subject's public keys.
     pub(super) keys: KeySet,
     pub(super) ends: u64,
 }
 
-/// Where an entity has its configuration.
+/// Returns the URL of an entity's configuration.
 #[must_use]
 pub fn configuration_url(id: &str) -> String {
     format!("{}{CONFIGURATION_PATH}", id.trim_end_matches('/'))
 }
 
-/// Whether one of these keys has signed a JWT of this type.
+/// Returns whether a JWT has this `typ` and is signed by one of these keys.
 pub(super) fn has_signed(keys: &KeySet, jwt: &str, typ: &str) -> bool {
     signed_claims(jwt, &[typ], AssertionAlg::ALL, keys).is_some()
 }
 
-/// When something with these times ends, if it counts now.
+/// Returns the expiry time if a JWT with these `iat` and `exp` values is currently valid.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the casts saturate")]
 pub(super) fn end_if_current(issued: Option<f64>, ends: Option<f64>, now: u64) -> Option<u64> {
     let ends = ends.map_or(u64::MAX, |ends| ends as u64);
@@ -80,28 +80,29 @@ pub(super) fn end_if_current(issued: Option<f64>, ends: Option<f64>, now: u64) -
 }
 
 impl Statement {
-    /// Reads one.
+    /// Parses an entity statement without verifying its signature.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// A description of why the statement is invalid.
     pub fn parse(text: &str, now: u64) -> Result<Self, String> {
         let claims =
             unverified::<Claims>(text.trim()).filter(|claims| is_entity_id(&claims.iss) && is_entity_id(&claims.sub));
-        let claims = claims.ok_or("it is no entity statement whose iss and sub are https URLs")?;
+        let claims = claims.ok_or("the document is not an entity statement whose iss and sub are https URLs")?;
         let fault = |why| format!("the statement of {} about {} {why}", claims.iss, claims.sub);
         let ends = claims.exp.and_then(|_| end_if_current(claims.iat, claims.exp, now));
-        let ends = ends.ok_or_else(|| fault("has ended, has not begun, or lacks iat or exp"))?;
+        let ends = ends.ok_or_else(|| fault("has expired, is not valid yet, or lacks iat or exp"))?;
         let keys = KeySet::parse(&claims.jwks.to_string()).map_err(|_| fault("has no public key in jwks"))?;
         if !claims.crit.is_empty() {
-            return Err(fault("has critical claims that are not known here"));
+            return Err(fault("has unsupported critical claims"));
         }
         Ok(Self { text: text.trim().to_owned(), claims, keys, ends })
     }
 
-    /// Reads what an entity says of itself, and has signed by a key that it names. That proves nothing of who it is.
+    /// Parses an entity configuration and verifies that it is signed by one of its own keys. This does not authenticate
+    /// the entity.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// A description of why the configuration is invalid.
     pub fn configuration(text: &str, now: u64) -> Result<Self, String> {
         let read = Self::parse(text, now)?;
         if read.claims.iss != read.claims.sub {
@@ -115,27 +116,27 @@ impl Statement {
             return Ok(());
         }
         let Claims { iss, sub, .. } = &self.claims;
-        Err(format!("the statement of {iss} about {sub} is no {STATEMENT_TYPE} signed by a key that is vouched for"))
+        Err(format!("the statement of {iss} about {sub} is not an {STATEMENT_TYPE} signed by a trusted key"))
     }
 
-    /// Who says it.
+    /// Returns the issuer's entity ID.
     #[must_use]
     pub fn issuer(&self) -> &str {
         &self.claims.iss
     }
 
-    /// Whom it is about.
+    /// Returns the subject's entity ID.
     #[must_use]
     pub fn subject(&self) -> &str {
         &self.claims.sub
     }
 
-    /// The superiors that it names.
+    /// Returns the entity IDs of the superiors in `authority_hints`.
     pub fn superiors(&self) -> impl Iterator<Item = &str> {
         self.claims.authority_hints.iter().map(String::as_str).filter(|id| is_entity_id(id))
     }
 
-    /// Whether it is a request to this entity alone, made in the last hour.
+    /// Returns whether this statement is addressed only to the entity `id` and was issued within the last hour.
     #[must_use]
     pub fn is_request_to(&self, id: &str, now: u64) -> bool {
         let audience = self.claims.aud.as_array().map_or(std::slice::from_ref(&self.claims.aud), Vec::as_slice);
@@ -143,7 +144,7 @@ impl Statement {
             && end_if_current(self.claims.iat, self.claims.iat.map(|issued| issued + 3600.0), now).is_some()
     }
 
-    /// Where its subject tells of an entity below it.
+    /// Returns the URL at which the subject publishes its statement about a subordinate.
     #[must_use]
     pub fn url_about(&self, subordinate: &str) -> Option<String> {
         let endpoint = self.claims.metadata.get("federation_entity")?.get("federation_fetch_endpoint")?.as_str()?;

@@ -1,4 +1,4 @@
-//! Somebody who has proved an account at a provider that is linked to nobody here.
+//! An identity that was authenticated at a provider but is not linked to any local user.
 
 use std::time::Duration;
 
@@ -14,29 +14,29 @@ use super::id_token::Vouched;
 use crate::mapping::Person;
 use crate::source::Source;
 
-/// How long they have to fill in a form, or to sign in as before.
+/// How long the user has to fill in the registration form or to sign in to an existing account.
 const LIFE: Duration = Duration::from_secs(30 * 60);
 
-/// What their browser keeps of it, in a cookie.
+/// An authenticated upstream identity without a local account. The browser keeps it in a cookie.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Arrival {
-    /// What the provider is called.
+    /// The provider's display name.
     pub provider: String,
     issuer: String,
     subject: String,
     is_saml: bool,
-    /// Their user name there.
+    /// The user name at the provider.
     pub login: String,
-    /// Their whole name there; may be empty.
+    /// The full name at the provider; may be empty.
     pub name: String,
-    /// Their address there, proved or not; may be empty.
+    /// The email address at the provider, verified or not; may be empty.
     pub email: String,
-    /// Whether the manager's settings let them apply for an account with it.
+    /// Whether the source's settings allow the user to register with this identity.
     pub may_apply: bool,
 }
 
 impl Arrival {
-    /// Of somebody for whom a provider has just vouched.
+    /// Creates the value for a user whom a provider has just authenticated.
     #[must_use]
     pub fn new(source: &Source, vouched: &Vouched, person: &Person) -> Self {
         let (LinkedIdentity { kind, issuer, subject, .. }, (name, email)) =
@@ -54,13 +54,13 @@ impl Arrival {
         }
     }
 
-    /// What they would know their account there by.
+    /// Returns a label by which the user recognises the upstream account: its email address, or else its user name.
     #[must_use]
     pub fn called(&self) -> &str {
         if self.email.is_empty() { &self.login } else { &self.email }
     }
 
-    /// The account there.
+    /// Returns the upstream account in the form in which it is linked to a user.
     #[must_use]
     pub fn account(&self) -> LinkedIdentity {
         let (issuer, subject) = (self.issuer.clone(), self.subject.clone());
@@ -68,7 +68,7 @@ impl Arrival {
         LinkedIdentity { kind, issuer, subject, ..LinkedIdentity::default() }
     }
 
-    /// As the cookie's value.
+    /// Encodes this value for the cookie.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -76,7 +76,7 @@ impl Arrival {
         continuation::write(read, realm, Kind::Arrival, &serde_json::to_vec(self).unwrap_or_default())
     }
 
-    /// From the cookie's value; `None`: there is none, or it is too old.
+    /// Decodes the cookie's value. Returns `None` if it is missing, invalid or expired.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -86,13 +86,14 @@ impl Arrival {
     }
 }
 
-/// Links the account there to that of the caller, who is signed in in the same browser: so both are proved.
+/// Links the upstream account to the caller's account. The caller is signed in in the same browser, so both accounts
+/// are authenticated.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written then.
+/// Inner: see [`LinkError`]; nothing is written in that case.
 pub fn link(tx: &mut Tx<'_>, realm: &RealmId, arrival: &Arrival, caller: &Caller) -> Decided<(), LinkError> {
-    let id = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a person's session")))?;
-    // People have this right only in a browser.
+    let id = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a user session")))?;
+    // Users have this permission only in a browser session.
     access::may(tx, realm, caller, Right::LinkCertificate(id))?;
     let linked =
         user::link_identity(tx, realm, id, &arrival.account(), Provenance::Themselves, &domain::entrusted(caller))?;

@@ -1,4 +1,4 @@
-//! The way to a provider and back.
+//! The state of a sign-in at an upstream provider, from the redirect to the callback.
 
 use std::time::Duration;
 
@@ -18,11 +18,11 @@ use super::metadata::{Metadata, accepts_issuer};
 use crate::federation::own;
 use crate::source::Source;
 
-/// Where INDIGO IAM takes the answers of all providers.
+/// The callback path that INDIGO IAM uses for all providers.
 pub const COMMON_CALLBACK: &str = "/openid_connect_login";
-/// How long somebody may take at the provider.
+/// How long a user may take to sign in at the provider.
 const LONGEST_STAY: Duration = Duration::from_secs(30 * 60);
-/// The longest continuation that the cookie has room for: browsers keep 4096 bytes.
+/// The longest continuation that fits into the cookie. Browsers store at most 4096 bytes per cookie.
 const IN_COOKIE: usize = 2400;
 
 fn callback(source: &Source) -> String {
@@ -35,62 +35,65 @@ fn callback(source: &Source) -> String {
     }
 }
 
-/// Where a provider sends browsers back to.
+/// Returns the URL to which the provider redirects the browser after sign-in.
 #[must_use]
 pub fn redirect_uri(realm: &Realm, source: &Source) -> String {
     discovery::endpoint(&realm.issuer, &callback(source))
 }
 
-/// What a browser keeps while its person is at a provider. Only that browser has it.
+/// The state that a browser keeps while the user signs in at a provider. Only that browser has it.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Departure {
     manager: String,
-    /// From which state, nonce and PKCE's verifier follow.
+    /// The secret from which the state, the nonce and the PKCE code verifier are derived.
     secret: String,
-    /// Whether the account there is to be linked, and nobody signed in.
+    /// Whether the upstream account is to be linked instead of signing the user in.
     pub links: bool,
-    /// From when on they must have proved who they are there, in seconds; `None`: a session there will do.
+    /// The earliest acceptable authentication time, in seconds, or `None` if an existing session at the provider is
+    /// enough.
     pub(crate) proved_after: Option<u64>,
-    /// Where they were going, as a continuation; empty: to their account, or it travels in the state.
+    /// The user's destination, as a continuation. Empty if the destination is their account page, or if it travels in
+    /// the `state` parameter.
     going: String,
 }
 
-/// What a browser brings back.
+/// The parameters of a provider's callback.
 #[derive(Clone, Copy, Debug)]
 pub struct Answered<'a> {
-    /// Where it arrives.
+    /// The path of the callback request.
     pub path: &'a str,
-    /// The parameter `state`.
+    /// The `state` parameter.
     pub state: &'a str,
-    /// The parameter `iss`.
+    /// The `iss` parameter.
     pub issuer: Option<&'a str>,
 }
 
-/// Why an answer is not the one that this browser went for.
+/// An error that shows that a provider's response does not match this browser's request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WrongAnswer {
-    /// It was asked for by another browser, or earlier.
-    #[error("the state is not this browser's")]
+    /// The response belongs to another browser's request or to an earlier one.
+    #[error("the state does not belong to this browser's sign-in")]
     State,
-    /// It arrives at another manager's address.
-    #[error("the answer came to another provider's address")]
+    /// The response arrived at another source's callback URL.
+    #[error("the response arrived at another provider's redirect URI")]
     Address,
-    /// It names another issuer.
-    #[error("the answer is from another issuer")]
+    /// The response specifies a different issuer.
+    #[error("the response is from another issuer")]
     Issuer,
-    /// It names none, and this provider's do.
-    #[error("the answer lacks the parameter iss")]
+    /// The response has no issuer, although this provider's responses include one.
+    #[error("the response lacks the iss parameter")]
     NoIssuer,
-    /// The institute was asked to have the person sign in again, and did not.
-    #[error("the institute has not asked the person to sign in again")]
+    /// The SAML IdP was asked to reauthenticate the user and did not.
+    #[error("the SAML identity provider did not reauthenticate the user")]
     NotAnew,
-    /// They signed in there in another way than was asked for.
-    #[error("the way in which the person signed in is none of authn_contexts")]
+    /// The user authenticated with a different authentication context than requested.
+    #[error("the authentication context of the sign-in is not in authn_contexts")]
     Context,
 }
 
 impl Departure {
-    /// A new one. `proves_anew` is the present time in seconds if a session at the provider is not enough.
+    /// Creates the state for a new sign-in. `proves_anew` is the current time in seconds if an existing session at the
+    /// provider is not enough.
     #[must_use]
     pub fn new(source: &Source, random: &[u8; 32], links: bool, proves_anew: Option<u64>, going: &str) -> Self {
         let going = if going.len() <= IN_COOKIE { going.to_owned() } else { String::new() };
@@ -103,7 +106,7 @@ impl Departure {
         }
     }
 
-    /// As the cookie's value.
+    /// Encodes this state for the cookie.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -111,7 +114,8 @@ impl Departure {
         continuation::write(read, realm, continuation::Kind::Departure, &serde_json::to_vec(self).unwrap_or_default())
     }
 
-    /// From the cookie's value, with its manager; `None`: it is none, too old, or the manager is not used any more.
+    /// Decodes the cookie's value and loads its identity source. Returns `None` if the value is invalid or expired, or
+    /// if the source is no longer enabled.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.
@@ -131,25 +135,27 @@ impl Departure {
         BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, format!("{purpose} {}", self.secret).as_bytes()))
     }
 
-    /// PKCE's code verifier (RFC 7636).
+    /// Returns the PKCE code verifier (RFC 7636).
     #[must_use]
     pub fn verifier(&self) -> String {
         self.derived("verifier")
     }
 
-    /// The id of the SAML request to an institute. It names the manager, since the answer comes without the cookie.
+    /// Returns the ID of the SAML request to an IdP. It includes the source's ID, because the response arrives without
+    /// the cookie.
     #[must_use]
     pub fn request_id(&self, institute: &str) -> String {
         format!("_{}.{}", self.derived(&format!("request {institute}")), self.manager)
     }
 
-    /// The manager that such an id names.
+    /// Extracts the identity source's ID from a SAML request ID.
     #[must_use]
     pub fn manager_of(request_id: &str) -> Option<ManagerId> {
         ManagerId::parse(request_id.rsplit_once('.')?.1).ok()
     }
 
-    /// Where the person was going. `returned` is what came back with the answer, for a continuation too long for the cookie.
+    /// Returns the user's destination. `returned` is the value that came back with the response, used when the
+    /// continuation was too long for the cookie.
     #[must_use]
     pub fn going<'a>(&'a self, returned: &'a str) -> &'a str {
         if self.going.is_empty() { returned } else { &self.going }
@@ -159,7 +165,7 @@ impl Departure {
         self.derived("nonce")
     }
 
-    /// Where the browser is sent. `going` is the same as for [`new`](Self::new).
+    /// Builds the authorization URL to which the browser is redirected. `going` is the same as for [`new`](Self::new).
     #[must_use]
     pub fn address(&self, realm: &Realm, source: &Source, metadata: &Metadata, going: &str, now: u64) -> String {
         let mut state = self.derived("state");
@@ -189,7 +195,8 @@ impl Departure {
         format!("{endpoint}{}{query}", if endpoint.contains('?') { '&' } else { '?' })
     }
 
-    /// Checks that an answer is the one that this browser went for, before its code goes anywhere. Returns where the person was going.
+    /// Validates that a callback matches this browser's request, before its code is sent anywhere. Returns the user's
+    /// destination.
     ///
     /// # Errors
     /// See [`WrongAnswer`].
@@ -210,7 +217,7 @@ impl Departure {
 }
 
 impl Answered<'_> {
-    /// Checks that it names its issuer if the provider says that its answers do (RFC 9207 §2.4).
+    /// Checks that the callback includes `iss` if the provider's metadata says that its responses do (RFC 9207 §2.4).
     ///
     /// # Errors
     /// [`WrongAnswer::NoIssuer`].

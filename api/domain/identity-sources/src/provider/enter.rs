@@ -1,4 +1,4 @@
-//! From a provider's word to a session.
+//! Creates a session for a user whom a provider has authenticated.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -15,19 +15,21 @@ use crate::recognise::{Known, recognise};
 use crate::source::Source;
 use crate::take::vouch;
 
-/// What is done for somebody whom a provider has vouched for.
+/// The action to take for a user whom a provider has authenticated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reception {
-    /// They have linked this account to one that is not the manager's. Nothing that it says of them is taken.
+    /// The upstream account is linked to a user who does not belong to this source. None of its attributes are
+    /// imported.
     Linked,
-    /// What it says of them is taken; if they have no account, one is made.
+    /// The attributes are imported, and an account is created if the user has none.
     Taken,
-    /// They get no account by themselves.
+    /// No account is created automatically.
     Stranger,
 }
 
-/// Decides that, so that no group is made for somebody who gets no account. Without a proved address people apply for one where
-/// the realm takes applications, which has the address confirmed.
+/// Decides how to handle an authenticated user, so that no groups are created for a user who gets no account. If the
+/// realm accepts registration requests, a user without a verified email address must register, which confirms the
+/// address.
 ///
 /// # Errors
 /// When storage fails.
@@ -47,10 +49,11 @@ pub fn reception(
     })
 }
 
-/// Begins the session, or a pending sign-in, of whoever has linked this account; `None`: nobody has, or the manager was changed.
+/// Starts a session, or a pending sign-in, for the user linked to this upstream account. Returns `None` if no user is
+/// linked or the source's settings have changed.
 ///
 /// # Errors
-/// Inner: what stops them that they can't do anything about; nothing is written then.
+/// Inner: an access blocker that the user cannot resolve themselves; nothing is written in that case.
 pub fn enter(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -65,7 +68,7 @@ pub fn enter(
     };
     let provenance = if person.row.is_of(&source.id) { Provenance::Upstream } else { Provenance::Themselves };
     for other in &vouched.identifiers {
-        // One that can't be learnt, past the limit say, keeps nobody out.
+        // An identifier that cannot be linked, for example because of the limit, does not block the sign-in.
         if let Ok(learnt) =
             user::link_identity(tx, &realm.key, person.key.1, other, provenance, &source.acting(caller))?.into_inner()
         {
@@ -79,7 +82,8 @@ pub fn enter(
     Ok(decision.map(|done| done.map(Some)))
 }
 
-/// Writes into the audit chain that a provider named no groups at a sign-in, and whether that was for there being too many.
+/// Records in the audit log that a provider sent no groups at a sign-in, and whether that was because there were too
+/// many.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +93,7 @@ pub fn note_missing_groups(
     too_many: bool,
     caller: &Caller,
 ) -> Result<TxDecision<()>, Abort> {
-    // Strangers could fill the chain.
+    // Skip unknown users, who could otherwise flood the audit log.
     let Some(person) = domain::user::by_identity(tx, &source.realm, account.identity())? else {
         return Ok(TxDecision::NoWrite(()));
     };

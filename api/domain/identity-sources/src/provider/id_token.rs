@@ -1,4 +1,4 @@
-//! A provider's ID token (OpenID Connect Core §3.1.3.7).
+//! Verifies a provider's ID token (OpenID Connect Core §3.1.3.7).
 
 use serde_json::{Map, Value};
 use subtle::ConstantTimeEq as _;
@@ -13,40 +13,42 @@ use super::metadata::accepts_issuer;
 use crate::claims::Claims;
 use crate::source::Source;
 
-/// By how many seconds the provider's clock may differ from ours.
+/// The allowed clock skew between the provider and Woad, in seconds.
 const LEEWAY: f64 = 60.0;
 
-/// Why an ID token proves nothing.
+/// An error from verifying an ID token.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TokenFault {
-    /// No key of the provider has signed it by an algorithm that the settings name.
-    #[error("the ID token is not signed by a key of the provider with one of the setting's algorithms")]
+    /// The token is not signed by one of the provider's keys with an algorithm that the settings allow.
+    #[error("the ID token is not signed by a key of the provider with an algorithm listed in the algorithms setting")]
     Signature,
-    /// It is of this issuer.
-    #[error("the ID token is of {0}, which is not the issuer, or not that of a listed tenant")]
+    /// The token comes from this unexpected issuer.
+    #[error("the ID token was issued by {0}, which is neither the configured issuer nor that of a listed tenant")]
     Issuer(String),
-    /// This claim is missing or wrong.
+    /// This claim is missing or invalid.
     #[error("the ID token's {0} is missing or wrong")]
     Claim(&'static str),
 }
 
-/// Whom a provider has vouched for.
+/// An identity that an upstream provider has authenticated.
 #[derive(Clone, Debug)]
 pub struct Vouched {
-    /// Their account there.
+    /// The user's account at the provider.
     pub account: LinkedIdentity,
-    /// What it says of them.
+    /// The provider's claims about the user.
     pub claims: Map<String, Value>,
-    /// Whether it has checked a second factor, and the settings believe that.
+    /// Whether the provider verified a second factor in a way that the settings accept.
     pub two_factors: bool,
-    /// All that an institute knows them by, the most lasting first; `account` is one of them. None at other providers.
+    /// All identifiers that a SAML IdP sent for the user, most persistent first. `account` is one of them. Empty for
+    /// other providers.
     pub identifiers: Vec<LinkedIdentity>,
-    /// Their session at an institute.
+    /// The user's session at a SAML IdP.
     pub session: Option<InstituteSession>,
 }
 
 impl Vouched {
-    /// By what a provider without ID tokens tells its client, or by claims that somebody wants to try; `None`: these name nobody.
+    /// Creates an identity from the user information of a provider without ID tokens, or from sample claims for a test.
+    /// Returns `None` if the claims contain no valid subject.
     #[must_use]
     pub fn of_claims(source: &Source, claims: Map<String, Value>) -> Option<Self> {
         let name = if source.kind == idm::Kind::Oidc { "sub" } else { source.text(idm::ID_FROM) };
@@ -57,15 +59,15 @@ impl Vouched {
         Some(Self { account, claims, two_factors: false, identifiers: Vec::new(), session: None })
     }
 
-    /// Adds what userinfo says and the ID token does not.
+    /// Adds the claims from the userinfo response that the ID token lacks.
     ///
     /// # Errors
-    /// When it is about somebody else (OpenID Connect Core §5.3.2).
+    /// When the response is about a different subject (OpenID Connect Core §5.3.2).
     pub fn add(&mut self, mut userinfo: Map<String, Value>) -> Result<(), TokenFault> {
         if userinfo.get("sub").and_then(Value::as_str) != Some(&self.account.subject) {
-            return Err(TokenFault::Claim("sub, by what userinfo says,"));
+            return Err(TokenFault::Claim("sub, compared with the userinfo response,"));
         }
-        // That an address is proved holds only of the one beside which it is said.
+        // `email_verified` applies only to the address in the same response.
         if self.claims.get("email").is_some_and(|email| userinfo.get("email") != Some(email)) {
             userinfo.remove("email_verified");
         }
@@ -80,7 +82,7 @@ fn is_subject(subject: &str) -> bool {
     subject.trim() == subject && text::check(subject, 1, limits::IDENTITY).is_ok()
 }
 
-/// Verifies the ID token that a provider has given for a departure's code. `now` is in seconds.
+/// Verifies the ID token that a provider returned for this sign-in's authorization code. `now` is in seconds.
 ///
 /// # Errors
 /// See [`TokenFault`].

@@ -1,4 +1,4 @@
-//! A provider's issuer and addresses.
+//! A provider's issuer and endpoints.
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -8,13 +8,13 @@ use woad_settings::idm;
 use crate::check::is_https;
 use crate::source::Source;
 
-/// Stands for a tenant's id in Microsoft's issuer.
+/// The placeholder for the tenant ID in Microsoft's issuer.
 pub(crate) const TENANT: &str = "{tenantid}";
 
-/// A provider's addresses (OpenID Connect Discovery §3). Those that it does not have are empty.
+/// A provider's endpoints (OpenID Connect Discovery §3). Endpoints that it does not have are empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-#[expect(missing_docs, reason = "each is the member of that name")]
+#[expect(missing_docs, reason = "each field is the discovery document's member of the same name")]
 pub struct Metadata {
     issuer: String,
     pub authorization_endpoint: String,
@@ -23,12 +23,12 @@ pub struct Metadata {
     pub jwks_uri: String,
     pub introspection_endpoint: String,
     pub(super) authorization_response_iss_parameter_supported: bool,
-    /// When the trust chain ends on which they rest, in seconds since 1970.
+    /// The expiry time of the trust chain that this metadata came from, in seconds since the Unix epoch.
     #[serde(skip)]
     pub ends: Option<u64>,
 }
 
-/// Whether tokens of this issuer are the manager's: it is its own, or that of one of its tenants.
+/// Returns whether an issuer belongs to the identity source: it is the configured issuer or that of one of its tenants.
 #[must_use]
 pub fn accepts_issuer(source: &Source, issuer: &str) -> bool {
     let own = source.text(idm::ISSUER);
@@ -39,7 +39,7 @@ pub fn accepts_issuer(source: &Source, issuer: &str) -> bool {
     }
 }
 
-/// Where a provider tells its addresses; `None`: the settings have them.
+/// Returns the URL of the provider's discovery document, or `None` if the settings specify the endpoints.
 #[must_use]
 pub fn discovery_url(source: &Source) -> Option<String> {
     let tenant = match source.words(idm::TENANTS).collect::<Vec<_>>().as_slice() {
@@ -52,7 +52,7 @@ pub fn discovery_url(source: &Source) -> Option<String> {
 }
 
 impl Metadata {
-    /// Those in the settings.
+    /// Creates the metadata from the endpoints in the settings.
     #[must_use]
     pub fn of_settings(source: &Source) -> Self {
         let text = |setting| source.text(setting).to_owned();
@@ -65,18 +65,18 @@ impl Metadata {
         }
     }
 
-    /// Reads a discovery document.
+    /// Parses and validates a discovery document.
     ///
     /// # Errors
-    /// What is wrong with it, in words.
+    /// A description of why the document is invalid.
     pub fn parse(source: &Source, document: &[u8]) -> Result<Self, String> {
-        let no_document = |_| "the answer is no discovery document".to_owned();
+        let no_document = |_| "the response is not a discovery document".to_owned();
         let mut members: serde_json::Map<String, Value> = serde_json::from_slice(document).map_err(no_document)?;
         members.retain(|_, value| !value.is_null());
         let read: Self = serde_json::from_value(members.into()).map_err(no_document)?;
         if read.issuer != source.text(idm::ISSUER) && !accepts_issuer(source, &read.issuer) {
             return Err(format!(
-                "the provider calls itself {}, which is not the setting issuer",
+                "the provider's issuer is {}, which does not match the issuer setting",
                 one_line(&read.issuer, 200)
             ));
         }
@@ -86,7 +86,7 @@ impl Metadata {
             ("jwks_uri", &read.jwks_uri),
         ];
         if let Some((name, _)) = needed.into_iter().find(|(_, url)| !is_https(url)) {
-            return Err(format!("the discovery document has no https address in {name}"));
+            return Err(format!("the discovery document has no https URL in {name}"));
         }
         Ok(read)
     }

@@ -1,8 +1,10 @@
-//! Signing in at an OpenID Connect or OAuth 2 provider, by an authorization code with PKCE; and what [SAML](crate::saml) shares with that.
+//! Sign-in through an upstream OpenID Connect or OAuth 2 provider, using the authorization code flow with PKCE. Parts
+//! are shared with [SAML](crate::saml).
 //!
-//! A browser leaves with a [`Departure`] in a cookie, and nothing is stored. Its answer counts only with that cookie, at the
-//! address of the same manager, and with an ID token that [`id_token()`] accepts. Somebody unknown gets an [`Arrival`] in a cookie,
-//! with which they apply for an account, or link one that they have signed in to.
+//! The browser is redirected with a [`Departure`] in a cookie; nothing is stored on the server. The response is
+//! accepted only with that cookie, at the same source's callback URL, and with an ID token that [`id_token()`] accepts.
+//! An unknown user gets an [`Arrival`] in a cookie, with which they can register, or link an existing account after
+//! signing in to it.
 
 mod arrival;
 mod departure;

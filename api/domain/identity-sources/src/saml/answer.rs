@@ -1,4 +1,4 @@
-//! A verified answer on its way from the form that another site posts to the browser that asked for it.
+//! Holds a verified SAML response between the cross-site POST and the redirect of the browser that requested it.
 
 use raft_store_core::{Abort, Read as _, Sealed, Timestamp, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
@@ -12,24 +12,26 @@ use woad_settings::idm;
 use crate::provider::{Departure, WrongAnswer};
 use crate::source::Source;
 
-/// How long it waits for the redirect to be followed, in ms.
+/// How long a response is kept for the redirect, in ms.
 const WAITS_MS: u64 = 300_000;
 
-/// What was posted.
+/// A verified SAML response that an IdP posted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answer {
-    /// What the institute asserts.
+    /// The IdP's assertion.
     pub assertion: Assertion,
-    /// What came back beside it, unsigned.
+    /// The unsigned relay state that accompanied the response.
     pub relay_state: String,
 }
 
-/// Notes that an institute's message with this id was used, until it `ends` in seconds; `false`: it was before.
+/// Records that the IdP's message with this ID was used, until `ends` in seconds. Returns `false` if it was used
+/// before.
 pub(super) fn use_once(tx: &mut Tx<'_>, realm: &RealmId, (issuer, id): (&str, &str), ends: u64) -> Result<bool, Abort> {
     domain::use_once(tx, realm, &format!("saml {issuer}"), id, Timestamp(ends * 1000))
 }
 
-/// Keeps an answer under a fresh token; `false`: its assertion was used before, or has ended meanwhile.
+/// Stores a response under a new token. Returns `false` if its assertion was used before or has expired in the
+/// meantime.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -45,7 +47,7 @@ pub fn keep(tx: &mut Tx<'_>, realm: &RealmId, answer: &Answer, token: TokenHash)
     Ok(TxDecision::Commit(true))
 }
 
-/// Removes the answer under a token, and returns it.
+/// Removes and returns the response stored under a token.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -58,8 +60,8 @@ pub fn take(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash) -> Result<TxDeci
 }
 
 impl Answer {
-    /// Checks that it is the one that this browser went for, from the institute that it went to, and that the person signed in as
-    /// was asked.
+    /// Validates that the response matches this browser's request, comes from the IdP that the request was sent to, and
+    /// that the user authenticated as requested.
     ///
     /// # Errors
     /// See [`WrongAnswer`].

@@ -1,5 +1,6 @@
-//! Who an assertion is about. An institute may send several lasting identifiers, and others next year: each of them opens the account,
-//! and the account learns the rest. An identifier counts only together with the institute that sends it.
+//! Identifies the subject of an assertion. An IdP may send several persistent identifiers, and different ones later.
+//! Any of them matches the account, and the others are then linked to it. An identifier is valid only in combination
+//! with the IdP that sent it.
 
 use std::collections::BTreeSet;
 
@@ -19,10 +20,10 @@ use crate::mapping::{NotAdmitted, Said};
 use crate::provider::Vouched;
 use crate::source::Source;
 
-/// What a `NameID` without a format is filed under.
+/// The format under which a `NameID` without a format is stored.
 const UNSPECIFIED: &str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 
-/// The attribute and value that a word of `id_from` stands for, as INDIGO IAM files them.
+/// Returns the attribute name and value for an entry of `id_from`, in the form in which INDIGO IAM stores them.
 fn identifier<'a>(assertion: &'a Assertion, word: &'a str) -> Option<(&'a str, &'a str)> {
     let name = assertion.name_id.as_ref().filter(|name| name.format != NameId::TRANSIENT);
     let name = name.map(|name| (if name.format.is_empty() { UNSPECIFIED } else { &name.format }, name.value.as_str()));
@@ -33,7 +34,8 @@ fn identifier<'a>(assertion: &'a Assertion, word: &'a str) -> Option<(&'a str, &
     }
 }
 
-/// Each attribute under its URI and its usual name. Values in a domain for which the institute may not speak are left out.
+/// Converts an assertion's attributes to claims, each under its URI and its friendly name. Values in a scope for which
+/// the IdP is not authoritative are dropped.
 fn claims(source: &Source, institute: &Institute, assertion: &Assertion) -> Map<String, Value> {
     let checks_scopes = source.is_on(idm::FEDERATION) || !institute.scopes.is_empty();
     let mut claims = Map::new();
@@ -44,7 +46,7 @@ fn claims(source: &Source, institute: &Institute, assertion: &Assertion) -> Map<
         claims.extend(known.map(|known| (known.name.to_owned(), values.clone())));
         claims.insert(uri.clone(), values);
     }
-    // Whether addresses count as proved is for the settings to say.
+    // Only the settings decide whether email addresses are considered verified.
     claims.remove("email_verified");
     let name = identifier(assertion, "nameID").map(|(_, value)| value);
     let own = [
@@ -56,10 +58,10 @@ fn claims(source: &Source, institute: &Institute, assertion: &Assertion) -> Map<
     claims
 }
 
-/// What an institute has vouched for, and what it says of the person.
+/// Returns the authenticated identity and the user attributes in an IdP's assertion.
 ///
 /// # Errors
-/// When it has sent none of the identifiers that `id_from` names.
+/// When the assertion contains none of the identifiers listed in `id_from`.
 pub fn vouched(source: &Source, institute: &Institute, assertion: &Assertion) -> Result<(Vouched, Said), NotAdmitted> {
     let subject = |(name, value): (&str, &str)| format!("{name}:{value}");
     let sent = source.words(idm::ID_FROM).filter_map(|word| identifier(assertion, word));
@@ -101,9 +103,10 @@ pub fn vouched(source: &Source, institute: &Institute, assertion: &Assertion) ->
     ))
 }
 
-/// The identifier to go on with: one that an account has, or that somebody had who was erased, else the first. `Err` has the accounts
-/// in doubt: the identifiers lead to several, or the account has another value of a more lasting one than any that matches, as when a
-/// principal name has passed to a new person.
+/// Selects the identifier to continue with: one that is linked to an account or that belonged to an erased user, or
+/// else the first. `Err` holds the ambiguous accounts. The match is ambiguous if the identifiers lead to several
+/// accounts, or if the account has a different value for a more persistent identifier than any that matches, as when a
+/// principal name has been reassigned.
 ///
 /// # Errors
 /// Outer: when storage fails.
@@ -135,7 +138,7 @@ pub fn choose(
     Ok(if is_in_doubt { Err(people) } else { Ok(one.clone()) })
 }
 
-/// Writes into the audit chain whose accounts were in doubt.
+/// Records the ambiguous accounts in the audit log.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! Finding the institutes of a manager. Its filters are applied here, so that a change of them counts at once.
+//! Looks up the SAML IdPs of an identity source. The source's filters are applied on lookup, so changes to them take
+//! effect immediately.
 
 use raft_store_core::{Abort, Read, View};
 use woad_identity::idm::{InstituteRecord, Institutes};
@@ -17,7 +18,7 @@ pub(super) fn category(word: &str) -> &str {
     }
 }
 
-/// Declares both directions from one list of fields.
+/// Generates the conversions in both directions from one list of fields.
 macro_rules! conversions {
     ($($field:ident)+) => {
         pub(super) fn record(institute: Institute) -> InstituteRecord {
@@ -32,7 +33,7 @@ macro_rules! conversions {
 
 conversions!(entity_id names keywords certificates sign_in_url logout_url logout_response_url scopes categories valid_until);
 
-/// Whether the setting `institutes` lets it in.
+/// Returns whether the `institutes` setting allows this entity ID.
 #[must_use]
 pub fn is_listed(source: &Source, entity_id: &str) -> bool {
     let listed = source.text(idm::INSTITUTES);
@@ -45,14 +46,15 @@ fn counts(source: &Source, institute: &Institute, now: u64) -> bool {
         && source.words(idm::CATEGORIES).all(|word| institute.categories.iter().any(|has| has == category(word)))
 }
 
-/// The one in the setting `metadata`. Its dates were checked when it was saved, and count no more.
+/// Returns the IdP in the `metadata` setting. Its validity dates were checked when it was saved and are ignored
+/// afterwards.
 #[must_use]
 pub fn pinned(source: &Source) -> Option<Institute> {
     let document = Some(source.text(idm::METADATA)).filter(|document| !document.is_empty())?;
     metadata::single(document.as_bytes(), 0).ok().map(|one| Institute { valid_until: None, ..one })
 }
 
-/// The institute with this entity id, from the first source that has it.
+/// Finds the IdP with this entity ID in the first feed that contains it.
 ///
 /// # Errors
 /// When storage fails.
@@ -67,7 +69,8 @@ pub fn find(read: &impl Read, source: &Source, entity_id: &str) -> Result<Option
     Ok(found.filter(|one| counts(source, one, read.now().0 / 1000)))
 }
 
-/// The managers in use that have this institute, by id and without their secrets, each with what it knows of it.
+/// Returns the enabled identity sources that contain this IdP, ordered by ID and without their secrets, each with its
+/// metadata for the IdP.
 ///
 /// # Errors
 /// When storage fails.
@@ -83,7 +86,7 @@ pub fn everywhere(
     Ok(all)
 }
 
-/// Hands each institute that counts to `take`. One that several sources have comes once for each.
+/// Calls `take` for each eligible IdP. An IdP that appears in several feeds is visited once per feed.
 ///
 /// # Errors
 /// When storage fails.
@@ -108,7 +111,7 @@ pub fn each(view: &View<'_>, source: &Source, mut take: impl FnMut(Institute)) -
     Ok(())
 }
 
-/// The institute of a manager that is no federation; `None`: its metadata are not loaded, or have ended.
+/// Returns the IdP of a source that is not a federation, or `None` if its metadata is not loaded or has expired.
 ///
 /// # Errors
 /// When storage fails.
@@ -120,7 +123,7 @@ pub fn only(view: &View<'_>, source: &Source) -> Result<Option<Institute>, Abort
     Ok(found.pop())
 }
 
-/// What changes whenever [`each`] would find others, apart from the ends of single institutes.
+/// Returns a value that changes whenever [`each`] would visit different IdPs, except when an individual IdP expires.
 ///
 /// # Errors
 /// When storage fails.

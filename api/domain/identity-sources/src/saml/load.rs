@@ -1,4 +1,5 @@
-//! Writing the institutes of verified metadata. Only what differs is written, and a load that finds nothing new writes nothing.
+//! Stores the IdPs from verified SAML metadata. Only differences are written, so a load that finds nothing new writes
+//! nothing.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,16 +16,16 @@ use super::institutes::record;
 use crate::runs::{self, Plan};
 use crate::source::Source;
 
-/// Records that one transaction removes.
+/// The number of records that one transaction removes.
 const REMOVED_AT_ONCE: usize = 256;
-/// After a load that failed, the next one waits at most so long.
+/// The maximum delay before the next load after a failed one.
 const AFTER_FAULT: Duration = Duration::from_secs(300);
 
-/// The key of an institute's record.
+/// The key of an IdP record.
 pub type Key = <Institutes as Table>::Key;
 
-/// The load that is due. `since` is how long ago this node ended the last one; `None`: it has made none while it leads. That is
-/// not stored, so that an unchanged federation costs no write.
+/// Returns the load that is due, if any. `since` is the time since this node finished the last load, or `None` if it
+/// has done none since becoming leader. That time is not stored, so an unchanged federation causes no write.
 ///
 /// # Errors
 /// When storage fails.
@@ -54,13 +55,13 @@ fn note_writes(tx: &mut Tx<'_>, source: &Source) -> Result<(), Abort> {
     if tx.has_written() { put_state(tx, source, runs::state(tx, source)?) } else { Ok(()) }
 }
 
-/// The key of an institute in a source.
+/// Builds the key of an IdP in a feed.
 #[must_use]
 pub fn key(source: &Source, url: &str, entity_id: &str) -> Key {
     (source.realm.clone(), source.id.clone(), hash(url), hash(entity_id))
 }
 
-/// Writes those of some institutes that differ. Returns how many are new, and how many changed.
+/// Writes the IdPs that are new or have changed. Returns the number created and the number changed.
 ///
 /// # Errors
 /// When storage fails.
@@ -79,7 +80,8 @@ pub fn write(tx: &mut Tx<'_>, source: &Source, url: &str, some: &[Institute]) ->
     note_writes(tx, source).map(|()| (created, changed))
 }
 
-/// Of the next records of a source behind `after`, those that are not among the `seen` entities; and where to go on.
+/// Scans one page of a feed's records after `after`. Returns the keys of those that are not among the `seen` entities,
+/// and the cursor for the next page.
 ///
 /// # Errors
 /// When storage fails.
@@ -95,7 +97,7 @@ pub fn gone(
     Ok((page.into_iter().map(|stored| stored.key).filter(|key| !seen.contains(&key.3)).collect(), next))
 }
 
-/// Removes what [`gone`] has found.
+/// Removes the records that [`gone`] found.
 ///
 /// # Errors
 /// When storage fails.
@@ -104,7 +106,7 @@ pub fn remove(tx: &mut Tx<'_>, source: &Source, keys: &[Key]) -> Result<(), Abor
     note_writes(tx, source)
 }
 
-/// Keeps how a load went, if somebody asked for it or it has found anything new. A source that failed keeps its last document.
+/// Stores the result of a load if it was requested or found anything new. A feed that failed keeps its last document.
 ///
 /// # Errors
 /// When storage fails.
@@ -146,7 +148,8 @@ fn is_orphan(read: &impl Read, (realm, manager, feed, _): &Key) -> Result<bool, 
     Ok(!feeds::urls(&Source::of(&stored)?).any(|url| hash(&url) == *feed))
 }
 
-/// Some records of a source that no manager names any more; none: there are none.
+/// Returns a batch of records from a feed that no identity source lists any more. The result is empty if there are
+/// none.
 ///
 /// # Errors
 /// When storage fails.
@@ -163,7 +166,7 @@ pub fn orphans(view: &View<'_>) -> Result<Vec<Key>, Abort> {
     Ok(Vec::new())
 }
 
-/// Removes what [`orphans`] has found, unless its source is named again.
+/// Removes the records that [`orphans`] found, unless their feed is listed again.
 ///
 /// # Errors
 /// When storage fails.

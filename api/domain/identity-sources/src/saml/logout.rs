@@ -1,4 +1,4 @@
-//! Single logout. An institute's request finds its sessions by name and index, so it needs no cookie.
+//! SAML single logout. An IdP's request identifies its sessions by name ID and session index, so it needs no cookie.
 
 use raft_store_core::{Abort, Tx, TxDecision};
 use woad_identity::Caller;
@@ -8,7 +8,8 @@ use woad_saml::{Institute, LogoutRequest, NameId, ServiceProvider};
 use super::answer::use_once;
 use crate::source::Source;
 
-/// Ends the sessions that a verified request names; `false`: it was carried out before, and would now end later ones.
+/// Terminates the sessions that a verified logout request specifies. Returns `false` for a replayed request, which
+/// would otherwise terminate later sessions.
 ///
 /// # Errors
 /// When storage fails.
@@ -26,7 +27,8 @@ pub fn end(
     Ok(TxDecision::Commit(true))
 }
 
-/// The address that asks an institute to end its session too; `None`: it takes no such requests. `id` is fresh.
+/// Builds the URL that asks an IdP to terminate its session too, or returns `None` if the IdP does not accept logout
+/// requests. `id` is a new request ID.
 #[must_use]
 pub fn address(
     us: &ServiceProvider<'_>,

@@ -1,8 +1,9 @@
-//! Signing in by SAML, at one institute or at any of a federation's.
+//! SAML sign-in with Woad as the service provider, at a single IdP or at any IdP of a federation.
 //!
-//! A browser leaves with a [`Departure`](crate::provider::Departure) in a cookie, as for any provider. The answer is posted from the
-//! institute's site, so without cookies: it is verified and [kept](answer::keep), and the browser that asked for it
-//! [takes it up](answer::take) by a redirect. From then on it is what any provider has [vouched](identifiers::vouched).
+//! As for any provider, the browser is redirected with a [`Departure`](crate::provider::Departure) in a cookie. The
+//! response is posted from the IdP's site and therefore arrives without cookies. It is verified and
+//! [stored](answer::keep), and the browser that requested it [retrieves it](answer::take) after a redirect. From then
+//! on it is handled like any other [upstream identity](identifiers::vouched).
 
 pub mod answer;
 mod check;

@@ -1,4 +1,4 @@
-//! Looking for an institute by the beginnings of words in its names, in any language, and in its domains.
+//! Searches for SAML IdPs by word prefixes in their names, in any language, and in their domains.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,24 +8,24 @@ use url::Url;
 use woad_identity::text::fold;
 use woad_saml::Institute;
 
-/// Institutes of this category are not offered; a link can still lead there.
+/// IdPs in this category are not offered in the search, but a direct link to them still works.
 const HIDDEN: &str = "http://refeds.org/category/hide-from-discovery";
-/// Words of a question that count, and of an institute.
+/// The maximum number of words used from a query, and the maximum number indexed per IdP.
 const MAX_WORDS: (usize, usize) = (8, 200);
 
-/// An institute as people choose it.
+/// An IdP as it is shown to users who choose one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listed {
-    /// Its entity id.
+    /// The IdP's entity ID.
     pub entity_id: String,
-    /// What it is called, by language.
+    /// The IdP's display names, by language.
     pub names: Vec<(String, String)>,
-    /// Its domain or its host, which tells namesakes apart.
+    /// The IdP's domain or host, which distinguishes IdPs with the same name.
     pub domain: String,
 }
 
 impl Listed {
-    /// Of any institute.
+    /// Creates the summary of an IdP.
     #[must_use]
     pub fn of(institute: &Institute) -> Self {
         let host = || Url::parse(&institute.sign_in_url).ok()?.host_str().map(str::to_owned);
@@ -37,7 +37,7 @@ impl Listed {
         }
     }
 
-    /// What it is called in a language, else in English, else in any.
+    /// Returns the display name in this language, falling back to English and then to any language.
     #[must_use]
     pub fn name(&self, language: &str) -> &str {
         let of = |wanted| self.names.iter().find(|(tag, _)| tag.split('-').next() == Some(wanted));
@@ -45,7 +45,7 @@ impl Listed {
     }
 }
 
-/// Without case and accents, which people leave out when they type.
+/// Splits text into words and removes case and accents, which users omit when they type.
 fn words(text: &str) -> Vec<String> {
     let plain = |c| match c {
         'ø' => 'o',
@@ -58,18 +58,18 @@ fn words(text: &str) -> Vec<String> {
     folded.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
-/// An index over a manager's institutes, which a node keeps in memory.
+/// An in-memory search index over an identity source's IdPs.
 #[derive(Default)]
 pub struct Search {
-    /// Each with its words, a blank before each.
+    /// Each IdP with its words, each word preceded by a space.
     all: Vec<(Listed, String)>,
-    /// The places in `all` of those that have a word.
+    /// The positions in `all` of the IdPs that contain each word.
     by_word: BTreeMap<String, Vec<usize>>,
     known: BTreeSet<[u8; 32]>,
 }
 
 impl Search {
-    /// Adds an institute, unless it is hidden or there already.
+    /// Adds an IdP, unless it is hidden or already indexed.
     pub fn add(&mut self, institute: &Institute) {
         if !self.known.insert(super::feeds::hash(&institute.entity_id))
             || institute.categories.iter().any(|one| one == HIDDEN)
@@ -86,7 +86,7 @@ impl Search {
         self.all.push((listed, joined));
     }
 
-    /// How many can be chosen.
+    /// Returns the number of IdPs that users can choose from.
     #[must_use]
     pub const fn count(&self) -> usize {
         self.all.len()
@@ -97,8 +97,8 @@ impl Search {
         words.flat_map(|(_, places)| places.iter().copied())
     }
 
-    /// At most `limit` of those that have a word beginning with each word of the question, whole words first. Of an e-mail address
-    /// the domain counts.
+    /// Returns at most `limit` IdPs in which every word of the query is the prefix of a word, with whole-word matches
+    /// first. If the query is an email address, only its domain is used.
     #[must_use]
     pub fn find(&self, question: &str, limit: usize) -> Vec<&Listed> {
         let mut asked = words(question.rsplit('@').next().unwrap_or_default());
@@ -107,7 +107,8 @@ impl Search {
             return self.all.iter().take(limit).map(|(listed, _)| listed).collect();
         }
         let needles: Vec<String> = asked.iter().map(|word| format!(" {word}")).collect();
-        // The lists of all words are walked in step: each holds every match, so the shortest one ends the search.
+        // Iterate over the lists of all query words in lockstep. Each list contains every match, so the shortest one
+        // ends the search.
         let mut walks: Vec<_> = asked.iter().map(|word| self.beginning(word)).collect();
         let mut found: Vec<&Listed> = Vec::new();
         loop {

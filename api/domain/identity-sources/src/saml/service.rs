@@ -1,4 +1,5 @@
-//! We as a service provider: each SAML manager has an entity id and a key, and all answer at INDIGO IAM's addresses.
+//! Woad as a SAML service provider. Each SAML identity source has its own entity ID and key, and all of them use INDIGO
+//! IAM's endpoint paths.
 
 use raft_store_core::{Abort, Read};
 use woad_identity::realm::Realm;
@@ -10,18 +11,18 @@ use crate::mapping::Mapping;
 use crate::provider::Departure;
 use crate::source::Source;
 
-/// Where institutes post their answers.
+/// The path of the assertion consumer service, to which IdPs post their responses.
 pub const CONSUMER_PATH: &str = "/saml/SSO";
-/// Where their messages about logout arrive.
+/// The path that receives IdPs' logout messages.
 pub const LOGOUT_PATH: &str = "/saml/SingleLogout";
 
-/// Where our metadata for a manager are.
+/// Returns the URL of Woad's service provider metadata for an identity source.
 #[must_use]
 pub fn metadata_url(realm: &Realm, source: &Source) -> String {
     discovery::endpoint(&realm.issuer, &format!("/saml/metadata/{}", source.id))
 }
 
-/// What its institutes call us.
+/// Returns the entity ID by which the source's IdPs know Woad.
 #[must_use]
 pub fn entity_id(realm: &Realm, source: &Source) -> String {
     Some(source.text(idm::ENTITY_ID).to_owned())
@@ -29,14 +30,14 @@ pub fn entity_id(realm: &Realm, source: &Source) -> String {
         .unwrap_or_else(|| metadata_url(realm, source))
 }
 
-/// We, towards a manager's institutes.
+/// Builds the service provider that represents Woad to a source's IdPs.
 #[must_use]
 pub fn service_provider<'a>(realm: &Realm, source: &Source, keys: &'a KeyPairs) -> ServiceProvider<'a> {
     let [consumer_url, logout_url] = [CONSUMER_PATH, LOGOUT_PATH].map(|path| discovery::endpoint(&realm.issuer, path));
     ServiceProvider { entity_id: entity_id(realm, source), consumer_url, logout_url, keys }
 }
 
-/// The SAML manager that INDIGO IAM's addresses stand for, which name none: the one that was made first.
+/// Returns the SAML source that was created first. It serves INDIGO IAM's URLs, which do not specify a source.
 ///
 /// # Errors
 /// When storage fails.
@@ -45,7 +46,8 @@ pub fn oldest(read: &impl Read, realm: &RealmId) -> Result<Option<ManagerId>, Ab
     Ok(all.min_by_key(|one| one.row.created_ms).map(|one| one.key.1))
 }
 
-/// Our metadata, under the organisation's name. They ask for the attributes that the settings use.
+/// Renders the service provider metadata under the organisation's name. It requests the attributes that the settings
+/// use.
 #[must_use]
 pub fn metadata(us: &ServiceProvider<'_>, realm: &Realm, mapping: &Mapping, organisation: &str) -> String {
     let mut wanted: Vec<_> = mapping.names().into_iter().filter_map(attribute::known).collect();
@@ -54,7 +56,7 @@ pub fn metadata(us: &ServiceProvider<'_>, realm: &Realm, mapping: &Mapping, orga
     us.metadata(organisation, &realm.privacy_url, &wanted)
 }
 
-/// Where a browser is sent to sign in. `going` is the same as for [`Departure::new`].
+/// Builds the URL to which the browser is redirected to sign in. `going` is the same as for [`Departure::new`].
 #[must_use]
 pub fn sign_in(
     us: &ServiceProvider<'_>,

@@ -1,4 +1,4 @@
-//! Tokens that one client requests for another.
+//! Tests of tokens that one client requests for another.
 
 use raft_store_core::{Denied, Level, StoreError, TxDecision};
 use serde_json::{Value, json};

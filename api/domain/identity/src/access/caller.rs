@@ -10,44 +10,44 @@ use crate::opaque::TokenHash;
 use crate::session::LiveSession;
 use crate::token::VerifiedToken;
 
-/// The caller, as the audit log names it.
+/// The identity of a caller, as recorded in the audit log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Who {
-    /// An operator, by the name that the operations listener knows them under.
+    /// An operator, by the name under which the operations listener authenticated them.
     Operator(String),
     /// A client of the realm.
     Client(String),
     /// A user of the realm.
     User(String),
-    /// A caller who gave no identity, or did not prove it.
+    /// An unidentified or unauthenticated caller.
     Anonymous,
     /// The cluster itself.
     System,
-    /// A job of the cluster, by its name.
+    /// A cluster job, by name.
     Job(&'static str),
-    /// An identity manager of the realm.
+    /// An identity source of the realm.
     Manager(ManagerId),
 }
 
-/// The credential that gives a caller its rights. Whether it is still valid is checked in the state that serves the
+/// The credential from which a caller's permissions derive. Its validity is checked against the state that serves the
 /// request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Shown {
-    /// None is needed: the operations listener admitted the caller, or it is the cluster itself.
+    /// No credential is needed: the operations listener admitted the caller, or the caller is the cluster itself.
     Operator,
-    /// A browser's session.
+    /// A browser session.
     Session(RealmId, TokenHash),
     /// An access token.
     Token(RealmId, Arc<VerifiedToken>),
-    /// A key of an identity manager's SCIM address.
+    /// A key for an identity source's SCIM endpoint.
     ScimKey(RealmId, TokenHash),
-    /// The user who issued an invitation, with the rights that their session would have now.
+    /// The user who issued an invitation, with the permissions that their session would have now.
     Inviter(RealmId),
-    /// None, or one that only a single function accepts: a client secret, a code, a one-time link.
+    /// No credential, or one that only a specific function accepts: a client secret, a code or a one-time link.
     Nothing,
 }
 
-/// The caller of an operation: identity, credential, address and request id.
+/// The caller of an operation: identity, credential, IP address and request id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
     pub(crate) who: Who,
@@ -61,39 +61,40 @@ impl Caller {
         Self { who, shown, address, request_id: request_id.into() }
     }
 
-    /// The cluster itself.
+    /// Creates a caller for the cluster itself.
     #[must_use]
     pub const fn system() -> Self {
         Self { who: Who::System, shown: Shown::Operator, address: None, request_id: String::new() }
     }
 
-    /// A job of the cluster, which may do everything. The audit log has its name.
+    /// Creates a caller for a cluster job, which has all permissions. The audit log records the job's name.
     #[must_use]
     pub const fn job(name: &'static str) -> Self {
         Self { who: Who::Job(name), shown: Shown::Operator, address: None, request_id: String::new() }
     }
 
-    /// An operator, by the name that the operations listener knows them under. They may do everything.
+    /// Creates a caller for an operator, who has all permissions. `name` is the name under which the operations
+    /// listener authenticated them.
     #[must_use]
     pub fn operator(name: impl Into<String>, address: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         Self::new(Who::Operator(name.into()), Shown::Operator, address, request_id)
     }
 
-    /// A client that authenticates with its own credentials. They count only for the functions that check them, and
-    /// give no rights.
+    /// Creates a caller for a client that authenticates with its own credentials. They apply only in the functions that
+    /// check them, and grant no permissions.
     #[must_use]
     pub fn client(id: &ClientId, address: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         Self::new(Who::Client(id.to_string()), Shown::Nothing, address, request_id)
     }
 
-    /// The user of a session.
+    /// Creates a caller for the user of a session.
     #[must_use]
     pub fn session(session: &LiveSession, address: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         let (realm, user) = &session.user().key;
         Self::new(Who::User(user.to_string()), Shown::Session(realm.clone(), *session.hash()), address, request_id)
     }
 
-    /// The user that an access token of a realm was issued for or, if there is none, its client.
+    /// Creates a caller for the user of an access token or, if the token has no user, for its client.
     #[must_use]
     pub fn token(
         realm: &RealmId,
@@ -108,7 +109,7 @@ impl Caller {
         Self::new(who, Shown::Token(realm.clone(), token), address, request_id)
     }
 
-    /// Whoever presents this key at an identity manager's SCIM address.
+    /// Creates a caller that presents `key` at an identity source's SCIM endpoint.
     #[must_use]
     pub fn scim_key(
         (realm, manager): (&RealmId, &ManagerId),
@@ -119,36 +120,38 @@ impl Caller {
         Self::new(Who::Manager(manager.clone()), Shown::ScimKey(realm.clone(), key), address, request_id)
     }
 
-    /// The user who issued an invitation that is being used. Only for checks: they are not present.
+    /// Creates a caller for the issuer of an invitation that is being redeemed. Only for permission checks: the user is
+    /// not present.
     pub(crate) fn inviter(realm: &RealmId, id: UserId) -> Self {
         Self::new(Who::User(id.to_string()), Shown::Inviter(realm.clone()), None, "")
     }
 
-    /// The identity manager that acts.
+    /// The id of the identity source, if the caller is one.
     #[must_use]
     pub const fn manager(&self) -> Option<&ManagerId> {
         if let Who::Manager(id) = &self.who { Some(id) } else { None }
     }
 
-    /// Whether the client with this id acts for itself.
+    /// Whether the caller is the client with this id, acting for itself.
     #[must_use]
     pub fn is_client(&self, id: &str) -> bool {
         matches!(&self.who, Who::Client(own) if own == id)
     }
 
-    /// An identity manager, with every right, in what this caller's request makes it do.
+    /// Returns a caller that acts as an identity source, with all permissions, as part of this caller's request.
     pub(crate) fn as_manager(&self, id: &ManagerId) -> Self {
         Self { who: Who::Manager(id.clone()), ..self.entrusted() }
     }
 
-    /// A caller who has not proved who they are.
+    /// Creates an unauthenticated caller.
     #[must_use]
     pub fn anonymous(address: Option<IpAddr>, request_id: impl Into<String>) -> Self {
         Self::new(Who::Anonymous, Shown::Nothing, address, request_id)
     }
 
-    /// The same caller, with every right, for what follows from something that they were allowed to do: whoever may approve an
-    /// application need not be allowed to make accounts otherwise. The audit log goes on naming them.
+    /// Returns the same caller with all permissions, for the consequences of an authorized action: a user who may
+    /// approve a registration request need not be allowed to create accounts otherwise. The audit log still names the
+    /// original caller.
     pub(crate) fn entrusted(&self) -> Self {
         Self { shown: Shown::Operator, ..self.clone() }
     }
@@ -168,13 +171,14 @@ impl Caller {
         }
     }
 
-    /// Where the request came from, if it is known.
+    /// The IP address that the request came from, if known.
     #[must_use]
     pub const fn address(&self) -> Option<IpAddr> {
         self.address
     }
 
-    /// The person who acts, by a session or a token; `None`: a client for itself, an operator, or nobody known.
+    /// The user who acts through a session or a token. `None` for a client acting for itself, an operator or an unknown
+    /// caller.
     #[must_use]
     pub fn person(&self) -> Option<UserId> {
         match (&self.who, &self.shown) {
@@ -183,7 +187,7 @@ impl Caller {
         }
     }
 
-    /// The hash of the session that the caller shows, if they show one.
+    /// The hash of the caller's session, if they presented one.
     pub(crate) const fn browser(&self) -> Option<&TokenHash> {
         match &self.shown {
             Shown::Session(_, hash) => Some(hash),
@@ -191,17 +195,16 @@ impl Caller {
         }
     }
 
-    /// Whether nothing is known of the caller.
     pub(crate) fn is_anonymous(&self) -> bool {
         self.who == Who::Anonymous
     }
 
-    /// The same caller, once the request has proved which client makes it.
+    /// Returns the same caller, attributed to the client that the request has authenticated.
     pub(crate) fn as_client(&self, id: &ClientId) -> Self {
         Self { who: Who::Client(id.to_string()), ..self.clone() }
     }
 
-    /// The same caller, once the request has proved which user makes it.
+    /// Returns the same caller, attributed to the user that the request has authenticated.
     pub(crate) fn as_user(&self, id: UserId) -> Self {
         Self { who: Who::User(id.to_string()), ..self.clone() }
     }

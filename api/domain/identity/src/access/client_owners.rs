@@ -8,7 +8,7 @@ use super::{Caller, Right, is_privileged_client, may, require_strength};
 use crate::client::{AuthMethod, Client, GrantType, InvalidClient, locks};
 use crate::ids::RealmId;
 
-/// Checks an owner's update. `has_only_open_scopes` is whether anybody could register all scopes of `new`.
+/// Checks an owner's update. `has_only_open_scopes` is whether all scopes of `new` are open to registration.
 pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClient> {
     // An administrator granted the other scopes for tokens about users, whose own roles and policies limit them.
     if new.acts_for_itself() && !old.acts_for_itself() && !has_only_open_scopes {
@@ -18,18 +18,18 @@ pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scope
     locks::first_violation(old, new).map_or(Ok(()), |field| Err(InvalidClient { field, why: InvalidClient::LOCKED }))
 }
 
-/// The host of an https URI.
+/// Returns the host of an https URI.
 pub(crate) fn sector_host(uri: &str) -> Option<String> {
     Url::parse(uri).ok().filter(|url| url.scheme() == "https")?.host_str().map(str::to_owned)
 }
 
-/// Keeps a client that chooses its own sector from learning the pairwise subjects of another client. Any client can put any
-/// host in its redirect URIs, and learns nothing by that as long as tokens reach it only through that host.
+/// Prevents a client that chooses its own sector from learning the pairwise subjects of another client. Any client can
+/// put any host in its redirect URIs, but gains nothing from it as long as tokens reach it only through that host.
 pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), InvalidClient> {
     if new.pairwise_sector.is_empty() {
         return Ok(());
     }
-    // Whatever the client had in this sector was checked before, or set by an administrator.
+    // Values that the client already had in this sector were checked earlier or set by an administrator.
     let known = old.filter(|old| old.pairwise_sector == new.pairwise_sector);
     let known_uris = known.map_or(&[][..], |known| &known.redirect_uris);
     let hosts: Vec<String> =
@@ -60,7 +60,8 @@ pub fn has_unverified_sector(client: &Client) -> bool {
     client.dynamically_registered && check_sector(None, client).is_err()
 }
 
-/// Whether both authenticate in the same way, by the same secrets and keys. A public client is known by its redirect URIs.
+/// Whether two clients authenticate with the same method, secrets and keys. A public client is identified by its
+/// redirect URIs.
 fn has_same_credentials(one: &Client, other: &Client) -> Result<bool, Abort> {
     let is_public = other.auth_method()? == AuthMethod::None;
     Ok(one.token_endpoint_auth_method == other.token_endpoint_auth_method
@@ -82,7 +83,7 @@ pub(crate) fn check_privileged_update(
         return Ok(Ok(()));
     }
     let why = "a registration access token cannot change this for a privileged client: sign in as its owner";
-    // Without its privileges a client could be taken over, before an administrator restores them.
+    // Without its privileges, a client could be taken over before an administrator restores them.
     let remaining = client_privileges(new)?;
     let keeps_privileges = client_privileges(old)?.iter().all(|role| remaining.contains(role));
     match (caller, keeps_privileges && has_same_credentials(old, new)?) {

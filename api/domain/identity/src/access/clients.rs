@@ -1,4 +1,4 @@
-//! Operations on clients for which the permission to manage them is not the deciding one.
+//! Operations on clients that are not decided by the permission to manage clients.
 
 use raft_store_core::{Abort, Read};
 
@@ -13,7 +13,8 @@ use crate::ids::{ClientId, RealmId};
 use crate::policy::Rule;
 use crate::token::VerifiedToken;
 
-/// Checks the abilities that a client gains. Only an administrator adds the password grant, whose clients see passwords.
+/// Authorizes the capabilities that a client gains. Only an administrator may add the password grant, because such
+/// clients see passwords.
 pub(crate) fn may_extend_client(
     read: &impl Read,
     realm: &RealmId,
@@ -28,8 +29,9 @@ pub(crate) fn may_extend_client(
     Ok(())
 }
 
-/// Checks that the caller may delete what is deleted with a client, since they could create the client again without it: a role
-/// that needs approval takes an operator, and an exchange policy that denies takes an administrator.
+/// Checks that the caller may delete everything that is deleted with a client, since they could recreate the client
+/// without it. A role that needs approval requires an operator, and a denying exchange policy requires an
+/// administrator.
 pub(crate) fn may_delete_dependants_of(
     read: &impl Read,
     realm: &RealmId,
@@ -48,8 +50,8 @@ pub(crate) fn may_delete_dependants_of(
     Ok(())
 }
 
-/// Whether a token may request decisions of a client's policies. It must be that client's token about itself: the holder of
-/// a user's token must not learn about other users.
+/// Whether a token may request decisions from a client's policies. It must be that client's own token: the holder of a
+/// user's token must not learn about other users.
 #[must_use]
 pub fn can_request_decisions(token: &VerifiedToken, client: &ClientId) -> bool {
     token.user.is_none() && token.service.is_none() && token.client == *client

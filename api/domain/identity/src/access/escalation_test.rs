@@ -1,4 +1,4 @@
-//! Ways to gain permissions by combining features that are each harmless alone.
+//! Tests of privilege escalation through combinations of individually harmless features.
 
 use super::roles_test::{
     ADA, Act, BELOW, BEN, CLEO, MAX, OURS, PIA, STAFF, THEIRS, grant, joins, moves, scene, update,

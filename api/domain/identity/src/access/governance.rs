@@ -1,4 +1,4 @@
-//! Permissions for two-person approval and access reviews.
+//! Permissions for approval by a second administrator, and for access reviews.
 
 use raft_store_core::{Abort, Read};
 
@@ -8,7 +8,7 @@ use super::several::which;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::Holder;
 
-/// Whether the caller grants a role that needs approval without a second administrator. Only operators do.
+/// Whether the caller may grant a role that needs approval without a second administrator. Only operators may.
 ///
 /// # Errors
 /// As [`which`].
@@ -32,20 +32,20 @@ pub fn can_approve(
     Ok(is_independent || can_skip_approval(read, realm, caller)?)
 }
 
-/// Whether a reviewer may confirm this holder's access. Nobody confirms their own.
+/// Whether a reviewer may confirm this holder's access. Reviewers cannot confirm their own.
 #[must_use]
 pub fn can_confirm_access(caller: &Caller, holder: Holder) -> bool {
     caller.person().map(Holder::Person) != Some(holder)
 }
 
 impl Right {
-    /// The permission to read an access review of a group or, with `None`, of roles.
+    /// Returns the permission needed to read an access review of a group or, with `None`, of roles.
     #[must_use]
     pub fn for_reading_review(group: Option<GroupId>) -> Self {
         group.map_or(Self::ReadRealm, Self::ReadGroup)
     }
 
-    /// The permission to answer such a review.
+    /// Returns the permission needed to answer an access review of a group or, with `None`, of roles.
     #[must_use]
     pub fn for_answering_review(group: Option<GroupId>) -> Self {
         group.map_or(Self::Administer, Self::ManageGroup)

@@ -12,7 +12,7 @@ use crate::ids::{GroupId, RealmId};
 use crate::policy::{self, Rule, Selector};
 use crate::realm;
 
-/// The groups that a denying scope policy or an MFA rule refers to.
+/// Returns the groups that a denying scope policy or an MFA rule refers to.
 fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, Abort> {
     let mut groups = BTreeSet::new();
     for policy in policy::list(read, realm)? {
@@ -27,8 +27,8 @@ fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<Grou
     Ok(groups)
 }
 
-/// The first of `groups` that restricts its members, and from which the caller could not remove another user either.
-/// A group that is not in `free_of_cedar_denials` is taken to restrict them.
+/// Returns the first of `groups` that restricts its members and from which the caller could not remove another user
+/// either. A group that is not in `free_of_cedar_denials` is assumed to restrict its members.
 ///
 /// # Errors
 /// When the caller manages such a group but lacks its roles, or storage fails.

@@ -1,9 +1,9 @@
-//! Access control: who may do what, decided in one place.
+//! Access control: every permission decision is made in this module.
 //!
 //! Every function of this crate that changes something calls [`may`] in its own transaction, so that the change fails
-//! if the right is withdrawn first. `may` returns [`Allowed`], which writes the audit event that every change needs. A
-//! realm's data is read through [`Seen`], which requires a right in the same way: another crate that tries to do
-//! without does not compile.
+//! if the permission is revoked first. `may` returns [`Allowed`], which writes the audit event that every change needs.
+//! A realm's data is read through [`Seen`], which requires a permission in the same way: code in another crate that
+//! bypasses it does not compile.
 //!
 //! ```compile_fail
 //! fn everybody(view: &raft_store_core::View<'_>, realm: &woad_identity::RealmId) {
@@ -19,7 +19,7 @@
 //! }
 //! ```
 //!
-//! Some operations need no right, only a secret: a password, a code, a refresh token, or a one-time link.
+//! Some operations need no permission, only a secret: a password, a code, a refresh token or a one-time link.
 
 mod audience;
 mod caller;
@@ -91,24 +91,25 @@ use crate::ids::RealmId;
 use crate::realm::Realm;
 use standing::Standing;
 
-/// Permission to act in a realm, valid at one state. Comes only from [`may`] or, within this crate, from a verified
-/// secret.
+/// Proof that a caller may act in a realm, valid for one state of the store. Obtained only from [`may`] or, within this
+/// crate, by verifying a secret.
 #[derive(Clone, Copy, Debug)]
 pub struct Allowed<'a> {
     realm: &'a RealmId,
     caller: &'a Caller,
 }
 
-/// Checks that a caller has a right in a realm. If it is one over somebody else, they must also have at least that person's
-/// rights. What decides is read through `read`: if that is a transaction, it conflicts with a concurrent loss of the right.
+/// Checks that a caller has a permission in a realm. For a permission over another user, the caller must also have at
+/// least that user's privileges. All inputs to the decision are read through `read`, so a transaction conflicts with a
+/// concurrent loss of the permission.
 ///
 /// # Errors
-/// [`Abort::denied`] when the caller may not.
+/// [`Abort::denied`] when the caller lacks the permission.
 pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Result<Allowed<'a>, Abort> {
     require(read, realm, caller, right).map(|_| Allowed { realm, caller })
 }
 
-/// As [`may`], and returns the caller's standing.
+/// Performs the checks of [`may`] and returns the caller's access context.
 fn require(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<Standing, Abort> {
     let standing = Standing::of(read, realm, caller)?;
     if !standing.has(read, realm, right)? {
@@ -125,13 +126,13 @@ fn require(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> 
     }
 }
 
-/// Whether anybody may know how many people a realm has.
+/// Whether the realm's user count is public.
 #[must_use]
 pub const fn shows_statistics(realm: &Realm) -> bool {
     !realm.hide_statistics
 }
 
-/// Read access to a realm's data, for a caller with this right.
+/// Checks a permission and returns read access to the realm's data.
 ///
 /// # Errors
 /// As [`may`].
@@ -142,12 +143,13 @@ pub fn see<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, right:
 }
 
 impl<'a> Allowed<'a> {
-    /// Permission by proof: the calling function has just verified a secret, and whoever holds that secret may do this.
+    /// Grants access without a permission check. The calling function has just verified a secret that authorizes the
+    /// operation.
     pub(crate) const fn proven(realm: &'a RealmId, caller: &'a Caller) -> Self {
         Self { realm, caller }
     }
 
-    /// Reads the realm at another state, so that a caller who changed something can see the result.
+    /// Returns read access to the realm at another state, so that a caller who changed something can see the result.
     pub fn see<R: Read>(&self, read: &'a R) -> Seen<'a, R> {
         Seen::new(read, self.realm).by(self.caller)
     }

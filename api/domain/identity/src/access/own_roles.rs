@@ -9,12 +9,12 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::{self, AnyRole, Holder, Role};
 use crate::user;
 
-/// Turns a stored end time, in which zero means "never", into one that can be compared.
+/// Converts a stored end time, in which zero means "never", into a comparable value.
 const fn expiry(ends_ms: u64) -> u64 {
     if ends_ms == 0 { u64::MAX } else { ends_ms }
 }
 
-/// The roles that a user has now, with the [`expiry`] of each way in which they have them.
+/// The roles that a user has now, with the [`expiry`] of each assignment.
 pub(crate) struct CurrentRoles(Vec<(AnyRole, u64)>);
 
 impl CurrentRoles {
@@ -27,7 +27,7 @@ impl CurrentRoles {
         Ok(Self(administrative.chain(of_applications).collect()))
     }
 
-    /// The caller's roles, if the caller is one of these users. Read them before changing anything.
+    /// Loads the caller's roles if the caller is one of these users. Call this before changing anything.
     pub(crate) fn of_caller_among(
         read: &impl Read,
         realm: &RealmId,
@@ -74,7 +74,7 @@ impl CurrentRoles {
     }
 }
 
-/// Whether granting a role until `ends_ms` (zero: without an end) would extend the caller's own roles.
+/// Whether granting a role until `ends_ms` (zero for no expiry) would extend the caller's own roles.
 ///
 /// # Errors
 /// When storage fails.
@@ -97,7 +97,7 @@ pub fn extends_own_role(
     Ok(!(is_permanent && matches!(holder, Holder::Group(_))) && current.is_extended_by(role, new_expiry))
 }
 
-/// Checks that granting a user a role without an end does not extend the caller's own roles.
+/// Checks that granting a user a role with no expiry does not extend the caller's own roles.
 pub(crate) fn may_grant_permanently(
     read: &impl Read,
     realm: &RealmId,

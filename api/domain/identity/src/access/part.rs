@@ -1,14 +1,15 @@
-//! What an application sees of the person whom its token is about.
+//! The parts of a user's account that a client can see with a token issued for that user.
 
 use super::right::{Right, SELF_WRITE};
 use crate::scope::ScopeList;
 
-/// A part of a person's account. All but the last can be shown to an application alone (OpenID Connect Core §5.4).
+/// A part of a user's account. Every part but the last can be released to a client separately (OpenID Connect Core
+/// §5.4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// Names, pictures, language, and the groups that they are in.
+    /// Names, pictures, language and group memberships.
     Profile,
-    /// E-mail addresses.
+    /// Email addresses.
     Email,
     /// Telephone numbers.
     Phone,
@@ -19,7 +20,8 @@ pub enum Part {
 }
 
 impl Part {
-    /// Whether a token about a person that has these scopes shows the part. Who may change an account must see all of it.
+    /// Whether a user's token with these scopes reveals the part. A token that may change an account must see all of
+    /// it.
     #[must_use]
     pub fn is_shown_by(self, scopes: &ScopeList) -> bool {
         let alone = match self {

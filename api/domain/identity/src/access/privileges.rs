@@ -7,8 +7,8 @@ use crate::role::{self, Role};
 use crate::user::Users;
 use crate::{app_role, group};
 
-/// The administrative roles that taking over this account would give: the user's own, including those that start later, and
-/// the equivalents of the clients that they own.
+/// Returns the administrative roles that taking over this account would give: the user's own, including those that
+/// start later, and the equivalent roles of the clients that they own.
 pub(crate) fn privileges(read: &impl Read, user: &Stored<Users>) -> Result<Vec<Role>, Abort> {
     let (realm, id) = (&user.key.0, user.key.1);
     let mut roles: Vec<Role> = role::in_record(&user.row).collect();
@@ -32,7 +32,7 @@ pub fn is_privileged_user(read: &impl Read, user: &Stored<Users>) -> Result<bool
     Ok(!privileges(read, user)?.is_empty())
 }
 
-/// The administrative roles that are equivalent to controlling a client.
+/// Returns the administrative roles that are equivalent to controlling a client.
 pub(super) fn client_privileges(client: &Client) -> Result<Vec<Role>, Abort> {
     // Only an administrator grants application roles, with which such a client acts at other clients.
     let for_role_audiences = (!client.role_audiences.is_empty()).then_some(Role::Administrator);

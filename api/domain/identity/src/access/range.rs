@@ -1,4 +1,5 @@
-//! What an identity manager sees of a realm: its own people and groups, as it knows them.
+//! Restricts an identity source's view of a realm to its own users and groups, in the form in which the source knows
+//! them.
 
 use raft_store_core::{Abort, Read, Stored, View};
 
@@ -8,15 +9,15 @@ use crate::ids::{GroupId, MAX_MANAGER_ID, ManagerId, RealmId};
 use crate::text::fold;
 use crate::user::{self, Managed, Status, Users};
 
-/// Groups that are read at once.
+/// Number of groups read per batch.
 const STEP: usize = 500;
 
-/// An identity manager's id, filled with zeros so that it can be copied.
+/// An identity source's id, zero-padded into an array so that it is `Copy`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Range([u8; MAX_MANAGER_ID]);
 
 impl Range {
-    /// That of a caller with a key; `None`: the caller sees everybody.
+    /// Returns the filter for a caller with a SCIM key. `None` means that the caller's view is unrestricted.
     pub(super) fn of(caller: &Caller) -> Option<Self> {
         let id = caller.manager().filter(|_| matches!(caller.shown, Shown::ScimKey(..)))?;
         let mut bytes = [0; MAX_MANAGER_ID];
@@ -29,10 +30,11 @@ impl Range {
     }
 
     pub(super) fn manager(&self) -> Result<ManagerId, Abort> {
-        ManagerId::parse(self.name()).map_err(|_| Abort::corrupt("identity manager"))
+        ManagerId::parse(self.name()).map_err(|_| Abort::corrupt("identity source"))
     }
 
-    /// A person of the manager, with the name and the status that it gave them: it would take any other for its own.
+    /// Returns the user if they belong to the source, with the name and status that the source gave them. The source
+    /// would mistake any other values for its own.
     pub(super) fn person(&self, mut person: Stored<Users>) -> Option<Stored<Users>> {
         let managed = person.row.managed.as_ref().filter(|managed| managed.manager == self.name())?;
         person.row.status = if managed.suspended { Status::Suspended } else { Status::Active }.stored();
@@ -40,7 +42,7 @@ impl Range {
         Some(person)
     }
 
-    /// The person whom the manager knows by this name.
+    /// Finds the user whom the source knows by this name.
     pub(super) fn by_name(
         &self,
         read: &impl Read,
@@ -48,7 +50,7 @@ impl Range {
         name: &str,
     ) -> Result<Option<Stored<Users>>, Abort> {
         let found = match user::by_identity(read, realm, Managed::by_login(&self.manager()?, name))? {
-            // Somebody whose account was made at a sign-in.
+            // A user whose account was created at sign-in.
             None => user::by_name(read, realm, name)?,
             sent => sent,
         };
@@ -56,7 +58,8 @@ impl Range {
         Ok(found.and_then(|person| self.person(person)).filter(is_named))
     }
 
-    /// A group of the manager. One that lies right below a group of the realm has no parent.
+    /// Returns the group if it belongs to the source. A group directly below one that is not the source's is returned
+    /// without a parent.
     pub(super) fn group(&self, read: &impl Read, mut group: Stored<Groups>) -> Result<Option<Stored<Groups>>, Abort> {
         if group.row.manager != self.name() {
             return Ok(None);
@@ -68,7 +71,7 @@ impl Range {
         Ok(Some(group))
     }
 
-    /// At most `limit` of its groups by id, after `after`.
+    /// Lists at most `limit` of the source's groups after `after`, ordered by id.
     pub(super) fn groups(
         &self,
         view: &View<'_>,

@@ -1,4 +1,5 @@
-//! Nobody gets more rights than they have by a detour: somebody's password, a client, a group that has a role.
+//! Rank checks, which prevent indirect privilege escalation through another user's password, a client, or a group that
+//! has a role.
 
 use std::collections::BTreeSet;
 
@@ -16,26 +17,26 @@ use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::role::{self, Role};
 use crate::user;
 
-/// Groups that [`may_rename_group`] checks: each takes up to three of the 1024 guards of a transaction.
+/// Maximum number of groups that [`may_rename_group`] checks. Each takes up to three of a transaction's 1024 guards.
 const MAX_RENAMED_GROUPS: usize = 200;
 
-/// Whose rights a change could lend to its author, or to somebody of the author's choice.
+/// A holder of privileges that a change could pass to its author, or to a user of the author's choice.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Whose<'a> {
-    /// A person's: by a password, an address, a link, a certificate or a key, whoever sets it can be them.
+    /// A user. A caller who sets their password, email address, link, certificate or key can impersonate them.
     Person(UserId),
-    /// Those of the members of these groups. To put somebody into a group that has a role, or to move or delete it, is to give
-    /// and take roles, which administrators do.
+    /// The members of these groups. Adding a user to a group that has a role, or moving or deleting that group, grants
+    /// and revokes roles, which is reserved for administrators.
     Groups(&'a [GroupId]),
-    /// A client's: whoever sets its secret, its keys or where its codes go can be it.
+    /// A client. A caller who sets its secret, keys or redirect URIs can impersonate it.
     Client(&'a Client),
 }
 
-/// Checks that a caller has at least the rights of somebody else. Rights over a person are checked in this way by
-/// [`may`](super::may) already.
+/// Checks that a caller has at least the privileges of the given holder. [`may`](super::may) already performs this
+/// check for permissions over a user.
 ///
 /// # Errors
-/// [`Denied::Outranked`] when they have less.
+/// [`Denied::Outranked`] when the caller has fewer privileges.
 pub(crate) fn at_least(read: &impl Read, realm: &RealmId, caller: &Caller, whose: Whose<'_>) -> Result<(), Abort> {
     if Standing::of(read, realm, caller)?.is_at_least(read, realm, whose)? {
         return Ok(());
@@ -43,8 +44,8 @@ pub(crate) fn at_least(read: &impl Read, realm: &RealmId, caller: &Caller, whose
     Err(Abort::denied(Denied::Outranked))
 }
 
-/// Checks that a caller has at least the rights of a group and of all groups below it, whose full names change with its name.
-/// Only an administrator renames a subtree that is too large to check.
+/// Checks that a caller has at least the privileges of a group and of all its descendants, whose full names change with
+/// its name. Only an administrator may rename a subtree that is too large to check.
 pub(crate) fn may_rename_group(read: &impl Read, realm: &RealmId, caller: &Caller, id: GroupId) -> Result<(), Abort> {
     if Standing::of(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
         return Ok(());
@@ -60,8 +61,8 @@ pub(crate) fn may_rename_group(read: &impl Read, realm: &RealmId, caller: &Calle
     at_least(read, realm, caller, Whose::Groups(&subtree))
 }
 
-/// Checks that a caller may manage a client: that they manage clients, and have at least the rights of this one. One that does
-/// not exist has none.
+/// Checks that a caller may manage a client: they need the permission to manage clients and at least this client's
+/// privileges. A client that does not exist has no privileges.
 ///
 /// # Errors
 /// As [`may`](super::may).
@@ -78,10 +79,11 @@ pub(crate) fn may_manage<'a>(
     Ok(allowed)
 }
 
-/// Whether a caller may manage a client, so that a page offers only what they may do. To act, a function asks `may_manage`.
+/// Whether a caller may manage a client, so that a page offers only permitted actions. Functions that make a change
+/// call `may_manage` instead.
 ///
 /// # Errors
-/// When what the caller presented does not count any more, or storage fails.
+/// When the caller's credential is no longer valid, or storage fails.
 pub fn manages_client(read: &impl Read, realm: &RealmId, caller: &Caller, id: &ClientId) -> Result<bool, Abort> {
     match may_manage(read, realm, caller, id) {
         Ok(_) => Ok(true),
@@ -91,7 +93,7 @@ pub fn manages_client(read: &impl Read, realm: &RealmId, caller: &Caller, id: &C
 }
 
 impl Standing {
-    /// See [`at_least`].
+    /// Whether the caller has at least the holder's privileges. See [`at_least`].
     pub(super) fn is_at_least(&self, read: &impl Read, realm: &RealmId, whose: Whose<'_>) -> Result<bool, Abort> {
         if self.is_plainly_administrator() {
             return Ok(true);
@@ -105,7 +107,8 @@ impl Standing {
         Ok(theirs.is_empty() || self.covers(read, realm, &theirs)?)
     }
 
-    /// Whether the caller may give and take these roles of applications: administrators may, and who has them without an end.
+    /// Whether the caller may grant and revoke these application roles. Administrators may, and so may users who hold
+    /// them with no expiry.
     fn may_give(&self, read: &impl Read, realm: &RealmId, roles: &BTreeSet<RoleName>) -> Result<bool, Abort> {
         if roles.is_empty() || self.covers(read, realm, &[Role::Administrator])? {
             return Ok(true);
@@ -127,7 +130,8 @@ impl Whose<'_> {
             Self::Groups(_) => Ok(Vec::new()),
             Self::Client(client) => {
                 let mut roles = client_privileges(client)?;
-                // It needs no consent, not even an administrator's. That is no privilege of its owners, whose changes end it.
+                // Such a client needs no consent, not even an administrator's. This is not a privilege of its owners,
+                // whose changes clear the flag.
                 roles.extend(client.approved_for_everybody.then_some(Role::Administrator));
                 Ok(roles)
             }

@@ -1,91 +1,95 @@
-//! The rights that callers can have.
+//! The permissions that callers can have.
 
 use super::role::CLIENTS;
 use crate::ids::{GroupId, UserId};
 
-/// The scope that gives a user's token the user's rights over their own data and the groups they manage, not only in
-/// SCIM.
+/// The scope that gives a user's token the user's permissions over their own data and the groups they manage, in SCIM
+/// and elsewhere.
 pub(super) const SELF_WRITE: &str = "iam:self.write";
 /// The scope that lets any token provision users and groups.
 pub(super) const PROVISION: &str = "scim:write";
 
-/// A right that not every caller has. Operators have all of them.
+/// A permission that not every caller has. Operators have all of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Right {
-    /// To create realms, and change those of their settings on which the safety of the service rests.
+    /// Create realms, and change the realm settings on which the security of the service depends.
     Operate,
-    /// To give roles, and to change policies, scopes, labels and attributes: whatever gives rights to others. To end all tokens of a
-    /// realm at once. And to change its name, its looks, and how people join it, stay and leave.
+    /// Grant roles, and change policies, scopes, labels and attributes: everything that gives permissions to others.
+    /// Revoke all tokens of a realm at once. Change the realm's name, branding, and registration and lifecycle
+    /// settings.
     Administer,
-    /// To create users and groups, as a provisioning service does. Changing or deleting somebody needs
+    /// Create users and groups, as a provisioning service does. Updating or deleting a user needs
     /// [`ChangePerson`](Self::ChangePerson).
     Provision,
-    /// To send, see and change the people and groups of the identity manager that one is. Nobody else is seen.
+    /// Provision, read and update the users and groups of the calling identity source. All others are hidden from it.
     Supply,
-    /// To change, suspend and delete a user, and to set what they sign in with.
+    /// Update, suspend and delete a user, and set their credentials.
     ChangePerson(UserId),
-    /// To take a user's second factors away. Provisioning services may not: they set passwords, and one must not be enough.
+    /// Remove a user's second factors. Provisioning services may not: they can set passwords, and a password alone must
+    /// not be enough.
     ResetFactors(UserId),
-    /// To set when a user's account ends.
+    /// Set the end time of a user's account.
     SetEnd(UserId),
-    /// To change a group's description and members, to make groups below it, and to delete it. Managers of the group, or of
-    /// one above it, may as well.
+    /// Change a group's description and members, create subgroups, and delete it. Managers of the group or of an
+    /// ancestor also have this permission.
     ManageGroup(GroupId),
-    /// To make groups below some group: which one, [`ManageGroup`](Self::ManageGroup) says.
+    /// Create subgroups of at least one group. [`ManageGroup`](Self::ManageGroup) decides which.
     MakeSubgroups,
-    /// To change the part of a user's profile that users write themselves. Users may change their own.
+    /// Update the self-service fields of a user's profile. Users may update their own.
     ChangeProfile(UserId),
-    /// To manage a user's sessions, and the access that the user gave to clients. Users may manage their own.
+    /// Manage a user's sessions and the access that the user granted to clients. Users may manage their own.
     ActFor(UserId),
-    /// To link a certificate to a user's account. Users may link their own, but only in a browser, which has proved the key.
+    /// Link a certificate to a user's account. Users may link their own, but only in a browser, which has proved
+    /// possession of the key.
     LinkCertificate(UserId),
-    /// To add and remove a user's SSH keys, and to unlink certificates and accounts elsewhere. Users may change their own.
+    /// Add and remove a user's SSH keys, and unlink certificates and external accounts. Users may change their own.
     ChangeLinks(UserId),
-    /// To make, change and delete clients. Those with more power than the caller are an administrator's.
+    /// Create, update and delete clients. A client with more privileges than the caller requires an administrator.
     ManageClients,
-    /// To register clients for oneself, and to manage those one owns.
+    /// Register clients for oneself, and manage the clients that one owns.
     OwnClients,
-    /// To change how a client proves who it is that has power over the realm. Its owners may, but only in a browser: an
-    /// application that acts for them would have that power afterwards.
+    /// Change the credentials of a privileged client. Its owners may, but only in a browser: a client acting on their
+    /// behalf would otherwise gain those privileges.
     ProveForClients,
-    /// To see everything in a realm except the users' secrets and the history.
+    /// Read everything in a realm except users' secrets and the audit log.
     ReadRealm,
-    /// To see what happened in a realm: its audit events.
+    /// Read the realm's audit log.
     ReadHistory,
-    /// To see clients.
+    /// Read clients.
     ReadClients,
-    /// To see users and groups.
+    /// Read users and groups.
     ReadPeople,
-    /// To see which groups and roles the holder of a certificate has in a VO, and the certificates of a VO's members. For
-    /// services that map people to accounts.
+    /// Read the groups and roles of a certificate's holder in a VO, and the certificates of a VO's members. For
+    /// services that map users to accounts.
     ReadVos,
-    /// To see a group and its members. Managers of the group, or of one above it, may as well.
+    /// Read a group and its members. Managers of the group or of an ancestor also have this permission.
     ReadGroup(GroupId),
-    /// To see a user's record. Users may see their own; how much of it their token shows is decided by [`super::Part`].
-    /// Managers of groups may see anybody's, but only in a browser: they choose whom to add.
+    /// Read a user's record. Users may read their own; [`super::Part`] decides how much of it their token reveals.
+    /// Group managers may read any user's, to choose whom to add, but only in a browser.
     ReadPerson(UserId),
-    /// To search for people. Managers of groups may as well, but only in a browser.
+    /// Search for users. Group managers may too, but only in a browser.
     FindPeople,
-    /// To see which groups a user is in. Users may see their own, and managers of groups anybody's, but only in a browser.
+    /// Read a user's groups. Users may read their own. Group managers may read any user's, but only in a browser.
     ReadGroupsOf(UserId),
-    /// To see a user's labels, attributes and authorities. Users may see their own, and managers of groups anybody's, but
-    /// only in a browser.
+    /// Read a user's labels, attributes and authorities. Users may read their own. Group managers may read any user's,
+    /// but only in a browser.
     ReadAccount(UserId),
-    /// To see a user's clients and tokens. Users may see their own.
+    /// Read a user's clients and tokens. Users may read their own.
     ReadOwned(UserId),
-    /// To see who asks for an account.
+    /// Read registration requests.
     ReadRegistrations,
-    /// To decide on an application for an account: any, or only one to join this group. If the realm lets people apply to the
-    /// group, its managers and those of the groups above it may as well.
+    /// Approve or reject a registration request: any request, or only one to join this group. If the realm accepts
+    /// requests for the group, managers of the group or of an ancestor also have this permission.
     DecideRegistration(Option<GroupId>),
-    /// To see which groups there are. Every user may.
+    /// List the groups. Every user has this permission.
     ReadGroups,
-    /// To see which scopes there are. Every user may: they register clients.
+    /// List the scopes. Every user has this permission, because users register clients.
     ReadScopes,
 }
 
 impl Right {
-    /// The user over whom it gives power. Only who has at least that user's rights may use it, or the user.
+    /// Returns the user to whom this permission applies. Only that user, or a caller with at least that user's
+    /// privileges, may use it.
     pub(super) const fn over(self) -> Option<UserId> {
         match self {
             Self::ChangePerson(user)
@@ -115,7 +119,8 @@ impl Right {
         }
     }
 
-    /// The scope that a token needs for this right, as its holder is told; `person`: whom it is about.
+    /// Returns the scope that a token needs for this permission, as reported to its holder. `person` is the token's
+    /// subject.
     pub(super) fn needed(self, person: Option<UserId>) -> &'static str {
         let own = |user| person == Some(user);
         match self {
@@ -134,7 +139,7 @@ impl Right {
         }
     }
 
-    /// The scopes that give this right: any one of them is enough. The usual one comes first.
+    /// Returns the scopes that grant this permission. Any one of them is enough; the usual one comes first.
     pub(super) const fn scopes(self) -> &'static [&'static str] {
         match self {
             Self::Operate | Self::Supply => &[],

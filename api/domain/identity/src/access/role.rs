@@ -1,4 +1,4 @@
-//! What each role gives.
+//! The permissions and scopes that each role grants.
 
 use super::right::{PROVISION, Right};
 use crate::ids::UserId;
@@ -8,14 +8,14 @@ use crate::scope::system::Power;
 
 /// The scope that lets a token manage clients, and nothing else.
 pub(super) const CLIENTS: &str = "iam:admin.clients";
-/// Readers have the rights that these scopes give, and may have them in their tokens.
+/// Readers have the permissions that these scopes grant, and may have the scopes in their tokens.
 const READING: [&str; 4] = ["scim:read", "iam:admin.read", "registration:read", "voms:read"];
-/// The same for people's administrators.
+/// User administrators have the permissions that these scopes grant, and may have the scopes in their tokens.
 const PEOPLE: [&str; 5] = ["scim:read", "scim:write", "registration:read", "registration:write", "voms:read"];
 
 impl Role {
-    /// Whether whoever has the role may have this scope in a token, if it is one that gives power over the realm. A scope is
-    /// given only where the role gives all that it opens.
+    /// Whether a holder of this role may have a privileged scope in a token. A scope is granted only if the role
+    /// includes everything that the scope allows.
     pub(crate) fn gives_scope(self, scope: &str) -> bool {
         match self {
             Self::Administrator => true,
@@ -26,7 +26,7 @@ impl Role {
         }
     }
 
-    /// Whether `holder` has this right by the role. What managers may do depends on the group: see
+    /// Whether the role grants `holder` this permission. A group manager's permissions depend on the group: see
     /// [`group::manages`](crate::group::manages).
     pub(super) fn gives(self, right: Right, holder: UserId) -> bool {
         let by_scope = || right.scopes().iter().any(|scope| self.gives_scope(scope));
@@ -35,9 +35,9 @@ impl Role {
             Self::Administrator => true,
             Self::Reader => right != Right::ReadHistory && by_scope(),
             Self::PeopleAdministrator => match right {
-                // They look for those whom they help.
+                // User administrators need to look up the users they support.
                 Right::FindPeople | Right::ReadAccount(_) | Right::ReadGroupsOf(_) => true,
-                // Nobody puts off the end of their own account, or does away with their own second factor.
+                // They cannot postpone the expiry of their own account or remove their own second factor.
                 Right::SetEnd(person) | Right::ResetFactors(person) => person != holder,
                 _ => by_scope(),
             },
@@ -46,7 +46,7 @@ impl Role {
         }
     }
 
-    /// Whether whoever has this role has at least the rights of the other one.
+    /// Whether this role includes all permissions of the other one.
     pub(super) fn covers(self, other: Self) -> bool {
         self == other
             || match self {
@@ -57,12 +57,12 @@ impl Role {
             }
     }
 
-    /// The roles whose rights a token with these scopes has in full. Only these count for whoever shows it, while
-    /// [`of_client_with_all`](Self::of_client_with_all) says what others have to fear of a client.
+    /// Returns the roles whose permissions a token with these scopes has in full. Only these apply to the token's
+    /// bearer, whereas [`of_client_with_all`](Self::of_client_with_all) gives an upper bound on what a client could do.
     pub(super) fn of_token_with(scopes: &ScopeList) -> Vec<Self> {
         let roles = [
             ("iam:admin.write", Self::Administrator),
-            // Provisioning services change everybody, also administrators.
+            // Provisioning services can update every user, including administrators.
             (PROVISION, Self::Administrator),
             ("iam:admin.read", Self::Auditor),
             (CLIENTS, Self::ClientAdministrator),
@@ -70,18 +70,20 @@ impl Role {
         roles.into_iter().filter(|(scope, _)| scopes.has(scope)).map(|(_, role)| role).collect()
     }
 
-    /// The roles that a client is as good as with these scopes, at the most.
+    /// Returns the roles to which a client with these scopes is equivalent, as an upper bound.
     pub(super) fn of_client_with_all(scopes: &ScopeList) -> impl Iterator<Item = Self> {
         scopes.iter().filter_map(|scope| Self::of_client_with(scope.as_str()))
     }
 
-    /// The role that a client is as good as with this scope for itself: nobody's own rights limit its tokens.
+    /// Returns the role to which a client is equivalent when it holds this scope for itself. No user's permissions
+    /// limit such tokens.
     fn of_client_with(scope: &str) -> Option<Self> {
         match (Power::of(scope), scope) {
             (Power::None, _) => None,
             (_, CLIENTS) => Some(Self::ClientAdministrator),
             (Power::Reading, _) => Some(Self::Auditor),
-            // Also one with power over the accounts of those who use it: an administrator may be among them.
+            // This includes a scope that controls the accounts of the client's users, since one of them may be an
+            // administrator.
             _ => Some(Self::Administrator),
         }
     }

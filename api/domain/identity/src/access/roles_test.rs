@@ -1,4 +1,4 @@
-//! Who may do what to whom, as one table: what each role gives, and each detour by which somebody could get more.
+//! Table-driven tests of the permissions that each role grants, and of each indirect way to gain more.
 
 use std::time::Duration;
 
@@ -30,20 +30,20 @@ const AUDREY: UserId = uid(7);
 pub(super) const MAX: UserId = uid(8);
 /// An auditor, because she is in [`STAFF`].
 const GRETA: UserId = uid(9);
-/// Will be in [`STAFF`] from tomorrow on.
+/// Joins [`STAFF`] tomorrow.
 const NOVA: UserId = uid(10);
 /// Owns the client `sync`, which may provision.
 const OWEN: UserId = uid(11);
-/// Another people's administrator.
+/// A second user administrator.
 const PAUL: UserId = uid(12);
 
-/// Max manages it.
+/// Managed by Max.
 pub(super) const OURS: GroupId = gid(4);
 pub(super) const BELOW: GroupId = gid(5);
 pub(super) const THEIRS: GroupId = gid(6);
-/// Everybody in it is an auditor.
+/// All its members are auditors.
 pub(super) const STAFF: GroupId = gid(7);
-/// Below that.
+/// A subgroup of [`STAFF`].
 const TRAINEES: GroupId = gid(8);
 
 const SCOPES: &str = "openid profile scim:read scim:write registration:read registration:write iam:admin.read \
@@ -90,7 +90,7 @@ fn hash() -> PasswordHash {
     password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [7; 16], "correct horse").unwrap()
 }
 
-/// An attempt to do something as a caller.
+/// An action that is attempted as a given caller.
 pub(super) type Act<'a> = Box<dyn Fn(&mut Tx<'_>, &Caller) -> Result<(), NoStep> + 'a>;
 
 fn password_of(person: UserId) -> Act<'static> {
@@ -173,7 +173,7 @@ fn proofs_of(person: UserId) -> Vec<(&'static str, Act<'static>)> {
         (
             "no password",
             Box::new(move |tx, by| match password::remove(tx, &vo(), person, by).step() {
-                // They have none, and whoever may remove it is told so.
+                // The user has no password. Only a caller who may remove it gets this error.
                 Err(NoStep::Refused(_)) => Ok(()),
                 done => done,
             }),
@@ -203,7 +203,7 @@ fn proofs_of(person: UserId) -> Vec<(&'static str, Act<'static>)> {
     ]
 }
 
-/// `+`: done, `-`: refused. Nothing is written.
+/// Returns `+` if the action succeeds and `-` if it is denied. Nothing is written.
 fn tried(scene: &Scene, by: &Caller, what: &str, act: &Act<'_>) -> char {
     let done = scene.store.run(|tx| match act(tx, by) {
         Ok(()) => Ok(TxDecision::NoWrite(())),
@@ -247,11 +247,12 @@ fn each_role_gives_what_it_says_and_leads_to_no_other() {
         service(&scene, "provisioning", "scim:write"),
         service(&scene, "console", "iam:admin.clients"),
     ];
-    // In a browser: the administrator, the people's, the clients' administrator, the auditor, the reader, a manager, a person.
-    // By tokens: the people's and the clients' administrator; a program that provisions, and one that manages clients.
+    // Browser columns: administrator, user administrator, client administrator, auditor, reader, group manager,
+    // ordinary user. Token columns: user administrator, client administrator, a provisioning client, a client that
+    // manages clients.
     #[rustfmt::skip]
     let table: Vec<(&str, &str, Act<'_>)> = vec![
-        //  browser        tokens    what, and to whom
+        // browser, tokens, action and target
         ("+ + - - - - -   + - + -", "make somebody", Box::new(|tx, by| user::create(tx, &realm, &new, None, by).step().map(drop))),
         ("+ + - - - - -   + - + -", "password of a person", password_of(uid(1))),
         ("+ + - - - - -   + - + -", "password of a manager", password_of(MAX)),
@@ -314,7 +315,7 @@ fn each_role_gives_what_it_says_and_leads_to_no_other() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// An application that manages clients for an administrator, or for itself, makes and takes over none that may do more.
+/// A client that manages clients, for an administrator or for itself, cannot create or take over a more privileged one.
 #[test]
 fn a_token_lends_no_more_than_its_scopes() {
     let scene = scene();
@@ -333,7 +334,7 @@ fn a_token_lends_no_more_than_its_scopes() {
     }
 }
 
-/// Whatever lets somebody sign in as another person, or keeps that person out, is refused under each of its names.
+/// Every operation that would let the caller sign in as another user, or lock that user out, is denied.
 #[test]
 fn nobody_becomes_an_administrator_by_helping_one() {
     let scene = scene();
@@ -347,7 +348,7 @@ fn nobody_becomes_an_administrator_by_helping_one() {
     }
 }
 
-/// A scope is given where the person's role gives all that it opens.
+/// A scope is granted only if the user's role includes everything that the scope allows.
 #[test]
 fn tokens_have_the_scopes_that_the_role_gives() {
     let scene = scene();
@@ -399,7 +400,7 @@ fn losing_a_role_conflicts_with_using_it() {
     assert!(scene.race(take(Holder::Group(STAFF)), suspend(greta.clone())), "a group's role");
     let leave = |tx: &mut Tx<'_>| group::remove_member(tx, &vo(), GRETA, STAFF, &root());
     assert!(scene.race(leave, suspend(greta)), "a membership");
-    // Nor is somebody helped who gets more rights meanwhile.
+    // An action on a user also conflicts with that user's concurrent promotion.
     let promote = |tx: &mut Tx<'_>| user::set_authority(tx, &vo(), BEN, Authority::Administrator, true, &root());
     assert!(scene.race(promote, suspend(pia)), "whom it is about");
 }

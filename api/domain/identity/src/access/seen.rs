@@ -1,4 +1,4 @@
-//! A realm's data, for callers who may see it. The functions here fail only when storage fails.
+//! Read access to a realm's data for authorized callers. The functions here fail only when storage fails.
 
 use raft_store_core::{Abort, Chain, Read, Revision, Stored, Timestamp, View};
 
@@ -24,12 +24,12 @@ use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, User
 use crate::voms::{self, Fqan, GroupExplained, Members, NoMembers, Vos};
 use crate::{exchange, password, signin, token};
 
-/// Read access to a realm at one state. Comes only from [`super::see`] and [`super::Allowed`].
+/// Read access to a realm at one state of the store. Obtained only from [`super::see`] and [`super::Allowed`].
 #[derive(Debug)]
 pub struct Seen<'a, R> {
     read: &'a R,
     realm: &'a RealmId,
-    /// Of an identity manager: the people and groups of others are not there.
+    /// Set if the caller is an identity source. Hides the users and groups that are not the source's.
     range: Option<Range>,
     /// The caller, if they see only a summary of other users.
     group_manager: Option<UserId>,
@@ -48,7 +48,7 @@ impl<'a, R> Seen<'a, R> {
         Self { read, realm, range: None, group_manager: None }
     }
 
-    /// As much of it as this caller sees.
+    /// Restricts the view to the records that this caller may see.
     pub(super) fn by(self, caller: &Caller) -> Self {
         Self { range: Range::of(caller), ..self }
     }
@@ -81,14 +81,14 @@ impl<'a, R> Seen<'a, R> {
     }
 }
 
-#[expect(clippy::missing_errors_doc, reason = "said once, at the top")]
+#[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]
 impl<R: Read> Seen<'_, R> {
-    /// One user.
+    /// Returns the user with this id.
     pub fn user(self, id: UserId) -> Result<Option<Stored<Users>>, Abort> {
         Ok(self.within(user::get(self.read, self.realm, id)?).next())
     }
 
-    /// The user with this user name, ignoring case, width and Unicode normal form.
+    /// Returns the user with this user name, ignoring case, width and Unicode normal form.
     pub fn user_by_name(self, name: &str) -> Result<Option<Stored<Users>>, Abort> {
         match self.range {
             Some(range) => range.by_name(self.read, self.realm, name),
@@ -96,27 +96,28 @@ impl<R: Read> Seen<'_, R> {
         }
     }
 
-    /// The users with this e-mail address: at most one if the realm requires unique addresses.
+    /// Returns the users with this email address: at most one if the realm requires unique addresses.
     pub fn users_by_email(self, email: &str) -> Result<Vec<Stored<Users>>, Abort> {
         Ok(self.within(user::by_email(self.read, self.realm, email)?).collect())
     }
 
-    /// The user that a certificate, SSH key or external account belongs to, by its kind and its two identifying parts.
+    /// Returns the user that a certificate, SSH key or external account belongs to, given its kind and its two
+    /// identifying parts.
     pub fn user_by_identity(self, identity: (u8, String, String)) -> Result<Option<Stored<Users>>, Abort> {
         Ok(self.within(user::by_identity(self.read, self.realm, identity)?).next())
     }
 
-    /// The administrators who may sign in.
+    /// Returns the administrators who may sign in.
     pub fn administrators(self) -> Result<Vec<Stored<Users>>, Abort> {
         user::active_administrators(self.read, self.realm)
     }
 
-    /// When a user's record or memberships last changed.
+    /// Returns the revision at which a user's record or memberships last changed.
     pub fn user_revision(self, user: &Stored<Users>) -> Result<Revision, Abort> {
         Ok(self.read.epoch::<GroupsOfUser>(&user.key)?.map_or(user.revision, |epoch| epoch.max(user.revision)))
     }
 
-    /// When a user last signed in.
+    /// Returns the time of a user's last sign-in.
     pub fn last_login(self, user: UserId) -> Result<Option<Timestamp>, Abort> {
         signin::last_login(self.read, self.realm, user)
     }
@@ -126,22 +127,22 @@ impl<R: Read> Seen<'_, R> {
         Ok(password::stored(self.read, self.realm, user)?.is_some())
     }
 
-    /// A user's second factors. What is secret in them is sealed or hashed.
+    /// Returns a user's second factors. Their secrets are sealed or hashed.
     pub fn factors(self, user: UserId) -> Result<Factors, Abort> {
         factor::get(self.read, self.realm, user)
     }
 
-    /// A user's valid sessions, the most recently used first.
+    /// Returns a user's valid sessions, most recently used first.
     pub fn sessions(self, user: UserId) -> Result<Vec<Stored<Sessions>>, Abort> {
         session::list(self.read, self.realm, user)
     }
 
-    /// The clients that have access to a user's data, by a remembered approval or a live refresh family.
+    /// Returns the clients that have access to a user's data, through a remembered consent or a live refresh family.
     pub fn accesses(self, user: UserId) -> Result<Accesses, Abort> {
         consent::accesses(self.read, self.realm, user)
     }
 
-    /// One group.
+    /// Returns the group with this id.
     pub fn group(self, id: GroupId) -> Result<Option<Stored<Groups>>, Abort> {
         match (group::get(self.read, self.realm, id)?, self.range) {
             (Some(group), Some(range)) => range.group(self.read, group),
@@ -149,7 +150,7 @@ impl<R: Read> Seen<'_, R> {
         }
     }
 
-    /// Those of `all` whose user and group are both seen.
+    /// Keeps the items whose user and group are both visible.
     fn seen_of<T>(self, all: Vec<T>, of: impl Fn(&T) -> (UserId, GroupId)) -> Result<Vec<T>, Abort> {
         if self.range.is_none() {
             return Ok(all);
@@ -164,146 +165,149 @@ impl<R: Read> Seen<'_, R> {
         Ok(seen)
     }
 
-    /// The group with this full name, `a/b/c`, ignoring case, width and Unicode normal form.
+    /// Returns the group with this full name, `a/b/c`, ignoring case, width and Unicode normal form.
     pub fn group_by_full_name(self, full_name: &str) -> Result<Option<Stored<Groups>>, Abort> {
         group::by_full_name(self.read, self.realm, full_name)
     }
 
-    /// The direct subgroups of a group (`None`: the groups without parent), by folded name.
+    /// Returns the direct subgroups of a group, or the top-level groups for `None`, ordered by folded name.
     pub fn subgroups(self, parent: Option<GroupId>) -> Result<Vec<Stored<Groups>>, Abort> {
         group::subgroups(self.read, self.realm, parent)
     }
 
-    /// The groups that a user manages now, without those below them: for ever, for a time, or by a group.
+    /// Returns the groups that a user manages now, whether permanently, temporarily or through a group. Their subgroups
+    /// are not included.
     pub fn managed_by(self, user: UserId) -> Result<Vec<GroupId>, Abort> {
         role::groups_managed_by(self.read, self.realm, user)
     }
 
-    /// The roles that a user has now, and by which group.
+    /// Returns the roles that a user has now, with the group through which they have each.
     pub fn roles_of(self, user: &Stored<Users>) -> Result<Vec<Held>, Abort> {
         role::of_person(self.read, self.realm, user)
     }
 
-    /// The roles that everybody in a group has.
+    /// Returns the roles that all members of a group have.
     pub fn roles_of_group(self, group: GroupId) -> Result<Vec<Held>, Abort> {
         role::of_group(self.read, self.realm, group)
     }
 
-    /// A group's full name, `a/b/c`; `None`: there is no such group.
+    /// Returns a group's full name, `a/b/c`, or `None` if the group does not exist.
     pub fn full_name(self, id: GroupId) -> Result<Option<String>, Abort> {
         group::full_name(self.read, self.realm, id)
     }
 
-    /// When a group's record or members last changed.
+    /// Returns the revision at which a group's record or members last changed.
     pub fn group_revision(self, group: &Stored<Groups>) -> Result<Revision, Abort> {
         Ok(self.read.epoch::<MembersOfGroup>(&group.key)?.map_or(group.revision, |epoch| epoch.max(group.revision)))
     }
 
-    /// The groups that a user is in now, by full name.
+    /// Returns the groups that a user is in now, ordered by full name.
     pub fn groups_of(self, user: UserId) -> Result<Vec<GroupOf>, Abort> {
         self.seen_of(group::groups_of(self.read, self.realm, user)?, |group| (user, group.id))
     }
 
-    /// All memberships of a user, including those not in force yet because they, or one in a group above, have not
-    /// begun.
+    /// Returns all memberships of a user, including those not yet in force because they, or a membership in an ancestor
+    /// group, have not started.
     pub fn memberships_of(self, user: UserId) -> Result<Vec<Stored<Memberships>>, Abort> {
         self.seen_of(group::memberships_of(self.read, self.realm, user)?, |one| (user, one.key.2))
     }
 
-    /// The owners whose status keeps a client from getting the scopes that its owners chose.
+    /// Returns the owners whose status prevents a client from getting the scopes that its owners chose.
     pub fn blocked_owners(self, client: &Stored<Clients>) -> Result<Vec<UserId>, Abort> {
         token::blocked_owners(self.read, client)
     }
 
-    /// Everything in the realm's configuration that refers to a target.
+    /// Returns everything in the realm's configuration that refers to a target.
     pub fn referrers(self, target: &Target) -> Result<Vec<Reference>, Abort> {
         find::referrers(self.read, self.realm, target)
     }
 
-    /// A user's membership in a group; `None` if the user is being deleted.
+    /// Returns a user's membership in a group; `None` if the user is being deleted.
     pub fn membership(self, user: UserId, group: GroupId) -> Result<Option<Stored<Memberships>>, Abort> {
         let stored = self.read.get::<Memberships>(&(self.realm.clone(), user, group))?;
         Ok(if stored.is_some() && self.user(user)?.is_some() { stored } else { None })
     }
 
-    /// The ids of all members of a group. A transaction that reads them conflicts with anybody joining or leaving.
+    /// Returns the ids of all members of a group. A transaction that reads them conflicts with any user joining or
+    /// leaving.
     pub fn member_ids(self, group: GroupId) -> Result<Vec<UserId>, Abort> {
         let members = self.read.all::<MembersOfGroup>(&(self.realm.clone(), group))?;
-        // What was added here is not an identity manager's to take away.
+        // An identity source must not remove members who were added locally.
         let is_seen = |row: &Membership| self.range.is_none() || row.provenance == Provenance::Upstream.stored();
         Ok(members.into_iter().filter(|member| is_seen(&member.row)).map(|member| member.key.1).collect())
     }
 
-    /// The people who manage a group for ever, by user id.
+    /// Returns the permanent managers of a group, ordered by user id.
     pub fn managers(self, group: GroupId) -> Result<Vec<Stored<GroupManagers>>, Abort> {
         group::managers(self.read, self.realm, group)
     }
 
-    /// Who manages a group for a time, or by a group that they are in.
+    /// Returns the assignments that make users managers of a group temporarily or through another group.
     pub fn given_managers(self, group: GroupId) -> Result<Vec<Stored<GivenRoles>>, Abort> {
         role::over_group(self.read, self.realm, group)
     }
 
-    /// One client.
+    /// Returns the client with this id.
     pub fn client(self, id: &ClientId) -> Result<Option<Stored<Clients>>, Abort> {
         client::get(self.read, self.realm, id)
     }
 
-    /// The people who own a client.
+    /// Returns the users who own a client.
     pub fn owners(self, client: &ClientId) -> Result<Vec<UserId>, Abort> {
         registration::owners(self.read, self.realm, client)
     }
 
-    /// The clients that a person owns.
+    /// Returns the clients that a user owns.
     pub fn clients_of(self, user: UserId) -> Result<Vec<ClientId>, Abort> {
         registration::clients_of(self.read, self.realm, user)
     }
 
-    /// How a client came to be; `None`: an operator made it.
+    /// Returns a client's registration record, or `None` if an operator created the client.
     pub fn registration(self, client: &ClientId) -> Result<Option<Registration>, Abort> {
         registration::registration(self.read, self.realm, client)
     }
 
-    /// The refresh token of a grant.
+    /// Returns the refresh token of a grant.
     pub fn refresh_token(self, id: GrantId) -> Result<Option<LiveRefresh>, Abort> {
         refresh::one(self.read, self.realm, id)
     }
 
-    /// The refresh tokens that a person allowed clients; not those that services exchanged.
+    /// Returns the refresh tokens that a user granted to clients, excluding those that services obtained by token
+    /// exchange.
     pub fn refresh_tokens_of(self, user: UserId) -> Result<Vec<LiveRefresh>, Abort> {
         refresh::of_user(self.read, self.realm, user)
     }
 
-    /// Whether a refresh family is still valid; `None`: its grant has ended.
+    /// Returns the refresh token of a family, or `None` if its grant is no longer valid.
     pub fn live_refresh(self, family: Stored<RefreshFamilies>) -> Result<Option<LiveRefresh>, Abort> {
         refresh::live(self.read, self.realm, family)
     }
 
-    /// One policy.
+    /// Returns the scope policy with this id.
     pub fn policy(self, id: PolicyId) -> Result<Option<Stored<ScopePolicies>>, Abort> {
         policy::get(self.read, self.realm, id)
     }
 
-    /// The groups of a VO of this realm that a user is in now, with their FQANs.
+    /// Returns the groups of one of this realm's VOs that a user is in now, with their FQANs.
     pub fn fqans_of(self, vo: &Stored<Vos>, user: UserId) -> Result<Vec<GroupExplained>, Abort> {
         if vo.key.0 == *self.realm { voms::explain(self.read, vo, user) } else { Ok(Vec::new()) }
     }
 
-    /// Every policy, by id.
+    /// Returns all scope policies, ordered by id.
     pub fn policies(self) -> Result<Vec<Stored<ScopePolicies>>, Abort> {
         policy::list(self.read, self.realm)
     }
 
-    /// Every exchange policy, by id.
+    /// Returns all exchange policies, ordered by id.
     pub fn exchange_policies(self) -> Result<Vec<Stored<ExchangePolicies>>, Abort> {
         exchange::policy::list(self.read, self.realm)
     }
 }
 
-/// Lists. Only for views: they don't guard what they read, so a transaction could not rely on them.
-#[expect(clippy::missing_errors_doc, reason = "said once, at the top")]
+/// Listings. Available only on views: they do not guard what they read, so a transaction could not rely on them.
+#[expect(clippy::missing_errors_doc, reason = "stated once in the module documentation")]
 impl Seen<'_, View<'_>> {
-    /// At most `limit` users by id, after `after`.
+    /// Lists at most `limit` users after `after`, ordered by id.
     pub fn users(self, after: Option<UserId>, limit: usize) -> Result<Vec<Stored<Users>>, Abort> {
         let Some(range) = self.range else {
             return Ok(self.within(user::list(self.read, self.realm, after, limit)?).collect());
@@ -311,12 +315,12 @@ impl Seen<'_, View<'_>> {
         Ok(self.within(user::managed::of_manager(self.read, self.realm, &range.manager()?, after, limit)?).collect())
     }
 
-    /// The users that a provisioning client knows under this id.
+    /// Returns the users with this external ID, which a provisioning client assigned.
     pub fn users_by_external_id(self, id: &str) -> Result<Vec<Stored<Users>>, Abort> {
         Ok(self.within(user::by_external_id(self.read, self.realm, id)?).collect())
     }
 
-    /// At most `limit` groups by id, after `after`.
+    /// Lists at most `limit` groups after `after`, ordered by id.
     pub fn groups(self, after: Option<GroupId>, limit: usize) -> Result<Vec<Stored<Groups>>, Abort> {
         match self.range {
             Some(range) => range.groups(self.read, self.realm, after, limit),
@@ -324,15 +328,15 @@ impl Seen<'_, View<'_>> {
         }
     }
 
-    /// The groups that a provisioning client knows under this id.
+    /// Returns the groups with this external ID, which a provisioning client assigned.
     pub fn groups_by_external_id(self, id: &str) -> Result<Vec<Stored<Groups>>, Abort> {
         let found = group::by_external_id(self.read, self.realm, id)?;
         let Some(range) = self.range else { return Ok(found) };
         found.into_iter().filter_map(|group| range.group(self.read, group).transpose()).collect()
     }
 
-    /// At most `limit` memberships in a group by user id, after `after`, including those that have not begun. Leaves
-    /// out users who are being deleted.
+    /// Lists at most `limit` memberships of a group after `after`, ordered by user id, including those that have not
+    /// started. Omits users who are being deleted.
     pub fn members(
         self,
         group: GroupId,
@@ -352,7 +356,7 @@ impl Seen<'_, View<'_>> {
         }
     }
 
-    /// At most `limit` end dates that don't count since a restore, after `after`; all, or those of one user.
+    /// Lists at most `limit` end dates that are on hold since a restore, after `after`, for all users or for one.
     pub fn held_end_dates(
         self,
         of: Option<UserId>,
@@ -363,7 +367,7 @@ impl Seen<'_, View<'_>> {
         restore::held_end_dates(self.read, (self.realm, of), after.as_ref(), limit)
     }
 
-    /// The same for the end dates of roles.
+    /// Lists at most `limit` role end dates that are on hold since a restore, after `after`, for all users or for one.
     pub fn held_role_ends(
         self,
         of: Option<UserId>,
@@ -374,22 +378,23 @@ impl Seen<'_, View<'_>> {
         restore::held_role_ends(self.read, (self.realm, of), after.as_ref(), limit)
     }
 
-    /// The status of a date from [`held_end_dates`](Self::held_end_dates).
+    /// Returns the status of a date from [`held_end_dates`](Self::held_end_dates).
     pub fn held_end_date_status(self, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
         restore::held_end_date_status(self.read, held)
     }
 
-    /// The status of a date from [`held_role_ends`](Self::held_role_ends).
+    /// Returns the status of a date from [`held_role_ends`](Self::held_role_ends).
     pub fn held_role_end_status(self, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
         restore::held_role_end_status(self.read, held)
     }
 
-    /// At most `limit` roles that were given for a time, to a group, or that came with 0.3, after `after`.
+    /// Lists at most `limit` role assignments after `after`: temporary ones, those to a group, and those of roles
+    /// introduced in 0.3.
     pub fn given_roles(self, after: Option<(Holder, Role)>, limit: usize) -> Result<Vec<Stored<GivenRoles>>, Abort> {
         role::list(self.read, self.realm, after, limit)
     }
 
-    /// At most `limit` people who manage a group for ever, after `after`.
+    /// Lists at most `limit` permanent group managers after `after`.
     pub fn all_managers(
         self,
         after: Option<(GroupId, UserId)>,
@@ -399,14 +404,14 @@ impl Seen<'_, View<'_>> {
         self.read.scan::<GroupManagers>(self.realm, after.as_ref(), limit)
     }
 
-    /// The certificates with this subject, each with its holder. Several authorities may have given one name to different
-    /// people.
+    /// Returns the certificates with this subject, each with its holder. Different CAs may have issued the same subject
+    /// to different users.
     pub fn certificates_of(self, subject: &DistinguishedName) -> Result<Vec<(UserId, CertificateIdentity)>, Abort> {
         user::by_subject(self.read, self.realm, subject)
     }
 
-    /// Those members of a VO of this realm who may act now, or those of a group or with a role. Looks at `limit` people at
-    /// most, after `after`.
+    /// Lists the currently active members of one of this realm's VOs, optionally only those in a group or with a role.
+    /// Examines at most `limit` users after `after`.
     pub fn vo_members(
         self,
         vo: &Stored<Vos>,
@@ -421,28 +426,28 @@ impl Seen<'_, View<'_>> {
         }
     }
 
-    /// How many people let a client see something of them.
+    /// Counts the users who have granted a client access to their data.
     pub fn users_of(self, client: &ClientId) -> Result<consent::Users, Abort> {
         consent::count_users(self.read, self.realm, client)
     }
 
-    /// At most `limit` of the organisation's own clients that have a home page, by name, after `after`.
+    /// Lists at most `limit` of the organisation's own clients that have a home page, after `after`, ordered by name.
     pub fn clients_with_home_page(self, after: Option<&ClientId>, limit: usize) -> Result<Vec<Stored<Clients>>, Abort> {
         client::with_home_page(self.read, self.realm, after, limit)
     }
 
-    /// At most `limit` clients by id, after `after`; never more than [`client::MAX_PAGE`].
+    /// Lists at most `limit` clients after `after`, ordered by id, and never more than [`client::MAX_PAGE`].
     pub fn clients(self, after: Option<&ClientId>, limit: usize) -> Result<Vec<Stored<Clients>>, Abort> {
         client::list(self.read, self.realm, after, limit)
     }
 
-    /// At most `limit` refresh families by grant, after `after`, and never more than [`refresh::MAX_PAGE`]. Their grants may
-    /// have ended.
+    /// Lists at most `limit` refresh families after `after`, ordered by grant, and never more than
+    /// [`refresh::MAX_PAGE`]. Their grants may no longer be valid.
     pub fn refresh_families(self, after: Option<GrantId>, limit: usize) -> Result<Vec<Stored<RefreshFamilies>>, Abort> {
         refresh::list(self.read, self.realm, after, limit)
     }
 
-    /// Events of the realm's audit chain, the newest first. Looks at [`audit::MAX_LOOKED_AT`] events at most.
+    /// Searches the realm's audit chain, newest first. Examines at most [`audit::MAX_LOOKED_AT`] events.
     pub fn events(self, search: &Search<'_>) -> Result<Found, Abort> {
         let named = search.actor.as_deref().map(|actor| self.user_by_name(actor)).transpose()?.flatten();
         audit::of_chain(self.read, &Chain::Realm(self.realm.to_string()), search, named.map(|user| user.key.1))

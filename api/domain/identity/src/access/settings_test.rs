@@ -1,4 +1,4 @@
-//! Who changes which of an organisation's settings.
+//! Tests of which roles may change which realm settings.
 
 use raft_store_core::StoreError;
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::testing::{root, vo};
 use crate::token::scene::{Scene, uid};
 
-/// What administrators change themselves.
+/// The settings that administrators may change without an operator.
 const OURS: [&str; 21] = [
     "second_factor_for",
     "second_factor_groups",
@@ -35,7 +35,7 @@ const OURS: [&str; 21] = [
     "editable_fields",
 ];
 
-/// A patch for each thing that can be changed of a realm, with the value that it has.
+/// Builds one patch per changeable realm setting, with the setting's current value.
 fn patches(scene: &Scene) -> Vec<(String, RealmPatch)> {
     let row = scene.realm().row;
     let settings = serde_json::to_value(SettingsPatch::from(&row.settings().unwrap())).unwrap();
@@ -53,7 +53,7 @@ fn patches(scene: &Scene) -> Vec<(String, RealmPatch)> {
     settings.into_iter().map(of_setting).chain(others.map(|(name, patch)| (name.to_owned(), patch))).collect()
 }
 
-/// What somebody may change, by name.
+/// Returns the names of the settings that a caller may change.
 fn allowed(scene: &Scene, caller: &Caller) -> Vec<String> {
     let may = |patch: &RealmPatch| match scene.store.run(|tx| realm::update(tx, &vo(), patch, None, caller)) {
         Ok(done) => done.is_ok(),
@@ -74,7 +74,7 @@ fn administrators_change_what_concerns_their_people_and_looks_and_operators_ever
     assert_eq!(sorted(allowed(&scene, &signed_in(&scene, uid(3)))), ours);
     assert_eq!(sorted(allowed(&scene, &service(&scene, "administers", "iam:admin.write"))), ours);
     assert_eq!(allowed(&scene, &root()).len(), patches(&scene).len());
-    // A reader, the people's and the applications' administrator, an auditor, a manager of a group, and a member.
+    // A reader, a user administrator, a client administrator, an auditor, a group manager and an ordinary member.
     for person in [4, 5, 6, 7, 8, 2] {
         assert_eq!(allowed(&scene, &signed_in(&scene, uid(person))), [""; 0], "{person}");
     }

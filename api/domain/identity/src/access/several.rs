@@ -1,4 +1,4 @@
-//! Several rights of one caller at once, for lists: who calls is looked at once, not for each row.
+//! Checks several permissions of one caller at once, so that a list resolves the caller once instead of once per row.
 
 use raft_store_core::{Abort, Read};
 
@@ -7,11 +7,11 @@ use super::right::Right;
 use super::standing::Standing;
 use crate::ids::RealmId;
 
-/// Which of these rights a caller has; none of them may be one over a person, whose own rights would count as well. To act, a
-/// function asks [`may`](super::may).
+/// Returns, for each permission, whether the caller has it. None of them may be a permission over a user, since that
+/// user's own privileges would matter too. Functions that make a change call [`may`](super::may) instead.
 ///
 /// # Errors
-/// When what the caller presented does not count any more, or storage fails.
+/// When the caller's credential is no longer valid, or storage fails.
 pub fn which(read: &impl Read, realm: &RealmId, caller: &Caller, rights: &[Right]) -> Result<Vec<bool>, Abort> {
     let standing = Standing::of(read, realm, caller)?;
     let is_limited = standing.lacks_required_factor(read)?;

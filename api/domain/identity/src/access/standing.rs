@@ -1,4 +1,4 @@
-//! What a caller is entitled to, at one state.
+//! Resolves a caller's credential to their permissions at one state of the store.
 
 use raft_store_core::{Abort, Denied, Level, Read, Stored};
 
@@ -18,7 +18,7 @@ use crate::{group, idm, realm, session, token};
 pub(super) enum Strength {
     SingleFactor,
     MultiFactor,
-    /// It cannot be known, and MFA rules are not applied.
+    /// The strength is unknown, and MFA rules are not applied.
     Unchecked,
 }
 
@@ -30,19 +30,19 @@ impl Strength {
 
 pub(super) enum Standing {
     Operator,
-    /// A browser session: the person's roles decide.
+    /// A browser session. The user's roles determine the permissions.
     Session(Box<Stored<Users>>, Strength),
-    /// An access token about a person: its scopes and the person's roles decide.
+    /// An access token issued for a user. Its scopes and the user's roles determine the permissions.
     OfPerson {
         scopes: ScopeList,
         user: Box<Stored<Users>>,
-        /// Whether it gives the rights that everybody has over their own data.
+        /// Whether the token grants the permissions that every user has over their own data.
         own: bool,
         strength: Strength,
     },
-    /// A client's access token for itself: its scopes decide.
+    /// A client's own access token. Its scopes determine the permissions.
     OfClient(ScopeList),
-    /// A key of an identity manager.
+    /// An identity source's SCIM key.
     OfManager,
     /// The caller presented nothing that is valid in this realm.
     None,
@@ -61,10 +61,10 @@ impl Standing {
                 let realm = realm::get(read, realm)?.ok_or_else(ended)?;
                 let live = token::live(read, &realm.key, token)?.map_err(|_| ended())?;
                 let scopes = token::present_scopes(read, &realm, &live, token)?;
-                // What people may see and do of their own would lead to the groups that such a token must not speak of.
+                // Self-service permissions would expose the groups that a group-restricted token must not reveal.
                 let own = token.groups().is_none();
                 let strength = match token.sign_in().1.as_slice() {
-                    // Nodes of 0.3 leave `amr` out of most tokens.
+                    // Nodes of release 0.3 omit `amr` from most tokens.
                     [] if read.level() < Level::RELEASE_0_4 => Strength::Unchecked,
                     methods => Strength::from_methods(methods),
                 };
@@ -100,17 +100,18 @@ impl Standing {
             Self::OfPerson { scopes, .. } if !by_scope(scopes) => return self.has_in_person(read, realm, right),
             Self::Session(user, _) | Self::OfPerson { user, .. } => user,
         };
-        // Nobody can be made an auditor before the upgrade is finalised. Until then readers see the history, as in 0.2.
+        // The auditor role cannot be granted before the upgrade is finalised. Until then readers see the audit log, as
+        // in 0.2.
         let early = right == Right::ReadHistory && read.level() < Level::PEOPLE;
         let right = if early { Right::ReadRealm } else { right };
         let gives = |role: Role| role.gives(right, user.key.1);
-        // What costs least is asked first: most callers are administrators, or do something with their own.
+        // The cheapest checks come first: most callers are administrators or act on their own data.
         Ok(role::in_record(&user.row).any(gives)
             || self.has_in_person(read, realm, right)?
             || role::given(read, realm, user.key.1)?.iter().any(|held| gives(held.role)))
     }
 
-    /// Whether the right is one that users have over their own data, or over the groups they manage.
+    /// Whether the permission is one that the user has over their own data or over the groups they manage.
     fn has_in_person(&self, read: &impl Read, realm: &RealmId, right: Right) -> Result<bool, Abort> {
         let (person, acts) = match self {
             Self::Session(user, _) => (user.key.1, true),
@@ -120,8 +121,8 @@ impl Standing {
             }
         };
         let manages_any = || group::manages_any(read, realm, person);
-        // Managers look for the people whom they add. Their tokens don't: those are with applications, which have no use for
-        // everybody's names.
+        // Group managers need to search for users to add. Their tokens may not: those are held by clients, which have
+        // no need for every user's name.
         let chooses = || -> Result<bool, Abort> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
         let shows = |part: Part| match self {
             Self::OfPerson { scopes, .. } => part.is_shown_by(scopes),
@@ -161,7 +162,7 @@ impl Standing {
         })
     }
 
-    /// Whether the caller is known to be an administrator, or as good as one, without reading anything more.
+    /// Whether the caller is known to be an administrator, or equivalent to one, without further reads.
     pub(super) fn is_plainly_administrator(&self) -> bool {
         let by_scope = |scopes: &ScopeList| Role::of_token_with(scopes).contains(&Role::Administrator);
         match self {
@@ -173,8 +174,9 @@ impl Standing {
         }
     }
 
-    /// Whether the caller has at least the rights of all these roles. A token about a person needs both: the person's roles, and
-    /// the scopes. An application that may manage an administrator's clients must not make one that may do everything.
+    /// Whether the caller has at least the permissions of all these roles. A user's token needs both the user's roles
+    /// and the scopes: a client that may manage an administrator's clients must not be able to create one with all
+    /// permissions.
     pub(super) fn covers(&self, read: &impl Read, realm: &RealmId, theirs: &[Role]) -> Result<bool, Abort> {
         let cover = |own: &[Role]| theirs.iter().all(|one| own.iter().any(|own| own.covers(*one)));
         let of_person = |user: &Stored<Users>| -> Result<Vec<Role>, Abort> {

@@ -1,4 +1,4 @@
-//! Privileges under an MFA rule, and operations that need a recent sign-in.
+//! Tests of privileges under an MFA rule, and of operations that need a recent sign-in.
 
 use std::sync::Arc;
 

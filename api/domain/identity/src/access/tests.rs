@@ -1,4 +1,4 @@
-//! Who has which right, as one table, and what ends it.
+//! Table-driven tests of which callers have which permissions, and of how they lose them.
 
 use std::sync::Arc;
 
@@ -22,8 +22,8 @@ const BEN: UserId = uid(2);
 const ADA: UserId = uid(3);
 const ROBIN: UserId = uid(4);
 
-/// The rights that the tests ask for, by their names in the tables. Alice manages group 1 and so group 2 below it, which is
-/// ours; nobody manages group 4.
+/// The permissions under test, with their row labels in the tables. Alice manages group 1 and therefore its subgroup 2
+/// ("ours"). Group 4 ("theirs") has no manager.
 const RIGHTS: [(&str, Right); 39] = [
     ("Operate", Right::Operate),
     ("Administer", Right::Administer),
@@ -66,7 +66,7 @@ const RIGHTS: [(&str, Right); 39] = [
     ("ReadOwned Ben", Right::ReadOwned(BEN)),
 ];
 
-/// What people may do in a browser.
+/// Expected permissions of browser sessions.
 const SESSIONS: &str = "
                         administrator people clients auditor reader manager person
     Operate             -             -      -       -       -      -       -
@@ -110,7 +110,7 @@ const SESSIONS: &str = "
     ReadOwned Ben       +             -      -       +       +      -       +
 ";
 
-/// What tokens about people give that have every scope which the person may have, or `openid` alone.
+/// Expected permissions of user tokens that have every scope the user may have, or only `openid`.
 const TOKENS: &str = "
                         administrator for-openid people clients auditor reader manager for-openid person
     Operate             -             -          -      -       -       -      -       -          -
@@ -154,8 +154,9 @@ const TOKENS: &str = "
     ReadOwned Ben       +             -          -      -       +       +      -       -          +
 ";
 
-/// What operators, jobs, and clients by their own tokens may do: with the scopes `scim:write`, `scim:read`, `voms:read`,
-/// `iam:admin.write`, `iam:admin.read`, `iam:admin.clients`, or none with power; by a secret alone; and nobody.
+/// Expected permissions of operators, jobs and clients' own tokens with `scim:write`, `scim:read`, `voms:read`,
+/// `iam:admin.write`, `iam:admin.read`, `iam:admin.clients` or no privileged scope. The last two columns are a client
+/// with only its secret and an anonymous caller.
 const PROGRAMS: &str = "
                         operator job provisions reads maps administers watches clients nothing secret nobody
     Operate             +        +   -          -     -    -           -       -       -       -      -
@@ -202,7 +203,8 @@ const PROGRAMS: &str = "
 const ALL_SCOPES: &str = "openid profile scim:read scim:write registration:read registration:write iam:admin.read \
     iam:admin.write iam:admin.clients iam:self.write voms:read";
 
-/// Ada is an administrator, Robin a reader, Pia the people's and Cleo the clients' administrator, Audrey an auditor.
+/// Ada is an administrator, Robin a reader, Pia a user administrator, Cleo a client administrator and Audrey an
+/// auditor.
 fn scene() -> Scene {
     let scene = Scene::plain(ALL_SCOPES);
     for (n, name) in [(2, "ben"), (3, "ada"), (4, "robin"), (5, "pia"), (6, "cleo"), (7, "audrey")] {
@@ -239,7 +241,7 @@ fn verified(world: &World, text: &str) -> Arc<VerifiedToken> {
     Arc::new(world.store.look(|view| token::verify(view, &realm, &world.keys, text)).unwrap().unwrap())
 }
 
-/// A user's token for `app`, with those of these scopes that the user may have.
+/// Returns a caller with a user's token for `app`, holding those of `scopes` that the user may have.
 pub(super) fn token_of(scene: &Scene, user: u8, scopes: &str) -> Caller {
     let given = scene.explain("app", user, scopes).outcome.unwrap();
     let permit = scene.redeem("app", user, &given, GrantType::AuthorizationCode).unwrap();
@@ -247,7 +249,7 @@ pub(super) fn token_of(scene: &Scene, user: u8, scopes: &str) -> Caller {
     Caller::token(&vo(), verified(scene, &token), None, "r")
 }
 
-/// A client's own token.
+/// Creates a client and returns a caller with its own token.
 pub(super) fn service(scene: &Scene, name: &str, scopes: &str) -> Caller {
     scene.client(name, scopes, ClientPatch::default());
     let token = scene.prepare(&scene.login(name).unwrap(), Some(scopes), &[], None).unwrap();
@@ -258,7 +260,7 @@ fn asked(world: &World, realm: &RealmId, caller: &Caller, right: Right) -> Resul
     world.store.look(|view| may(view, realm, caller, right).map(drop))
 }
 
-/// Asks for each right as each caller, and compares with the table.
+/// Checks each permission for each caller against the table.
 fn check(world: &World, table: &str, callers: &[(&str, Caller)]) {
     let mut lines = table.lines().map(str::trim).filter(|line| !line.is_empty());
     let head: Vec<&str> = lines.next().unwrap().split_whitespace().collect();
@@ -323,7 +325,7 @@ fn programs_have_the_rights_of_their_scopes() {
     check(&scene, PROGRAMS, &callers);
 }
 
-/// Tokens tell them, and services decide by them.
+/// Labels and attributes appear in tokens, and services base decisions on them.
 #[test]
 fn labels_and_attributes_of_a_new_group_are_an_administrators() {
     let scene = scene();

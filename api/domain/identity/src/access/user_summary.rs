@@ -1,4 +1,4 @@
-//! The part of other users' records that the manager of a group sees.
+//! The subset of other users' records that a group manager sees.
 
 use raft_store_core::{Abort, Read};
 
@@ -8,7 +8,7 @@ use crate::ids::{RealmId, UserId};
 use crate::user::User;
 
 impl Standing {
-    /// The caller's id, if this right shows them other users only because they manage a group.
+    /// Returns the caller's id if this permission shows them other users only because they manage a group.
     pub(super) fn reads_as_group_manager(
         &self,
         read: &impl Read,
@@ -27,7 +27,8 @@ impl Standing {
     }
 }
 
-/// The fields by which a manager identifies a user, and the state of the account. A new field is hidden unless it is added here.
+/// Keeps the fields by which a group manager identifies a user, and the state of the account. A new field is hidden
+/// unless it is added here.
 pub(super) fn summary(user: User) -> User {
     User {
         emails: user.primary_email().cloned().into_iter().collect(),

@@ -1,7 +1,8 @@
-//! State that travels with a browser and comes back unchanged: a payload and its time under an HMAC of the realm.
+//! Signed state that travels with a browser and returns unchanged: a payload and its timestamp, protected by an HMAC
+//! with the realm's key.
 //!
-//! Readable by whoever holds it, so a payload is never a secret. Nothing is written for it: an anonymous caller can
-//! make as many as it likes.
+//! Any holder can read a continuation, so a payload must never be secret. Creating one writes nothing, so an anonymous
+//! caller can create any number of them.
 
 use std::time::Duration;
 
@@ -15,47 +16,47 @@ use crate::realm::secrets::client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad continuation v1";
-/// Bytes of HMAC-SHA-256.
+/// The length of an HMAC-SHA-256 tag in bytes.
 const TAG_LEN: usize = 32;
-/// Bytes of the time.
+/// The length of the timestamp in bytes.
 const TIME_LEN: usize = 8;
-/// Longest text that is looked at: a URI holds no more.
+/// Maximum length of a continuation that is accepted. A URI cannot hold more.
 pub const MAX_CONTINUATION: usize = 8 * 1024;
 
-/// The purpose of a continuation. One of another purpose is refused.
+/// The purpose of a continuation. A continuation signed for another purpose is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// An authorization request on its way over login and consent.
+    /// An authorization request while it passes through sign-in and consent.
     Authorization,
-    /// Claims of an ID token, for the logout page: the token itself would be too long for its address.
+    /// The claims of an ID token, for the logout page. The token itself would be too long for the page's URL.
     Logout,
-    /// The proof that a form was shown to this browser.
+    /// A CSRF token: the proof that a form was shown to this browser.
     Csrf,
-    /// A browser somebody has signed in with.
+    /// A browser that a user has signed in with.
     Device,
-    /// The user code that somebody typed, while they sign in.
+    /// The user code of the device flow that a user entered, while they sign in.
     UserCode,
-    /// The address of one of our pages, for which somebody signs in first.
+    /// The URL of a Woad page that the user returns to after signing in.
     Page,
-    /// A form for strangers, which is dated so that it can be told how long it was filled in.
+    /// A form for anonymous visitors. Its timestamp shows how long the form took to fill in.
     Form,
-    /// What became of somebody's step, for the page that follows it.
+    /// The outcome of a user's action, for the page that follows it.
     Outcome,
-    /// An e-mail address that somebody wants to have, in the link that is mailed there.
+    /// A user's new email address, in the confirmation link that is sent to it.
     Address,
-    /// What a passkey signs.
+    /// The challenge that a passkey signs.
     Challenge,
-    /// The link in the mail that somebody opens before they add their first second factor.
+    /// The emailed link that a user opens before adding their first second factor.
     FirstFactor,
-    /// What a browser keeps while its person signs in at another provider.
+    /// The state that a browser keeps while its user signs in at an upstream provider.
     Departure,
-    /// Who somebody has proved to be at another provider, until they register or link that account.
+    /// The identity that a user has proved at an upstream provider, until they register or link that account.
     Arrival,
-    /// Where somebody goes who has signed out, once their institute has signed them out as well.
+    /// The destination of a user who has signed out, once their SAML identity provider has signed them out too.
     AfterLogout,
-    /// A SAML application's request, as the `state` of the authorization request that is made of it.
+    /// A SAML client's request, as the `state` of the authorization request that is derived from it.
     SamlRequest,
-    /// The SAML applications to which a browser has yet to carry a logout.
+    /// The SAML clients to which a browser has yet to deliver a logout.
     SamlLogouts,
 }
 
@@ -82,19 +83,19 @@ impl Kind {
     }
 }
 
-/// A continuation that came back.
+/// A continuation whose signature and age were verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Opened {
-    /// The payload, as it was written.
+    /// The payload, as it was signed.
     pub payload: Vec<u8>,
-    /// When, cluster time in ms.
+    /// When the continuation was issued, cluster time in ms.
     pub issued_ms: u64,
 }
 
 fn key(read: &impl Read, realm: &RealmId, kind: Kind) -> Result<hmac::Key, Abort> {
     let root = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
     let mut context = hmac::Context::with_key(&root);
-    // No part but the last holds a zero byte, so that no two kinds of two realms share a key.
+    // Only the last part can contain a zero byte, so no two combinations of realm and kind share a key.
     for part in [PURPOSE, realm.as_str().as_bytes(), kind.name()] {
         context.update(part);
         context.update(&[0]);
@@ -102,7 +103,7 @@ fn key(read: &impl Read, realm: &RealmId, kind: Kind) -> Result<hmac::Key, Abort
     Ok(hmac::Key::new(hmac::HMAC_SHA256, context.sign().as_ref()))
 }
 
-/// Writes a payload, dated with the view's time. The text is URL-safe.
+/// Signs a payload together with the view's time. The result is URL-safe.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -114,7 +115,8 @@ pub fn write(read: &impl Read, realm: &RealmId, kind: Kind, payload: &[u8]) -> R
     Ok(BASE64_URL_SAFE_NO_PAD.encode(out))
 }
 
-/// Takes one in again: `None` when it is not one of this kind and realm, or older than `max_age`.
+/// Verifies a continuation. Returns `None` if it is not a continuation of this kind and realm, or is older than
+/// `max_age`.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -135,7 +137,7 @@ pub fn open(
     }
     let Some((payload, issued)) = dated.split_last_chunk::<TIME_LEN>() else { return Ok(None) };
     let issued_ms = u64::from_be_bytes(*issued);
-    // A replica that lags may see a time before the one it was written at: that is not old.
+    // A lagging replica may see a time before the time of issue. The continuation has not expired in that case.
     let age = Duration::from_millis(read.now().0.saturating_sub(issued_ms));
     Ok((age <= max_age).then(|| Opened { payload: payload.to_vec(), issued_ms }))
 }

@@ -1,6 +1,7 @@
-//! The proof that a form was shown to the browser that posts it (CSRF).
+//! CSRF tokens: the proof that a form was shown to the browser that posts it.
 //!
-//! Bound to what only that browser has: the token of its session, or before sign-in that of a cookie made for this.
+//! A token is bound to a secret that only that browser has: its session token or, before sign-in, the token of a
+//! dedicated cookie.
 
 use std::time::Duration;
 
@@ -11,10 +12,10 @@ use crate::continuation::{self, Kind};
 use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 
-/// How long a form may stay open: as long as a session by default.
+/// How long a form may stay open. This equals the default session lifetime.
 pub const MAX_FORM_AGE: Duration = Duration::from_secs(12 * 3600);
 
-/// A proof for a form that is shown to this browser.
+/// Issues a CSRF token for a form that is shown to this browser.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -22,7 +23,7 @@ pub fn token(read: &impl Read, realm: &RealmId, browser: &TokenHash) -> Result<S
     continuation::write(read, realm, Kind::Csrf, browser.as_bytes())
 }
 
-/// Whether a posted proof was made for this browser, within [`MAX_FORM_AGE`].
+/// Returns whether a posted token was issued for this browser within [`MAX_FORM_AGE`].
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

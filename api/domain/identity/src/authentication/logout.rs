@@ -1,7 +1,7 @@
-//! Logout asked for by a client (OpenID Connect RP-Initiated Logout 1.0): whose session is meant, and where the
-//! browser may go afterwards.
+//! Logout at a client's request (OpenID Connect RP-Initiated Logout 1.0): determines whose session is meant, and where
+//! the browser may be redirected afterwards.
 //!
-//! An ID token may be too long for a URL. For those [`short_hint`] makes a text that says the same.
+//! An ID token may be too long for a URL. For such tokens, [`short_hint`] creates a shorter equivalent.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -13,10 +13,10 @@ use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::token::{IdTokenClaims, verify_id_token};
 
-/// Bytes of `state`: it comes back whole.
+/// Maximum length of `state` in bytes. It is returned in full.
 const MAX_STATE: usize = 2 * 1024;
 
-/// The parameters, as sent.
+/// The parameters of a logout request, as sent.
 #[derive(Clone, Copy, Default)]
 pub struct LogoutAsk<'a> {
     /// `id_token_hint`, or its [`short_hint`].
@@ -35,18 +35,20 @@ impl std::fmt::Debug for LogoutAsk<'_> {
     }
 }
 
-/// A valid request to log out.
+/// A validated logout request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Logout {
-    /// The user named by a valid ID token hint, whose session may be ended at once. `None`: ask the person.
+    /// The user identified by a valid ID token hint, whose session may be terminated immediately. If `None`, the user
+    /// must be asked first.
     pub user: Option<UserId>,
-    /// Which client asks, as far as that is known.
+    /// The requesting client, if known.
     pub client: Option<ClientId>,
-    /// Where the browser goes afterwards; `None`: to our own page. Only what the client registered, byte for byte.
+    /// The URL to redirect the browser to afterwards; `None` for Woad's own page. It must match a URI that the client
+    /// registered, byte for byte.
     pub redirect: Option<RedirectUrl>,
 }
 
-/// Reads a request to log out. Parameters that don't fit are ignored.
+/// Evaluates a logout request. Invalid or inconsistent parameters are ignored.
 ///
 /// # Errors
 /// When storage fails.
@@ -63,7 +65,7 @@ pub fn evaluate(
     };
     let named = ask.client_id.and_then(|id| ClientId::parse(id).ok());
     let client = match (&hinted, named) {
-        // A hint of one client beside the name of another proves nothing about either.
+        // A hint for one client together with the `client_id` of another proves nothing about either.
         (Some(hint), Some(named)) if hint.client != named => return Ok(Logout::default()),
         (Some(hint), _) => Some(hint.client.clone()),
         (None, named) => named,
@@ -96,8 +98,8 @@ impl Hint {
     }
 }
 
-/// A text of some hundred bytes that stands for an ID token as `id_token_hint`, for a while; `None` if it is none of
-/// ours.
+/// Creates a string of a few hundred bytes that can replace an ID token as `id_token_hint` for a limited time. Returns
+/// `None` if this realm did not issue the token.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -138,7 +140,7 @@ mod tests {
 
     const BYE: &str = "https://rp.example/bye?x=1";
 
-    /// Anna's ID token for `web`, and her access token.
+    /// Returns Anna's ID token for `web`, and her access token.
     fn hints(flow: &Flow) -> (String, String) {
         let permit = flow.redeem(&flow.code(WEB)).unwrap().permit;
         let access = flow.access_token(&permit);

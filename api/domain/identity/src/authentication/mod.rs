@@ -1,4 +1,4 @@
-//! From a proof of who somebody is to a session in their browser, and its end.
+//! Authentication: credentials, sign-in, browser sessions and logout.
 
 pub mod backchannel;
 pub mod continuation;

@@ -1,4 +1,4 @@
-//! The applications and services that ask for tokens.
+//! Clients, which request tokens, and their policy sets.
 
 pub mod client;
 pub mod policy_set;

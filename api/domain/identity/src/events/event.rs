@@ -1,4 +1,4 @@
-//! Audit events: what changed, by whom, in one realm's chain or the cluster's.
+//! Audit events: a change and its actor, recorded in a realm's chain or in the cluster's.
 
 use std::borrow::Cow;
 use std::net::IpAddr;
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::access::{Caller, Who};
 
-/// An event's body. Its fields' names and order are stable: other programs read them.
+/// An event's body, for writing. The names and order of its fields are stable, because other programs read them.
 #[derive(Serialize)]
 struct Body<'a> {
     what: &'a str,
@@ -49,38 +49,40 @@ pub(crate) fn record(
     Ok(())
 }
 
-/// A body as it is read. Events that the store writes about the cluster have other names for the same, and no actor.
+/// An event's body, for reading. Events that the store writes about the cluster use other field names and have no
+/// actor.
 #[derive(Deserialize)]
 pub struct Said<'a> {
     /// The event's name.
     #[serde(borrow, alias = "action")]
     pub what: Cow<'a, str>,
-    /// Who acted.
+    /// The actor.
     #[serde(borrow, default)]
     pub actor: Actor<'a>,
-    /// Where the request came from.
+    /// The IP address that the request came from.
     pub address: Option<IpAddr>,
     /// The request's id.
     #[serde(borrow, default)]
     pub request: Cow<'a, str>,
-    /// What it is about, usually by its id.
+    /// The object of the event, usually an id.
     #[serde(borrow, alias = "subject")]
     pub object: Cow<'a, str>,
-    /// Details, which each event has of its own.
+    /// Event-specific details.
     #[serde(default, alias = "detail")]
     pub changes: Value,
 }
 
-/// Who acted: a [`Who`] as it is written and read.
+/// The serialized form of a [`Who`].
 #[derive(Deserialize, Serialize)]
 pub struct Actor<'a> {
     /// `operator`, `client`, `user`, `anonymous` or `system`.
     #[serde(borrow)]
     pub kind: Cow<'a, str>,
-    /// Empty: the kind says all.
+    /// The actor's id or name; empty if the kind is sufficient.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub id: Cow<'a, str>,
-    /// Which job of the cluster it was, or `idm:` and which identity manager. It is no id: readers of 0.2 know the cluster itself by having none.
+    /// The name of the cluster job, or `idm:` followed by the id of the identity source. This is not stored in `id`,
+    /// because readers of 0.2 recognise the cluster itself by an empty id.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub job: Cow<'a, str>,
 }

@@ -1,5 +1,5 @@
-//! What happened, and who is told of it: the audit chains, the refusals counted in them, the figures of each day, and the messages that
-//! are sent.
+//! Events and notifications: the audit chains, counts of rejected attempts, daily usage statistics, event subscriptions
+//! and the outbox.
 
 pub mod audit;
 pub(crate) mod event;

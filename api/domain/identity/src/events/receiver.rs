@@ -1,4 +1,4 @@
-//! The records of other systems that hear of changes. What they are sent is decided in `woad-authorization`.
+//! The stored records of event subscriptions. `woad-authorization` decides what is sent to them.
 
 use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through};
 use serde_json::Value;
@@ -9,39 +9,39 @@ use crate::keys::KeyCache;
 use crate::realm::Realm;
 use crate::tables;
 
-/// A system that is told of events.
+/// An external system's subscription to a realm's events.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Receiver {
-    /// How: `webhook`, `ssf` or `scim`.
+    /// The kind of subscription: `webhook`, `ssf` or `scim`.
     #[prost(string, tag = "1")]
     pub kind: String,
-    /// Where.
+    /// The URL of the endpoint.
     #[prost(string, tag = "2")]
     pub url: String,
-    /// For a webhook: names of events, or their beginnings with the dot; none: all.
+    /// For a webhook: event names, or prefixes that end with a dot. Empty means all events.
     #[prost(string, repeated, tag = "3")]
     pub events: Vec<String>,
-    /// The client that it belongs to; empty: none.
+    /// The client that the subscription belongs to; empty if none.
     #[prost(string, tag = "4")]
     pub application: String,
-    /// For SCIM: the groups whose members it gets.
+    /// For SCIM: the groups whose members are provisioned.
     #[prost(bytes = "vec", repeated, tag = "5")]
     pub groups: Vec<Vec<u8>>,
-    /// Sealed: a webhook's key, or the bearer token for the others; empty: none.
+    /// A webhook's signing key, or the bearer token for the other kinds, sealed. Empty if there is none.
     #[prost(bytes = "vec", tag = "6")]
     pub secret: Vec<u8>,
-    /// Sealed: a webhook's key before the last change, which signs as well for a while.
+    /// A webhook's previous signing key, sealed. It also signs for a while after a change.
     #[prost(bytes = "vec", tag = "7")]
     pub former_secret: Vec<u8>,
-    /// Until when it does, cluster time in ms.
+    /// The time until which the previous key signs, in milliseconds of cluster time.
     #[prost(uint64, tag = "8")]
     pub former_until_ms: u64,
-    /// Cluster time in ms.
+    /// The creation time, in milliseconds of cluster time.
     #[prost(uint64, tag = "9")]
     pub created_ms: u64,
 }
 
-/// Receivers by realm and id.
+/// Subscriptions by realm and id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Receivers;
 
@@ -55,7 +55,7 @@ impl Table for Receivers {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// A realm's receivers.
+/// The subscriptions of a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct ReceiversOfRealm;
 
@@ -70,39 +70,39 @@ impl Set for ReceiversOfRealm {
     }
 }
 
-/// How far a receiver has come. Times are cluster time in ms; zero: never.
+/// The delivery progress of a subscription. Times are in milliseconds of cluster time; zero means never.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Bookmark {
-    /// The number of the last event of the realm's chain that it has, or was not to get.
+    /// The number of the last event in the realm's chain that was delivered or skipped.
     #[prost(uint64, tag = "1")]
     pub position: u64,
-    /// Whether nothing is sent to it.
+    /// Whether delivery is switched off.
     #[prost(bool, tag = "2")]
     pub off: bool,
-    /// Attempts that have failed in a row.
+    /// The number of consecutive failed attempts.
     #[prost(uint32, tag = "3")]
     pub failures: u32,
-    /// When the first of them failed.
+    /// The time of the first of those failures.
     #[prost(uint64, tag = "4")]
     pub failing_since_ms: u64,
-    /// When the next one is made.
+    /// The time of the next attempt.
     #[prost(uint64, tag = "5")]
     pub next_ms: u64,
-    /// Why the last one failed: the status and first line of the answer, or why there was none.
+    /// The reason for the last failure: the status and first line of the response, or the reason why there was none.
     #[prost(string, tag = "6")]
     pub answer: String,
-    /// Requests that it has taken.
+    /// The number of requests that the endpoint has accepted.
     #[prost(uint64, tag = "7")]
     pub delivered: u64,
-    /// When it took the last one.
+    /// The time of the last accepted request.
     #[prost(uint64, tag = "8")]
     pub delivered_ms: u64,
-    /// For SCIM: when the last full reconcile began that has ended; zero: one is due.
+    /// For SCIM: the start of the last completed full reconciliation; zero if one is due.
     #[prost(uint64, tag = "9")]
     pub reconciled_ms: u64,
 }
 
-/// Bookmarks by the key of their receiver.
+/// Delivery cursors by the key of their subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bookmarks;
 
@@ -116,19 +116,20 @@ impl Table for Bookmarks {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// Somebody whom a SCIM service has, or may have.
+/// A user who has been, or may have been, provisioned to a SCIM target.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SentPerson {
-    /// Their id there; empty: not known yet.
+    /// The user's id at the target; empty if not yet known.
     #[prost(string, tag = "1")]
     pub remote_id: String,
-    /// SHA-256 of what it took last; empty: they are switched off there, or it took nothing.
+    /// The SHA-256 of the data that the target last accepted; empty if the user is deactivated there, or nothing was
+    /// accepted.
     #[prost(bytes = "vec", tag = "2")]
     pub digest: Vec<u8>,
-    /// Whether they may be active there.
+    /// Whether the user may be active at the target.
     #[prost(bool, tag = "3")]
     pub active: bool,
-    /// Why it did not take them; empty: it did.
+    /// The reason why the target rejected the user; empty if it accepted them.
     #[prost(string, tag = "4")]
     pub refusal: String,
     /// Whether a restore went back to before the user was created. Their account is deactivated, not deleted. Since level 4.
@@ -136,13 +137,14 @@ pub struct SentPerson {
     pub lost_in_restore: bool,
 }
 
-/// The name under which the people of a SCIM service are noted. A later receiver of the same id may be another service.
+/// Returns the key under which a SCIM target's users are recorded. It includes the creation time, because a later
+/// subscription with the same id may be another service.
 #[must_use]
 pub fn ledger(receiver: &Stored<Receivers>) -> String {
     format!("{} {}", receiver.key.1, receiver.row.created_ms)
 }
 
-/// People by realm, receiver and id.
+/// Provisioned users by realm, subscription and user id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SentPeople;
 
@@ -156,7 +158,8 @@ impl Table for SentPeople {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// A Security Event Token (RFC 8417) with these claims, signed like the client's ID tokens. `None`: nothing signs for it.
+/// Signs a Security Event Token (RFC 8417) with these claims, in the same way as the client's ID tokens. Returns `None`
+/// if no key can sign for the client.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -167,7 +170,7 @@ pub fn security_event_token(
     client: &Stored<Clients>,
     claims: &Value,
 ) -> Result<Option<String>, Abort> {
-    // By this claim it is never taken for an ID token.
+    // This claim ensures that the token is never mistaken for an ID token.
     if claims.get("events").is_none() {
         return Err(Abort::corrupt("security event"));
     }

@@ -1,6 +1,8 @@
-//! What imports have brought. A later run brings none of it again, so that what was removed or revoked since stays so.
+//! The ledger of imported objects. A later run imports none of them again, so that anything removed or revoked since
+//! stays that way.
 //!
-//! Records are found by keyed hashes and hold ids only masked: they say nothing of anybody to whom does not know the id already.
+//! Records are keyed by keyed hashes and hold ids only in masked form, so they reveal nothing about a user to a reader
+//! who does not already know the id.
 
 use aws_lc_rs::hmac;
 use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
@@ -12,21 +14,21 @@ use crate::tables;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad imported v1\0";
 
-/// That something was imported.
+/// The stored record of an imported object.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Imported {
-    /// When, cluster time in ms.
+    /// The time of the import, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub at_ms: u64,
-    /// The id that it has here, masked by the other half of the hash that is its key.
+    /// The object's local id, masked with the other half of the hash that forms its key.
     #[prost(bytes = "vec", tag = "2")]
     pub id: Vec<u8>,
-    /// Whether the source had it suspended when it was last seen.
+    /// Whether the object was suspended at the source when last seen.
     #[prost(bool, tag = "3")]
     pub closed: bool,
 }
 
-/// These by realm and the hash of what the source calls it.
+/// Import records by realm and the hash of the object's name at the source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Imports;
 
@@ -40,18 +42,18 @@ impl Table for Imports {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// What is known of something that was imported.
+/// The ledger's entry for an imported object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// When it came, cluster time in ms.
+    /// The time of the import, in milliseconds of cluster time.
     pub at_ms: u64,
-    /// Its id here, if it is a person or a group.
+    /// The local id, if the object is a user or a group.
     pub id: [u8; 16],
-    /// Whether the source had it suspended.
+    /// Whether the object was suspended at the source.
     pub closed: bool,
 }
 
-/// A realm's records of imports.
+/// A realm's ledger of imported objects.
 #[derive(Debug)]
 pub struct Ledger {
     realm: RealmId,
@@ -64,7 +66,7 @@ fn masked(id: &[u8], mut mask: [u8; 16]) -> [u8; 16] {
 }
 
 impl Ledger {
-    /// `None`: the upgrade is not finalised, and nothing can be imported.
+    /// Loads a realm's ledger. Returns `None` if the upgrade is not finalised, and nothing can be imported.
     pub(crate) fn of(read: &impl Read, realm: &RealmId) -> Result<Option<Self>, Abort> {
         if read.level() < Imports::SINCE {
             return Ok(None);
@@ -73,14 +75,14 @@ impl Ledger {
         Ok(Some(Self { realm: realm.clone(), key }))
     }
 
-    /// The record's key, and the mask of its id.
+    /// Returns the record's key, and the mask for its id.
     fn place(&self, name: &str) -> (<Imports as Table>::Key, [u8; 16]) {
         let hash = hmac::sign(&self.key, &[PURPOSE, name.as_bytes()].concat());
         let half = |from: usize| masked(hash.as_ref().get(from..).unwrap_or_default(), [0; 16]);
         ((self.realm.clone(), half(0)), half(16))
     }
 
-    /// What the source calls so, if it was imported.
+    /// Returns the entry for the object with this name at the source, if it was imported.
     ///
     /// # Errors
     /// When storage fails.
@@ -90,7 +92,7 @@ impl Ledger {
         Ok(row.map(|row| Entry { at_ms: row.at_ms, id: masked(&row.id, mask), closed: row.closed }))
     }
 
-    /// Notes that it was.
+    /// Records that the object with this name at the source was imported.
     ///
     /// # Errors
     /// When storage fails.

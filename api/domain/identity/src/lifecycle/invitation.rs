@@ -1,4 +1,4 @@
-//! The stored record of an invitation: one address is asked to join, with the groups that await it.
+//! The stored record of an invitation, which asks one email address to join the realm and some of its groups.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Read, Revision, Stored, Table, TableId, Timestamp, Unique, View};
 
@@ -6,46 +6,46 @@ use crate::ids::{GroupId, InvitationId, MessageId, RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::{restore, tables};
 
-/// An invitation's record. It goes when somebody has joined by it.
+/// An invitation's record. It is deleted when the invitation is accepted.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Invitation {
-    /// The address that is invited, as the inviter wrote it.
+    /// The invited email address, as the inviter wrote it.
     #[prost(string, tag = "1")]
     pub email: String,
-    /// The invited person's name, as the inviter wrote it; may be empty.
+    /// The invitee's name, as the inviter wrote it; may be empty.
     #[prost(string, tag = "2")]
     pub name: String,
-    /// The language of mails to the invited person.
+    /// The language of emails to the invitee.
     #[prost(string, tag = "3")]
     pub language: String,
-    /// The [`GroupId`]s of the groups that await them.
+    /// The [`GroupId`]s of the groups that the invitee will join.
     #[prost(bytes = "vec", repeated, tag = "4")]
     pub groups: Vec<Vec<u8>>,
-    /// The member who invites; empty: an operator.
+    /// The inviting member; empty for an operator.
     #[prost(bytes = "vec", tag = "5")]
     pub inviter: Vec<u8>,
-    /// The hash of the mailed link's token.
+    /// The hash of the token in the emailed link.
     #[prost(bytes = "vec", tag = "6")]
     pub token: Vec<u8>,
-    /// The revision of the state that the link was made from.
+    /// The revision of the state in which the link was created.
     #[prost(uint64, tag = "7")]
     pub born_revision: u64,
-    /// The mail with the link.
+    /// The id of the email that contains the link.
     #[prost(bytes = "vec", tag = "8")]
     pub message: Vec<u8>,
-    /// Cluster time in ms, as all times here.
+    /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "9")]
     pub created_ms: u64,
-    /// When the link ends.
+    /// The expiry of the link.
     #[prost(uint64, tag = "10")]
     pub link_ends_ms: u64,
-    /// When the record goes: with the link or, if somebody has to decide, later.
+    /// The expiry of the record: that of the link or, if a decision is pending, later.
     #[prost(uint64, tag = "11")]
     pub ends_ms: u64,
-    /// A member with another address who wants to use it; empty: nobody.
+    /// A member with a different email address who wants to use the invitation; empty if there is none.
     #[prost(bytes = "vec", tag = "12")]
     pub claimant: Vec<u8>,
-    /// When they said so.
+    /// The time of that member's claim.
     #[prost(uint64, tag = "13")]
     pub claimed_ms: u64,
 }
@@ -59,40 +59,40 @@ fn person(bytes: &[u8]) -> Result<Option<UserId>, Abort> {
 }
 
 impl Invitation {
-    /// The groups that await the invited person.
+    /// Returns the groups that the invitee will join.
     ///
     /// # Errors
-    /// When the record holds no ids.
+    /// When the record holds an invalid id.
     pub fn groups(&self) -> Result<Vec<GroupId>, Abort> {
         self.groups.iter().map(|group| id(group).map(GroupId)).collect()
     }
 
-    /// The member who invites; `None`: an operator.
+    /// Returns the inviting member, or `None` for an operator.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds an invalid id.
     pub fn inviter(&self) -> Result<Option<UserId>, Abort> {
         person(&self.inviter)
     }
 
-    /// The member with another address who wants to use it.
+    /// Returns the member with a different email address who wants to use the invitation.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds an invalid id.
     pub fn claimant(&self) -> Result<Option<UserId>, Abort> {
         person(&self.claimant)
     }
 
-    /// The mail with the link.
+    /// Returns the id of the email that contains the link.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds an invalid id.
     pub fn message(&self) -> Result<MessageId, Abort> {
         id(&self.message).map(MessageId)
     }
 }
 
-/// Invitations by realm and id. One that ended reads as absent, swept or not.
+/// Invitations by realm and id. An expired one reads as absent, whether or not it has been swept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invitations;
 
@@ -109,7 +109,7 @@ impl Table for Invitations {
     }
 }
 
-/// An invitation by the hash of its link's token.
+/// Index of invitations by the hash of their link's token.
 #[derive(Clone, Copy, Debug)]
 pub struct InvitationByToken;
 
@@ -126,7 +126,7 @@ impl Index for InvitationByToken {
 
 impl Unique for InvitationByToken {}
 
-/// The invitation whose link has this token, as long as the link lives.
+/// Returns the invitation whose link has this token, if the link is still valid.
 ///
 /// # Errors
 /// When storage fails.
@@ -139,7 +139,7 @@ pub fn by_token(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<
     Ok(lives.then_some(found))
 }
 
-/// One invitation.
+/// Returns the invitation with this id.
 ///
 /// # Errors
 /// When storage fails.
@@ -147,7 +147,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: InvitationId) -> Result<Option
     if read.level() < Invitations::SINCE { Ok(None) } else { read.get::<Invitations>(&(realm.clone(), id)) }
 }
 
-/// All invitations of a realm. Unguarded: for listings.
+/// Lists all invitations of a realm. Unguarded, so only for listings.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! Moments from which lifecycles count: when a person was last active, and since when a realm looks at that.
+//! The timestamps from which lifecycles are measured: a user's last activity, and the time since which a realm tracks
+//! it.
 
 use raft_store_core::{Abort, Blind, Key, KeyReader, KeyWriter, Level, Read, Table, TableId, Timestamp, Tx};
 
@@ -6,22 +7,24 @@ use crate::ids::{RealmId, UserId};
 use crate::realm::Settings;
 use crate::{restore, tables};
 
-/// Something of which the last time is kept.
+/// An event whose most recent time is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
-    /// A program or service worked for a person: see [`crate::uses`]. Sign-ins are [`LastLogins`](crate::signin::LastLogins).
+    /// A client or service acted for a user: see [`crate::uses`]. Sign-ins are in
+    /// [`LastLogins`](crate::signin::LastLogins).
     Used(UserId),
-    /// The realm began to let people work on after their end date.
+    /// The realm enabled the grace period after end dates.
     GraceGranted,
-    /// It began to suspend accounts that nobody uses.
+    /// The realm began to suspend unused accounts.
     AccountsWatched,
-    /// It began to suspend clients that nobody uses.
+    /// The realm began to suspend unused clients.
     ClientsWatched,
-    /// Its administrators were asked whether many people or clients are to be suspended or removed. Absent: nothing waits for them.
+    /// The realm's administrators were asked to approve suspending or removing many users or clients. Absent if no
+    /// approval is pending.
     Asked,
 }
 
-/// In place of a person's id.
+/// The placeholder in keys that have no user id.
 const NOBODY: UserId = UserId([0; 16]);
 
 impl Key for Moment {
@@ -47,15 +50,15 @@ impl Key for Moment {
     }
 }
 
-/// When it was.
+/// The time at which an event last happened.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct LastUse {
-    /// Cluster time in ms.
+    /// The time, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub at_ms: u64,
 }
 
-/// Moments by realm.
+/// Timestamps by realm and event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LastUses;
 
@@ -71,7 +74,7 @@ impl Table for LastUses {
 
 impl Blind for LastUses {}
 
-/// When it last was, if ever.
+/// Returns the time at which the event last happened, if it ever did.
 ///
 /// # Errors
 /// When storage fails.
@@ -79,8 +82,8 @@ pub fn at(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<Option<Ti
     Ok(read.get::<LastUses>(&(realm.clone(), moment))?.map(|stored| Timestamp(stored.row.at_ms)))
 }
 
-/// Since when it is known who was active, for a realm that began to look at that at this moment. A restore loses what was written
-/// down after the point.
+/// Returns the time since which activity is known, for a realm that began to track it at this event. A restore loses
+/// the activity recorded after its restore point.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +92,7 @@ pub fn known_since(read: &impl Read, realm: &RealmId, moment: Moment) -> Result<
     Ok(since.into_iter().flatten().max().unwrap_or(Timestamp(0)))
 }
 
-/// Writes down that it is now. Reads nothing, so that it conflicts with nothing.
+/// Records that the event is happening now. Reads nothing, so that it never conflicts.
 ///
 /// # Errors
 /// When storage fails, or the cluster's level is below the table's.
@@ -98,7 +101,7 @@ pub fn note(tx: &mut Tx<'_>, realm: &RealmId, moment: Moment) -> Result<(), Abor
     tx.put_blind::<LastUses>(&(realm.clone(), moment), &row)
 }
 
-/// Removes it; answers whether there was one.
+/// Deletes the timestamp, and returns whether there was one.
 ///
 /// # Errors
 /// When storage fails.
@@ -106,12 +109,13 @@ pub fn forget(tx: &mut Tx<'_>, realm: &RealmId, moment: Moment) -> Result<bool, 
     tx.delete::<LastUses>(&(realm.clone(), moment))
 }
 
-/// The same for a person who is being deleted; answers how many there were.
+/// Deletes the timestamp of a user who is being deleted, and returns the number of records removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, _: usize) -> Result<usize, Abort> {
     forget(tx, realm, Moment::Used(user)).map(usize::from)
 }
 
-/// Writes down what a realm begins to do with these settings: what was before counts for nobody.
+/// Records the time for each lifecycle setting that this change enables, so that earlier times are not held against any
+/// user.
 pub(crate) fn begins(tx: &mut Tx<'_>, realm: &RealmId, old: &Settings, new: &Settings) -> Result<(), Abort> {
     for (moment, before, after) in [
         (Moment::GraceGranted, old.end_grace_days, new.end_grace_days),

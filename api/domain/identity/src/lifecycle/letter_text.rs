@@ -1,22 +1,22 @@
-//! Texts of mails that a realm has replaced by its own.
+//! The email templates that a realm has customised.
 
 use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through};
 
 use crate::ids::RealmId;
 use crate::tables;
 
-/// A realm's own text of a kind of mail, in one language.
+/// A realm's custom template for one kind of email, in one language.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct LetterText {
-    /// Subject and text as a template. `woad-enrolment` has seen that it renders.
+    /// The template of the subject and body. `woad-enrolment` has checked that it renders.
     #[prost(string, tag = "1")]
     pub source: String,
-    /// When it was set, cluster time in ms.
+    /// The time at which it was set, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub changed_ms: u64,
 }
 
-/// Texts by realm, kind of mail and language.
+/// Templates by realm, kind of email and language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LetterTexts;
 
@@ -30,7 +30,7 @@ impl Table for LetterTexts {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// All texts of a realm.
+/// All templates of a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct TextsOfRealm;
 
@@ -44,13 +44,13 @@ impl Set for TextsOfRealm {
     }
 }
 
-/// Whether this is a language as texts are kept by it: its code of ISO 639 in lower case, without region.
+/// Whether this is a language tag as templates are keyed by it: an ISO 639 code in lower case, without a region.
 #[must_use]
 pub fn is_language(tag: &str) -> bool {
     matches!(tag.len(), 2 | 3) && tag.bytes().all(|byte| byte.is_ascii_lowercase())
 }
 
-/// A realm's own text of a kind of mail in this language.
+/// Returns a realm's custom template for a kind of email in this language.
 ///
 /// # Errors
 /// When storage fails.
@@ -66,7 +66,7 @@ pub fn get(
     read.get::<LetterTexts>(&(realm.clone(), letter.to_owned(), language.to_owned()))
 }
 
-/// All texts that a realm has replaced.
+/// Lists all templates that a realm has customised.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! How many mails strangers cause: whoever asks for a link, or applies, names the address that gets a mail.
+//! Rate limits for emails that anonymous callers trigger. A caller who requests a link or registers chooses the
+//! recipient.
 
 use std::net::IpAddr;
 
@@ -14,39 +15,42 @@ use crate::text::fold;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad mail counts v1";
 
-/// So many may come at once, and one more each time that `forgives_ms` have passed.
+/// A rate limit: a burst of `most` emails, and one more every `forgives_ms`.
 struct Limit {
     name: &'static [u8],
     most: u32,
     forgives_ms: u64,
 }
 
-/// Mails to one address that strangers cause at once. Somebody tries again when a mail is slow; more are only a nuisance.
+/// The burst of emails that anonymous callers may trigger to one address. Users retry when an email is slow; more than
+/// this is only a nuisance.
 pub const ADDRESS_FREE: u32 = 5;
-/// Mails that one network causes at once: behind one address there may be a school, where a hundred people register in one lesson.
+/// The burst of emails that one network may trigger. One IP address may stand for a school, where a hundred users
+/// register in one lesson.
 pub const NETWORK_FREE: u32 = 100;
 
 const ADDRESS: Limit = Limit { name: b"address", most: ADDRESS_FREE, forgives_ms: 20 * 60_000 };
 const NETWORK: Limit = Limit { name: b"network", most: NETWORK_FREE, forgives_ms: 30_000 };
 
-/// A counter of mails, or a [mark](super::mail_mark). What it is about stands hashed in its key.
+/// An email counter, or a [cursor](super::mail_mark). Its subject is hashed in its key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct MailCount {
-    /// How many, less those forgiven.
+    /// The number of emails, less those that have been refilled.
     #[prost(uint32, tag = "1")]
     pub count: u32,
-    /// Up to when they were forgiven, cluster time in ms; of a mark, when it was set.
+    /// The time up to which refills were applied, in milliseconds of cluster time. For a cursor, the time at which it
+    /// was set.
     #[prost(uint64, tag = "2")]
     pub counted_ms: u64,
-    /// When nothing is left to count, cluster time in ms; zero: never.
+    /// The expiry of the record, in milliseconds of cluster time; zero means never.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
-    /// See [`super::mail_mark::Mark`].
+    /// The position of a cursor. See [`super::mail_mark::Mark`].
     #[prost(uint64, tag = "4")]
     pub through: u64,
 }
 
-/// Counters by realm and hash of what they count.
+/// Counters by realm and the hash of their subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MailCounts;
 
@@ -63,19 +67,20 @@ impl Table for MailCounts {
     }
 }
 
-/// Counts a mail that a stranger causes, by its address and by the stranger's network. `false`: there were too many, and none is
-/// to be sent. Count by what the stranger typed, whether or not it is a member's, or the answer tells who is one.
+/// Counts an email that an anonymous caller triggers, by recipient and by the caller's network. Returns `false` if a
+/// limit is reached and the email must not be sent. Count the address as the caller typed it, whether or not it is a
+/// member's, or the response reveals who is a member.
 ///
 /// # Errors
 /// When storage fails.
 pub fn may_cause(tx: &mut Tx<'_>, realm: &RealmId, address: &str, from: Option<IpAddr>) -> Result<bool, Abort> {
     if tx.level() < MailCounts::SINCE {
-        // No mail can be written either.
+        // The outbox is unavailable at this level too.
         return Ok(false);
     }
     let of_network = Counter::load(tx, realm, &NETWORK, &network(from))?;
     let of_address = Counter::load(tx, realm, &ADDRESS, mailbox(address).as_bytes())?;
-    // A network that may cause none uses up nobody's address.
+    // A network that is over its limit must not use up an address's budget.
     if of_network.is_full() || of_address.is_full() {
         return Ok(false);
     }
@@ -84,14 +89,15 @@ pub fn may_cause(tx: &mut Tx<'_>, realm: &RealmId, address: &str, from: Option<I
     Ok(true)
 }
 
-/// An address as mails to it are counted: what `mira+news@example.org` gets lies in the mailbox of `mira@example.org`.
+/// Returns the address under which emails are counted: `mira+news@example.org` is delivered to the mailbox of
+/// `mira@example.org`.
 fn mailbox(address: &str) -> String {
     let address = fold::email(address);
     let parts = address.split_once('@').and_then(|(local, host)| Some((local.split_once('+')?.0, host)));
     parts.map_or_else(|| address.clone(), |(local, host)| format!("{local}@{host}"))
 }
 
-/// The key of what is remembered about something.
+/// Returns the key of the record for these parts.
 pub(super) fn key(read: &impl Read, realm: &RealmId, parts: [&[u8]; 2]) -> Result<(RealmId, [u8; 32]), Abort> {
     let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?));
     for part in [PURPOSE].into_iter().chain(parts) {

@@ -1,4 +1,4 @@
-//! How far mails have told of what happened, so that nobody is told of it twice.
+//! Cursors that record how far email notifications have progressed, so that no user is notified twice.
 
 use std::time::Duration;
 
@@ -9,16 +9,16 @@ use crate::ids::RealmId;
 
 const NAME: &[u8] = b"mark";
 
-/// A bookmark.
+/// The position of a notification cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// The last of what was told: the number of an event, or a time.
+    /// The last item that was notified: the number of an event, or a time.
     pub through: u64,
-    /// When it was set, cluster time in ms.
+    /// The time at which the cursor was set, in milliseconds of cluster time.
     pub at_ms: u64,
 }
 
-/// The bookmark of this name.
+/// Returns the cursor with this name.
 ///
 /// # Errors
 /// When storage fails.
@@ -30,7 +30,7 @@ pub fn get(read: &impl Read, realm: &RealmId, of: &str) -> Result<Option<Mark>, 
     Ok(stored.map(|stored| Mark { through: stored.row.through, at_ms: stored.row.counted_ms }))
 }
 
-/// Sets a bookmark. After `life` nothing is known of it any more; `None`: never.
+/// Sets a cursor. It expires after `life`, or never for `None`.
 ///
 /// # Errors
 /// When storage fails.
@@ -44,7 +44,7 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, of: &str, through: u64, life: Optio
     Ok(())
 }
 
-/// Removes a bookmark.
+/// Removes a cursor.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! What is stored of people who join, and of members who will leave. The flows are in `woad-enrolment`.
+//! The stored records of the account lifecycle, from registration to expiry and erasure. The workflows are in
+//! `woad-enrolment`.
 
 pub mod ending;
 pub mod erasure;

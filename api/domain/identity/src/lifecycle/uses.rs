@@ -1,7 +1,7 @@
-//! Who was active: a program got a token for them, or a grid site's user an attribute certificate.
+//! Activity tracking. A user or client is active when a token or a VOMS attribute certificate is issued for them.
 //!
-//! Each node gathers them in memory, and writes them down a little later, each person and client once a day at most. So tokens
-//! wait for nothing, and a crash loses what the next use tells again.
+//! Each node collects activity in memory and writes it shortly afterwards, at most once a day for each user and client.
+//! Token requests therefore never wait for it, and a crash loses only what the next use records again.
 
 use std::collections::BTreeSet;
 
@@ -14,20 +14,20 @@ use crate::ids::RealmId;
 use crate::last_use::{self, LastUses, Moment};
 use crate::{realm, user};
 
-/// People and clients that are remembered between two writes; what is beyond is told by its next use.
+/// The maximum number of users and clients tracked between two writes. Any others are recorded at their next use.
 const MAX_SEEN: usize = 100_000;
-/// A use is written down again after this time.
+/// The minimum time between two writes for the same user or client.
 const EVERY_MS: u64 = 24 * 3600 * 1000;
 
-/// Someone of a realm.
+/// An active user or client, with its realm.
 pub type Seen = (RealmId, Whose);
 
-/// Who was active at this node since the last [`take`](Self::take).
+/// The users and clients that were active on this node since the last [`take`](Self::take).
 #[derive(Default)]
 pub struct Uses(Mutex<BTreeSet<Seen>>);
 
 impl Uses {
-    /// Notes that somebody is active. Never waits for the store.
+    /// Records that a user or client is active. Never waits for the store.
     pub fn note(&self, realm: &RealmId, whose: Whose) {
         let mut seen = self.0.lock();
         if seen.len() < MAX_SEEN {
@@ -35,13 +35,13 @@ impl Uses {
         }
     }
 
-    /// Those noted since the last call.
+    /// Removes and returns everything recorded since the last call.
     pub fn take(&self) -> Vec<Seen> {
         std::mem::take(&mut *self.0.lock()).into_iter().collect()
     }
 }
 
-/// Those of whom no use was written down within a day.
+/// Returns the users and clients whose activity has not been written within the last day.
 ///
 /// # Errors
 /// When storage fails.
@@ -65,7 +65,7 @@ pub fn due(view: &View<'_>, seen: &[Seen]) -> Result<Vec<Seen>, Abort> {
     Ok(due)
 }
 
-/// Writes down that they are active. Whoever is deleted at this moment is left out.
+/// Writes that these users and clients are active, skipping any that have been deleted.
 ///
 /// # Errors
 /// When storage fails.

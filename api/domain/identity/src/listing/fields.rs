@@ -1,4 +1,4 @@
-//! The values of each resource that lists keep in memory, so that they can search and sort without reading records.
+//! The fields of each resource that lists keep in memory, so that they can search and sort without reading records.
 
 use raft_store_core::Stored;
 
@@ -6,45 +6,45 @@ use crate::group::Groups;
 use crate::text::fold;
 use crate::user::{Authority, Label, Status, Users};
 
-/// Whether somebody is active, as it is kept. In this order the suspended come first.
+/// The encoded values of the active flag. Suspended users sort first.
 pub(super) const ACTIVE: &[u8] = b"1";
 const SUSPENDED: &[u8] = b"0";
-/// The latest time that a [`moment`] holds.
+/// The latest time that [`moment`] can encode.
 const LATEST_MS: u64 = (1 << 48) - 1;
 
-/// A value that is kept. The numbers are never stored.
+/// A field of a list row. The discriminants are never persisted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Field {
-    /// A person's user name, folded. Every person has one, and no two have the same.
+    /// The user name, folded. Every user has one, and it is unique.
     UserName,
-    /// The name to show of a person, the leaf name of a group, folded.
+    /// A user's display name or a group's leaf name, folded.
     DisplayName,
-    /// The whole name, folded.
+    /// The formatted full name, folded.
     FormattedName,
     /// The family name, folded.
     FamilyName,
     /// The given name, folded.
     GivenName,
-    /// An e-mail address, folded; the one that counts comes first.
+    /// An email address, folded. The primary address comes first.
     Email,
     /// Whether the account is active: `0` or `1`.
     Active,
-    /// When the record was made: a [`moment`].
+    /// The creation time, encoded by [`moment`].
     Created,
-    /// When the record last changed: a [`moment`].
+    /// The time of the last modification, encoded by [`moment`].
     Modified,
-    /// When the account ends, if it does: a [`moment`].
+    /// The account's end time, if it has one, encoded by [`moment`].
     Ends,
-    /// The subject of one of a person's certificates, folded.
+    /// The subject of one of the user's certificates, folded.
     CertificateSubject,
-    /// An [`Authority`] of a person: its number.
+    /// An [`Authority`] of the user, as its discriminant.
     Authority,
-    /// A `label`, exactly as it was given.
+    /// A label, exactly as it was given.
     Label,
     /// The leaf name of a group, exactly as it was given.
     LeafName,
-    /// The id of the group above a group.
+    /// The ID of a group's parent.
     Parent,
 }
 
@@ -68,25 +68,26 @@ impl Field {
     ];
 }
 
-/// Text as it is kept and compared.
+/// Folds text into the form in which lists store and compare it.
 #[must_use]
 pub fn folded(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_lowercase() } else { fold::word(text) }
 }
 
-/// Cluster time in ms as it is kept; the order of the bytes is that of time.
+/// Encodes a cluster time in ms so that byte order is chronological order.
 #[must_use]
 pub const fn moment(ms: u64) -> [u8; 6] {
     let [_, _, bytes @ ..] = ms.to_be_bytes();
     bytes
 }
 
-/// A label as it is kept. Without a value it begins every label with this prefix and name: none of them holds a zero.
+/// Encodes a label. With an empty value, the result is a prefix of every label with this prefix and name, because none
+/// of the parts contains a zero byte.
 pub(super) fn label(prefix: &str, name: &str, value: &str) -> Vec<u8> {
     [prefix, name, value].join("\0").into_bytes()
 }
 
-/// Fields one behind the other: number, length in groups of seven bits, value.
+/// An encoder for a row: a sequence of fields, each as its number, its length in groups of seven bits, and its value.
 #[derive(Default)]
 pub(super) struct Written(Vec<u8>);
 
@@ -102,7 +103,7 @@ impl Written {
         self.0.extend_from_slice(value);
     }
 
-    /// Text that is set.
+    /// Appends folded text, unless it is empty.
     fn text(&mut self, field: Field, text: &str) {
         if !text.is_empty() {
             self.bytes(field, folded(text).as_bytes());
@@ -120,7 +121,7 @@ impl Written {
         }
     }
 
-    /// The row of a person; `None` while they are being deleted.
+    /// Encodes a user's row. Returns `None` if the user is being deleted.
     pub(super) fn user(stored: &Stored<Users>) -> Option<Vec<u8>> {
         let row = &stored.row;
         if row.status == Status::Deleting.stored() {
@@ -156,7 +157,7 @@ impl Written {
         Some(out.0)
     }
 
-    /// The row of a group.
+    /// Encodes a group's row.
     pub(super) fn group(stored: &Stored<Groups>) -> Vec<u8> {
         let mut out = Self::default();
         out.text(Field::DisplayName, &stored.row.name);
@@ -175,25 +176,25 @@ impl Written {
 pub struct Fields<'a>(pub(super) &'a [u8]);
 
 impl<'a> Fields<'a> {
-    /// Each with its value.
+    /// Iterates over all fields with their values.
     pub fn each(self) -> impl Iterator<Item = (Field, &'a [u8])> {
         let mut rest = self.0;
         std::iter::from_fn(move || next(&mut rest))
     }
 
-    /// The values of a field.
+    /// Iterates over the values of a field.
     pub fn all(self, field: Field) -> impl Iterator<Item = &'a [u8]> {
         let of_field = self.each().skip_while(move |(one, _)| *one < field);
         of_field.take_while(move |(one, _)| *one == field).map(|(_, value)| value)
     }
 
-    /// The value that counts.
+    /// Returns a field's first value, which is the primary one.
     #[must_use]
     pub fn first(self, field: Field) -> Option<&'a [u8]> {
         self.all(field).next()
     }
 
-    /// Whether it is a user who is not suspended.
+    /// Returns whether the row is that of a user who is not suspended.
     #[must_use]
     pub fn is_active(self) -> bool {
         self.first(Field::Active) == Some(ACTIVE)

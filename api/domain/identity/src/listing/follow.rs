@@ -1,4 +1,4 @@
-//! Keeps the lists as new as the tables.
+//! Keeps the in-memory lists in sync with the tables.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::group::Groups;
 use crate::ids::RealmId;
 use crate::user::Users;
 
-/// The orders in which people can be listed.
+/// The orders in which users can be listed.
 pub(super) const PEOPLE: &[By] = &[
     &[Field::UserName],
     &[Field::DisplayName],
@@ -30,11 +30,11 @@ pub(super) const PEOPLE: &[By] = &[
 
 /// A table whose records are listed.
 trait Listed: Table {
-    /// The fields that its records can be sorted by.
+    /// The fields by which the table's records can be sorted.
     const ORDERS: &'static [By];
-    /// The realm and the id.
+    /// Splits a key into the realm and the ID.
     fn parts(key: &Self::Key) -> (&RealmId, Id);
-    /// The row that is kept for a record; `None`: it is not listed.
+    /// Encodes the list row of a record. Returns `None` if the record is not listed.
     fn row(stored: &Stored<Self>) -> Option<Vec<u8>>;
 }
 
@@ -58,18 +58,19 @@ impl Listed for Groups {
     }
 }
 
-/// How much of a table was read.
+/// The progress of a table's initial load.
 enum Reached<T: Table> {
-    /// Up to this key; `None`: nothing.
+    /// Loaded up to this key; `None` if nothing is loaded yet.
     Key(Option<T::Key>),
-    /// All of it.
+    /// The whole table is loaded.
     End,
 }
 
 struct Follower<T: Table> {
     realms: BTreeMap<RealmId, List>,
     reached: Reached<T>,
-    /// How many orders are built. Each takes a moment, so they are built one at a time, after all records were read.
+    /// The number of sort orders built so far. Each takes some time, so they are built one at a time, after all records
+    /// are loaded.
     orders: usize,
     at: Revision,
 }
@@ -92,7 +93,7 @@ impl<T: Listed> Follower<T> {
         }
     }
 
-    /// Applies what was written since the last view, as far as the table was read already.
+    /// Applies the writes since the last view to the part of the table that is already loaded.
     fn follow(&mut self, view: &View<'_>) -> Result<(), Abort> {
         let Some(keys) = view.changed::<T>(self.at)? else {
             *self = Self { at: view.revision(), ..Self::default() };
@@ -115,8 +116,8 @@ impl<T: Listed> Follower<T> {
         Ok(())
     }
 
-    /// Reads at most `count` further records or, after the last one, builds an order. Returns whether nothing is left
-    /// to do. Call `follow` with the same view first.
+    /// Loads at most `count` more records or, after the last one, builds one sort order. Returns whether nothing is
+    /// left to do. Call `follow` with the same view first.
     fn read(&mut self, view: &View<'_>, count: usize) -> Result<bool, Abort> {
         let Reached::Key(last) = &self.reached else {
             if let Some(by) = T::ORDERS.get(self.orders) {
@@ -143,7 +144,7 @@ impl<T: Listed> Follower<T> {
     }
 }
 
-/// The lists of all realms.
+/// The in-memory lists of all realms.
 #[derive(Default)]
 pub struct Lists {
     users: Follower<Users>,
@@ -151,8 +152,8 @@ pub struct Lists {
 }
 
 impl Lists {
-    /// Brings the lists up to the view, and reads at most `count` further records of each table. Returns whether the
-    /// lists are complete. Views must be passed in the order in which they were opened.
+    /// Updates the lists to the view's revision, and loads at most `count` more records of each table. Returns whether
+    /// the lists are complete. Views must be passed in the order in which they were opened.
     ///
     /// # Errors
     /// When storage fails.
@@ -163,7 +164,7 @@ impl Lists {
         Ok(self.groups.read(view, count)? && users)
     }
 
-    /// The lists of one realm.
+    /// Returns the lists of one realm.
     #[must_use]
     pub fn of<R>(&self, seen: Seen<'_, R>) -> OfRealm {
         let realm = seen.realm();

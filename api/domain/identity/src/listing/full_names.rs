@@ -1,4 +1,4 @@
-//! The full names of a realm's groups, in order.
+//! A sorted index of the full names of a realm's groups.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use super::list::List;
 use super::slots::{Selection, Slot};
 use crate::group::MAX_DEPTH;
 
-/// Stands behind each name. UTF-8 never has it, so no text is found across two names.
+/// Terminates each name. This byte never occurs in UTF-8, so no match can span two names.
 const END: u8 = 0xff;
 
-/// Every group by its folded full name (`a/b/c`).
+/// All groups, sorted by folded full name (`a/b/c`).
 #[derive(Debug, Default)]
 pub(super) struct FullNames {
     slots: Vec<Slot>,
-    /// Where each name ends in `text`.
+    /// The offset in `text` at which each name ends.
     ends: Vec<usize>,
     text: Vec<u8>,
 }
@@ -40,7 +40,7 @@ impl FullNames {
         names
     }
 
-    /// The groups whose full names hold a text.
+    /// Returns the groups whose full names contain `text`.
     pub(super) fn with(&self, text: &[u8]) -> Selection {
         let (finder, mut found, mut from) = (Finder::new(text), Selection::default(), 0);
         while let Some(place) = self.text.get(from..).and_then(|rest| finder.find(rest)) {
@@ -52,18 +52,18 @@ impl FullNames {
         found
     }
 
-    /// A folded full name.
+    /// Returns the folded full name at this position.
     pub(super) fn name(&self, place: usize) -> Option<&[u8]> {
         let start = place.checked_sub(1).map_or(Some(0), |before| self.ends.get(before).copied())?;
         self.text.get(start..self.ends.get(place)?.checked_sub(1)?)
     }
 
-    /// The group with the name at this place.
+    /// Returns the slot of the group at this position.
     pub(super) fn slot(&self, place: usize) -> Option<Slot> {
         self.slots.get(place).copied()
     }
 
-    /// The place of the first name that does not come before this text.
+    /// Returns the position of the first name that does not sort before `text`.
     pub(super) fn place(&self, text: &[u8]) -> usize {
         let (mut from, mut to) = (0, self.slots.len());
         while from < to {
@@ -77,13 +77,13 @@ impl FullNames {
         from
     }
 
-    /// The groups by full name.
+    /// Iterates over the groups' slots in order of full name.
     pub(super) fn slots(&self) -> impl Iterator<Item = Slot> {
         self.slots.iter().copied()
     }
 }
 
-/// The folded full name of a group that has at most `depth` groups above it, itself included.
+/// Returns the folded full name of a group that is at most `depth` levels deep, counting itself.
 fn full(groups: &List, id: Id, depth: usize, known: &mut BTreeMap<Id, String>) -> Option<String> {
     if let Some(name) = known.get(&id) {
         return Some(name.clone());
@@ -98,7 +98,7 @@ fn full(groups: &List, id: Id, depth: usize, known: &mut BTreeMap<Id, String>) -
     Some(name)
 }
 
-/// The folded full name of a group; `None`: there is no such group.
+/// Returns a group's folded full name, or `None` if the group does not exist.
 pub(super) fn folded_name(groups: &List, id: &Id) -> Option<String> {
     full(groups, *id, MAX_DEPTH, &mut BTreeMap::new())
 }
@@ -107,7 +107,7 @@ fn parent(row: Fields<'_>) -> Option<Id> {
     row.first(Field::Parent)?.try_into().ok()
 }
 
-/// A group's full name as it was given.
+/// Returns a group's full name in its original spelling.
 pub(super) fn given(groups: &List, id: &Id) -> Option<String> {
     let (mut names, mut next) = (Vec::new(), Some(*id));
     while let Some(id) = next {

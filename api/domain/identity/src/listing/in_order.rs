@@ -1,4 +1,4 @@
-//! A list, or a part of it, in an order.
+//! A sorted view of a list, or of a part of it.
 
 use std::ops::Range;
 
@@ -8,11 +8,11 @@ use super::ordered::{Key, Ordered};
 use super::rows::Rows;
 use super::slots::{Selection, Slot};
 
-/// A selection of less than one row in so many is sorted. A larger one is found by going through the whole order, which then
-/// takes less time.
+/// A selection of less than one row in this many is sorted directly. For a larger one it is faster to scan the whole
+/// sort index.
 const SORTED_BELOW: usize = 256;
 
-/// A list, or a selection of it, in the order of a field.
+/// A list, or a selection from it, sorted by a field.
 #[derive(Clone, Debug)]
 pub struct InOrder<'a> {
     rows: &'a Rows,
@@ -23,9 +23,9 @@ pub struct InOrder<'a> {
 #[derive(Clone, Debug)]
 enum Only<'a> {
     All,
-    /// A few, already in order.
+    /// A small selection, already sorted.
     Few(Vec<Slot>),
-    /// Many, which are found by going through the order.
+    /// A large selection and its size. Its rows are found by scanning the sort index.
     Many(&'a Selection, usize),
 }
 
@@ -34,7 +34,7 @@ impl<'a> InOrder<'a> {
         Self { rows, order, only: Only::All }
     }
 
-    /// Leaves out all but these.
+    /// Restricts the view to the selected rows.
     #[must_use]
     pub fn only(self, selection: &'a Selection) -> Self {
         let count = selection.len();
@@ -50,7 +50,7 @@ impl<'a> InOrder<'a> {
         Self { only, ..self }
     }
 
-    /// How many there are.
+    /// Returns the number of rows.
     #[must_use]
     pub fn len(&self) -> usize {
         match &self.only {
@@ -60,7 +60,7 @@ impl<'a> InOrder<'a> {
         }
     }
 
-    /// Whether there are none.
+    /// Returns whether there are no rows.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
@@ -85,18 +85,18 @@ impl<'a> InOrder<'a> {
         }
     }
 
-    /// The rows at these places.
+    /// Iterates over the rows at these positions.
     pub fn rows(&self, places: Range<usize>) -> impl Iterator<Item = (Id, Fields<'a>)> {
         self.slots(places).filter_map(|slot| self.rows.get(slot))
     }
 
-    /// The ids at these places.
+    /// Returns the IDs at these positions.
     #[must_use]
     pub fn ids(&self, places: Range<usize>) -> Vec<Id> {
         self.rows(places).map(|(id, _)| id).collect()
     }
 
-    /// How many rows come before the one with this value and id; `with_it`: it is counted too.
+    /// Counts the rows that sort before the one with this value and ID. With `with_it`, that row is counted too.
     #[must_use]
     pub fn before(&self, value: Option<&[u8]>, id: Id, with_it: bool) -> usize {
         let key = Key::at(value, id);

@@ -1,4 +1,4 @@
-//! The users or groups of one realm.
+//! The in-memory list of one realm's users or groups.
 
 use std::iter;
 use std::ops::Range;
@@ -14,24 +14,24 @@ use super::signature::Clues;
 use super::slots::{PieceSet, Selection, Slot, parts};
 use super::{Changes, Id};
 
-/// Rows that a search looks at before it is remembered: this takes some 100 µs.
+/// The number of rows that a search must scan for its result to be cached. Scanning that many takes about 100 µs.
 const WORTH_REMEMBERING: usize = 1000;
 
-/// A query over a list.
+/// A filter over the rows of a list.
 pub struct Question<'a> {
     clues: Clues,
     holds: &'a dyn Fn(Fields<'_>) -> bool,
 }
 
 impl<'a> Question<'a> {
-    /// Looks for the rows for which `holds` is true.
+    /// Creates a filter that matches the rows for which `holds` returns true.
     #[must_use]
     pub fn new(holds: &'a dyn Fn(Fields<'_>) -> bool) -> Self {
         Self { clues: Clues::default(), holds }
     }
 
-    /// The same; it is known that each such row holds `text`, as it is compared, in one of its fields. This makes the
-    /// search faster if the text has three bytes or more.
+    /// Adds the hint that every matching row contains `text`, in its folded form, in one of its fields. This speeds up
+    /// the search if the text has at least three bytes.
     #[must_use]
     pub fn with_text(mut self, text: &[u8]) -> Self {
         self.clues.add_text(text);
@@ -44,12 +44,12 @@ impl<'a> Question<'a> {
     }
 }
 
-/// A change of one row.
+/// An update of one row.
 struct Change<'a> {
     id: Id,
-    /// Where the row lies; `None`: it is new, or gone.
+    /// The row's slot; `None` if the row is new or already removed.
     slot: Option<Slot>,
-    /// `None`: there is none any more.
+    /// The new row; `None` if the row is removed.
     new: Option<&'a [u8]>,
 }
 
@@ -64,32 +64,32 @@ pub struct List {
 }
 
 impl List {
-    /// How many there are.
+    /// Returns the number of rows.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.rows.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether the list is empty.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The list sorted by id.
+    /// Returns the list sorted by ID.
     #[must_use]
     pub fn by_id(&self) -> InOrder<'_> {
         InOrder::all(&self.rows, &self.by_id)
     }
 
-    /// The list sorted by a field's first value, then by id; rows without a value come last. `None`: this order is not
-    /// built.
+    /// Returns the list sorted by a field's first value, then by ID, with rows that have no value last. Returns `None`
+    /// if this sort index is not built.
     #[must_use]
     pub fn ordered(&self, by: Field) -> Option<InOrder<'_>> {
         self.sorted(&[by])
     }
 
-    /// The same for several fields.
+    /// Returns the list sorted by several fields, or `None` if this sort index is not built.
     pub(super) fn sorted(&self, by: &[Field]) -> Option<InOrder<'_>> {
         self.orders.iter().find(|order| order.by() == by).map(|order| InOrder::all(&self.rows, order))
     }
@@ -107,43 +107,44 @@ impl List {
         self.rows.get(slot).map(|(id, _)| id)
     }
 
-    /// How many of these users are suspended; `None`: this order is not built.
+    /// Counts the suspended users. Returns `None` if the sort index for that is not built.
     #[must_use]
     pub fn suspended(&self) -> Option<usize> {
         Some(self.ordered(Field::Active)?.before(Some(ACTIVE), [0; 16], false))
     }
 
-    /// The row of one user or group.
+    /// Returns the row of a user or group.
     #[must_use]
     pub fn get(&self, id: &Id) -> Option<Fields<'_>> {
         self.slot_and_row(id).map(|(_, row)| row)
     }
 
-    /// The full names of these groups, made when they are first asked for.
+    /// Returns the index of the groups' full names, which is built on first use.
     pub(super) fn full_names(&self) -> &FullNames {
         self.full_names.get_or_init(|| FullNames::of(self))
     }
 
-    /// The rows that were selected, `None`: all, in no order.
+    /// Iterates over the selected rows, or over all rows for `None`, in no particular order.
     pub fn rows(&self, selection: Option<&Selection>) -> impl Iterator<Item = (Id, Fields<'_>)> {
         let all = selection.is_none().then(|| self.all());
         let slots: Vec<Slot> = selection.or(all.as_ref()).into_iter().flat_map(Selection::iter).collect();
         slots.into_iter().filter_map(|slot| self.rows.get(slot))
     }
 
-    /// Everybody.
+    /// Selects all rows.
     pub(super) fn all(&self) -> Selection {
         Selection { pieces: self.rows.pieces().map(PieceRows::taken).collect() }
     }
 
-    /// Finds rows. A long search is remembered under `name`, so that only rows that were changed since are looked at when the
-    /// same is asked again. Two questions need different names if their answers can differ.
+    /// Selects the rows that match a filter. The result of an expensive search is cached under `name`, so that
+    /// repeating it scans only the rows that have changed since. Two filters need different names if their results can
+    /// differ.
     #[must_use]
     pub fn select(&self, name: &[u8], question: &Question<'_>) -> Selection {
         self.select_few(name, question, usize::MAX).unwrap_or_default()
     }
 
-    /// The same, but it looks no further once it has found more than `most`, and then gives `None`.
+    /// Selects the rows that match a filter, but stops and returns `None` once more than `most` are found.
     #[must_use]
     pub fn select_few(&self, name: &[u8], question: &Question<'_>, most: usize) -> Option<Selection> {
         let (known, clues) = (self.remembered.get(name), self.rows.choose(&question.clues));
@@ -174,8 +175,8 @@ impl List {
         (count <= most).then_some(Selection { pieces })
     }
 
-    /// Finds the first `count` rows at these places of an order, or (`backward`) the last, the last one first, without
-    /// looking further.
+    /// Finds the first `count` matching rows at these positions of a sort order, and stops there. With `backward`,
+    /// finds the last ones, in reverse order.
     #[must_use]
     pub fn first(
         &self,
@@ -201,17 +202,17 @@ impl List {
         }
     }
 
-    /// Applies changes to the rows, and to the orders built so far.
+    /// Applies changes to the rows and to the sort indexes built so far.
     pub(super) fn change(&mut self, changes: &Changes, orders: &'static [By]) {
         self.full_names = Arc::default();
-        // A realm whose first user comes late lacks the orders that the other realms have by then.
+        // A realm that gets its first user late lacks the sort indexes that the other realms have by then.
         for by in orders.iter().skip(self.orders.len()) {
             self.orders.push(Ordered::new(by));
         }
         let changes = changes.iter().map(|(id, row)| Change { id: *id, slot: self.slot(id), new: row.as_deref() });
         let mut changes: Vec<Change<'_>> = changes.collect();
-        // Remove rows whose place changes from the orders first: an order reads its values from the rows, which change
-        // below.
+        // First remove the rows that change position from the sort indexes: an index reads its values from the rows,
+        // which change below.
         let mut moved = Vec::with_capacity(self.orders.len() + 1);
         for order in iter::once(&mut self.by_id).chain(&mut self.orders) {
             let is_moved = |change: &Change<'_>| {
@@ -242,7 +243,7 @@ impl List {
         }
     }
 
-    /// Builds another order.
+    /// Builds one more sort index.
     pub(super) fn order(&mut self, by: By) {
         self.orders.push(Ordered::of(by, &self.rows, &self.by_id));
     }

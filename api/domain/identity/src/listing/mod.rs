@@ -1,9 +1,9 @@
-//! Users and groups as lists show them: a short row for each, in memory on every replica, so that a page, a total or a
-//! search costs the same however many there are.
+//! In-memory lists of users and groups. Every replica keeps a short row for each, so that the cost of a page, a total
+//! or a search does not depend on how many there are.
 //!
-//! The rows are not replicated. Each replica reads them from the tables in steps, and then follows the tables: before
-//! an answer, it reads what was written since, from the same view that the answer is made from. So the rows are never
-//! older or newer than the rest of the answer.
+//! The rows are not replicated. Each replica loads them from the tables in steps and then keeps them in sync: before it
+//! responds, it applies the writes since the last sync, using the same view from which the response is built. The rows
+//! are therefore never older or newer than the rest of the response.
 
 mod fields;
 mod follow;
@@ -35,20 +35,20 @@ pub use list::{List, Question};
 pub use search::{Found, Search, SearchOrder};
 pub use slots::Selection;
 
-/// A UUID's bytes.
+/// The UUID of a user or group, as bytes.
 pub type Id = [u8; 16];
-/// New rows by id; `None`: there is none any more.
+/// New rows by ID; `None` means that the row was removed.
 type Changes = BTreeMap<Id, Option<Vec<u8>>>;
 
-/// The fields whose values a filter can ask for by their order. Each resource has one value of them at most.
+/// The fields that a filter can look up through their sort order. Each resource has at most one value for each.
 pub const ORDERS: [Field; 6] =
     [Field::UserName, Field::DisplayName, Field::FamilyName, Field::Active, Field::Created, Field::Modified];
 
 /// The lists of one realm at one revision.
 #[derive(Clone, Debug, Default)]
 pub struct OfRealm {
-    /// Its users, without those who are being deleted.
+    /// The realm's users, excluding those being deleted.
     pub users: List,
-    /// Its groups.
+    /// The realm's groups.
     pub groups: List,
 }

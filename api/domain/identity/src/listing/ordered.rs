@@ -1,4 +1,4 @@
-//! Resources in the order of some of their fields. The values are read from the rows.
+//! Sort indexes, which order resources by some of their fields. The values are read from the rows.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -9,17 +9,17 @@ use super::fields::{Field, Fields};
 use super::rows::Rows;
 use super::slots::Slot;
 
-/// Slots of a piece at most: a change copies 4 KiB if somebody reads.
+/// The maximum number of slots in a chunk. A change copies 4 KiB if a reader still holds the chunk.
 const MOST: usize = 1024;
-/// Slots that a piece is given room for when it is full: `Vec` would double its memory.
+/// The number of slots by which a chunk grows when its capacity is used up. `Vec` would double its memory.
 const ROOM: usize = 64;
-/// Bytes of a value that are compared at once when everything is sorted.
+/// The number of bytes of a value that are compared at a time when a whole index is built.
 const HEAD: usize = 7;
 
-/// One or two fields, of which the first values count; none: resources are ordered by id alone.
+/// The one or two fields whose first values resources are sorted by. With no field, they are sorted only by ID.
 pub(super) type By = &'static [Field];
 
-/// The values that a resource is ordered by. Without any it comes last.
+/// The values by which a resource is sorted. A resource without any sorts last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Values<'a> {
     is_none: bool,
@@ -35,8 +35,8 @@ impl<'a> Values<'a> {
         Self { is_none, first: first.unwrap_or_default(), second: second.unwrap_or_default() }
     }
 
-    /// Some bytes of both values from a place on, as a number in the same order. Names hold no zero byte, so one can stand
-    /// between them.
+    /// Packs some bytes of both values, starting at offset `from`, into a number that sorts the same way. Names contain
+    /// no zero byte, so one can separate the values.
     fn head(&self, from: usize) -> u64 {
         if self.is_none {
             return u64::MAX;
@@ -44,19 +44,19 @@ impl<'a> Values<'a> {
         let second = (!self.second.is_empty()).then_some([0].iter().chain(self.second)).into_iter().flatten();
         let mut rest = self.first.get(from.min(self.first.len())..).unwrap_or_default().iter().chain(second);
         if let Some(skipped) = from.checked_sub(self.first.len() + 1) {
-            // Everything up to here was in the first value, or is the zero behind it.
+            // Everything before the offset is in the first value, or is the zero byte after it.
             rest.nth(skipped);
         }
         let (mut bytes, mut length) = ([0; 8], 0);
         for (to, byte) in bytes.iter_mut().take(HEAD).zip(rest.by_ref()) {
             (*to, length) = (*byte, length + 1);
         }
-        // Last comes the length, since of `a` and `a\0` the first is less; one more if there are further bytes.
+        // The length goes last, so that `a` sorts before `a\0`. It is one greater if more bytes follow.
         u64::from_be_bytes(bytes) | (length + u64::from(rest.next().is_some()))
     }
 }
 
-/// The sort key: the values, then the id.
+/// The sort key: the values, then the ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Key<'a> {
     values: Values<'a>,
@@ -64,17 +64,17 @@ pub(super) struct Key<'a> {
 }
 
 impl<'a> Key<'a> {
-    /// The sort key of a resource.
+    /// Returns the sort key of a resource.
     pub(super) fn of(by: By, id: Id, row: Fields<'a>) -> Self {
         Self { values: Values::of(by, row), id }
     }
 
-    /// A sort key from a value, for orders by one field or none.
+    /// Builds a sort key from a value, for indexes over at most one field.
     pub(super) fn at(value: Option<&'a [u8]>, id: Id) -> Self {
         Self { values: Values { is_none: value.is_none(), first: value.unwrap_or_default(), second: &[] }, id }
     }
 
-    /// A number in the same order: who has a greater key has the same or a greater one.
+    /// Returns a number that preserves the order: a greater key has an equal or greater number.
     fn head(&self, by: By) -> u64 {
         if !by.is_empty() {
             return self.values.head(0);
@@ -83,15 +83,15 @@ impl<'a> Key<'a> {
     }
 }
 
-/// Slots that follow each other.
+/// A run of consecutive slots in a sort index.
 #[derive(Clone, Debug)]
 struct Piece {
-    /// The [`head`] of the first one's key, so that a search for the right piece reads few rows.
+    /// The [`head`] of the first slot's key, so that finding the right chunk reads few rows.
     head: u64,
     slots: Arc<Vec<Slot>>,
 }
 
-/// An order. A copy costs nothing and stays as it is.
+/// The slots of a list in sorted order. A clone is cheap, and is not affected by later changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ordered {
     by: By,
@@ -99,17 +99,17 @@ pub(super) struct Ordered {
 }
 
 impl Ordered {
-    /// An empty order.
+    /// Creates an empty index.
     pub(super) fn new(by: By) -> Self {
         Self { by, pieces: Arc::default() }
     }
 
-    /// Sorts all rows. They come in the order of their ids.
+    /// Builds the index by sorting all rows, which `by_id` supplies in order of ID.
     pub(super) fn of(by: By, rows: &Rows, by_id: &Self) -> Self {
         let head = |slot, from| rows.row(slot).map_or(u64::MAX, |row| Values::of(by, row).head(from));
         let mut all: Vec<(u64, Slot)> = by_id.slots(0..rows.len()).map(|slot| (head(slot, 0), slot)).collect();
-        // Sorts by the first bytes of the values, then those that are equal by the bytes that follow. Many values begin
-        // alike, and most of the time would go into fetching rows from memory to compare two of them.
+        // Sort by the first bytes of the values, then sort each run of ties by the following bytes. Many values share a
+        // prefix, and comparing pairs of rows would spend most of the time fetching them from memory.
         let mut equal = vec![(0..all.len(), 0)];
         while let Some((range, from)) = equal.pop() {
             let Some(part) = all.get_mut(range.clone()) else { continue };
@@ -118,7 +118,7 @@ impl Ordered {
                     *bytes = head(*slot, from);
                 }
             }
-            // Equal values stay in the order of their ids.
+            // The sort is stable, so equal values stay in order of ID.
             part.sort_by_key(|(bytes, _)| *bytes);
             let mut start = range.start;
             for run in part.chunk_by(|(one, _), (other, _)| one == other) {
@@ -129,7 +129,7 @@ impl Ordered {
             }
         }
         let mut order = Self::new(by);
-        // Three quarters full, so that the next ones find room.
+        // Fill chunks to three quarters, to leave room for later inserts.
         let parts = all.chunks(MOST / 4 * 3).map(|part| part.iter().map(|(_, slot)| *slot).collect());
         order.pieces = Arc::new(parts.map(|slots| order.piece(rows, slots)).collect());
         order
@@ -148,8 +148,8 @@ impl Ordered {
         Piece { head: first.map_or(u64::MAX, |key| key.head(self.by)), slots: Arc::new(slots) }
     }
 
-    /// Whether somebody comes before a key; `with_it`: or has it. Most of the time goes into fetching rows from memory, so
-    /// nothing is read that does not matter.
+    /// Returns whether a slot sorts before `key` or, with `with_it`, has that key. Fetching rows from memory dominates
+    /// the cost, so nothing unnecessary is read.
     fn is_before(&self, rows: &Rows, slot: Slot, key: &Key<'_>, with_it: bool) -> bool {
         let order = match rows.row(slot) {
             Some(row) if !self.by.is_empty() => Values::of(self.by, row).cmp(&key.values),
@@ -162,7 +162,7 @@ impl Ordered {
         }
     }
 
-    /// The piece that a key belongs to, and its place there.
+    /// Returns the chunk that a key belongs to, and its position in that chunk.
     fn find(&self, rows: &Rows, key: &Key<'_>, with_it: bool) -> (usize, usize) {
         let head = key.head(self.by);
         let is_before = |slot: &Slot, with_it| self.is_before(rows, *slot, key, with_it);
@@ -172,27 +172,27 @@ impl Ordered {
         };
         let at = self.pieces.partition_point(starts_before).saturating_sub(1);
         let Some(piece) = self.pieces.get(at) else { return (at, 0) };
-        // New people come at the end of some orders, and while the tables are read everybody does.
+        // New users go at the end of some indexes, as do all rows while the tables are loaded.
         if piece.slots.last().is_some_and(|slot| is_before(slot, with_it)) {
             return (at, piece.slots.len());
         }
         (at, piece.slots.partition_point(|slot| is_before(slot, with_it)))
     }
 
-    /// How many lie before this key; `with_it`: or have it.
+    /// Counts the slots that sort before `key`. With `with_it`, a slot that has the key is counted too.
     pub(super) fn before(&self, rows: &Rows, key: &Key<'_>, with_it: bool) -> usize {
         let (at, within) = self.find(rows, key, with_it);
         self.pieces.iter().take(at).map(|piece| piece.slots.len()).sum::<usize>() + within
     }
 
-    /// The slot of the resource that has this key.
+    /// Returns the slot of the resource that has this key.
     pub(super) fn get(&self, rows: &Rows, key: &Key<'_>) -> Option<Slot> {
         let (at, within) = self.find(rows, key, false);
         let slot = *self.pieces.get(at)?.slots.get(within)?;
         (self.key(rows, slot)? == *key).then_some(slot)
     }
 
-    /// The slots at these places.
+    /// Iterates over the slots at these positions.
     pub(super) fn slots(&self, places: Range<usize>) -> impl DoubleEndedIterator<Item = Slot> {
         let mut start = 0;
         let part = |piece: &Piece| {
@@ -206,13 +206,14 @@ impl Ordered {
         parts.flatten().copied()
     }
 
-    /// Whether somebody has another place when their row becomes this one. `None`: they have none.
+    /// Returns whether a resource changes position when its row changes from `old` to `new`. `None` means that it has
+    /// no row.
     pub(super) fn is_moved(&self, old: Option<Fields<'_>>, new: Option<Fields<'_>>) -> bool {
         let values = |row| Values::of(self.by, row);
         old.map(values) != new.map(values)
     }
 
-    /// Takes somebody out. `rows` still has their row.
+    /// Removes a slot. `rows` must still hold its old row.
     pub(super) fn remove(&mut self, rows: &Rows, slot: Slot) {
         let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
         if self.pieces.get(at).and_then(|piece| piece.slots.get(within)) != Some(&slot) {
@@ -229,7 +230,7 @@ impl Ordered {
         }
     }
 
-    /// Notes who is the first of a piece now.
+    /// Updates a chunk's cached prefix after its first slot has changed.
     fn lead(&mut self, rows: &Rows, at: usize, first: Slot) {
         let head = self.key(rows, first).map(|key| key.head(self.by));
         if let (Some(piece), Some(head)) = (Arc::make_mut(&mut self.pieces).get_mut(at), head) {
@@ -237,12 +238,12 @@ impl Ordered {
         }
     }
 
-    /// Puts somebody in. `rows` has their new row already.
+    /// Inserts a slot. `rows` must already hold its new row.
     pub(super) fn insert(&mut self, rows: &Rows, slot: Slot) {
         let Some((at, within)) = self.key(rows, slot).map(|key| self.find(rows, &key, false)) else { return };
         let is_last = at + 1 >= self.pieces.len();
         let room = self.pieces.get(at).map_or(0, |piece| MOST.saturating_sub(piece.slots.len()));
-        // Rows that are added at the end, such as the newest people, start a new piece instead of splitting a full one.
+        // Rows that are added at the end, such as the newest users, start a new chunk instead of splitting a full one.
         if room == 0 && is_last && (within == MOST || self.pieces.is_empty()) {
             let piece = self.piece(rows, vec![slot]);
             Arc::make_mut(&mut self.pieces).push(piece);

@@ -1,5 +1,5 @@
-//! People in an order, and those of them who are looked for: pages that each go on behind the last row of the one before, how many
-//! there are, and all of them at once.
+//! Sorted and filtered lists of users: pages that each continue after the last row of the previous one, totals, and
+//! complete selections.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -14,34 +14,34 @@ use super::list::{List, Question};
 use super::slots::Selection;
 use crate::user::Authority;
 
-/// People whom a page's search counts. It stops at the next one, so that a letter that is in every name costs no more among a
-/// million people than among a thousand.
+/// The maximum number of matches that a page's search counts. It stops at the next one, so that searching for a letter
+/// that is in every name costs no more among a million users than among a thousand.
 pub const COUNTED: usize = 1_000;
 
-/// What is asked for. By default everybody, by user name, and no rows.
+/// A query for users. The default matches all users, sorts by user name, and returns no rows.
 #[derive(Clone, Debug)]
 pub struct Query {
-    /// Words that somebody's names or addresses must hold, each as [`folded`] writes it.
+    /// Terms that must all occur in a user's names or email addresses, each in the form that [`folded`] returns.
     pub words: Vec<String>,
-    /// Whether they may stand in the subject of a certificate as well.
+    /// Whether the terms may also match the subject of a certificate.
     pub certificates: bool,
     /// Whether secondary email addresses and certificates are hidden from the caller, and so are not searched.
     pub summary_only: bool,
-    /// Whether they are active, or suspended; `None`: no matter.
+    /// Matches only active or only suspended users; `None` matches both.
     pub active: Option<bool>,
-    /// An authority that they have.
+    /// Matches only users who have this authority.
     pub authority: Option<Authority>,
-    /// These people alone.
+    /// Matches only these users.
     pub among: Option<BTreeSet<Id>>,
-    /// Those alone whose accounts end within this time, cluster time in ms.
+    /// Matches only users whose account end time is in this range of cluster time in ms.
     pub ends: Option<Range<u64>>,
-    /// The order; equal ones are sorted by id.
+    /// The field to sort by. Ties are sorted by ID.
     pub by: Field,
-    /// Whether it is turned round.
+    /// Whether the order is reversed.
     pub is_reverse: bool,
-    /// Where the page before ended.
+    /// The cursor at which the previous page ended.
     pub after: Option<Place>,
-    /// Rows of a page.
+    /// The maximum number of rows in a page.
     pub count: usize,
 }
 
@@ -63,26 +63,26 @@ impl Default for Query {
     }
 }
 
-/// A place between two people: behind a value of the field that is ordered by, and an id.
+/// A position between two users, given by a value of the sort field and an ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     value: Option<Vec<u8>>,
     id: Id,
 }
 
-/// The people of a page.
+/// One page of users.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// Their ids.
+    /// The IDs of the users on this page.
     pub ids: Vec<Id>,
-    /// Where the next page begins, as [`Place::parse`] reads it; `None`: this is the last.
+    /// The cursor of the next page, in the form that [`Place::parse`] reads; `None` on the last page.
     pub next: Option<String>,
-    /// How many there are on all pages; `None`: more than [`COUNTED`].
+    /// The number of matches on all pages; `None` if there are more than [`COUNTED`].
     pub total: Option<usize>,
 }
 
 impl Query {
-    /// The words of a text that somebody typed.
+    /// Splits search text into folded terms.
     #[must_use]
     pub fn words(text: &str) -> Vec<String> {
         text.split_whitespace().map(folded).collect()
@@ -117,7 +117,7 @@ impl Query {
             && self.words.iter().all(found)
     }
 
-    /// The page behind the place where the last one ended.
+    /// Returns the page that follows the query's cursor.
     #[must_use]
     pub fn page(&self, people: &List) -> Found {
         let few = self.few(people);
@@ -135,7 +135,7 @@ impl Query {
         Found { ids, next, total }
     }
 
-    /// The places of an order where rows of this page and the next ones can lie.
+    /// Returns the range of positions in a sort order that can hold rows of this page and the following ones.
     fn places(&self, order: &InOrder<'_>) -> Range<usize> {
         let at = |ms: u64| order.before(Some(&moment(ms)), [0; 16], false);
         let all = match &self.ends {
@@ -150,12 +150,12 @@ impl Query {
         }
     }
 
-    /// Whether each person's row tells if they are wanted, and no order does.
+    /// Returns whether matching requires checking each user's row, because no sort index can decide it.
     fn is_search(&self) -> bool {
         !self.words.is_empty() || self.authority.is_some() || self.among.is_some() || self.ends.is_some()
     }
 
-    /// How many there are, where no search has to look at each.
+    /// Returns the number of matches, if it is known without scanning rows.
     fn total(&self, people: &List) -> Option<usize> {
         match self.active {
             _ if self.is_search() => None,
@@ -165,13 +165,13 @@ impl Query {
         }
     }
 
-    /// How many there are on all pages, however many that is.
+    /// Counts the matches on all pages, without a limit.
     #[must_use]
     pub fn number(&self, people: &List) -> usize {
         self.total(people).unwrap_or_else(|| self.everybody(people).len())
     }
 
-    /// All of them, on whatever page.
+    /// Selects all matches, regardless of paging.
     #[must_use]
     pub fn everybody(&self, people: &List) -> Selection {
         if !self.is_search() && self.active.is_none() {
@@ -180,14 +180,15 @@ impl Query {
         self.select(people, usize::MAX).unwrap_or_default()
     }
 
-    /// All of them, if they are few. The page is then cut out of these, and nobody goes through the order of everybody.
+    /// Selects all matches if there are few. The page is then taken from that selection, which avoids scanning the sort
+    /// index of all users.
     fn few(&self, people: &List) -> Option<Selection> {
         self.total(people)
             .is_none_or(|total| total <= COUNTED && total < people.len())
             .then(|| self.select(people, COUNTED))?
     }
 
-    /// All of them. `None`: they are more than `most`, and not named by `among`.
+    /// Selects all matches. Returns `None` if there are more than `most`, unless `among` lists them.
     fn select(&self, people: &List, most: usize) -> Option<Selection> {
         let holds = |fields: Fields<'_>| self.holds(fields);
         if let Some(ids) = self.among.clone().or_else(|| self.neighbours(people, most)) {
@@ -199,8 +200,8 @@ impl Query {
         people.select_few(name.as_bytes(), &self.question(&holds), most)
     }
 
-    /// Those whose accounts end within the time, or else the suspended ones, if they are asked for and no more than `most`: they
-    /// follow each other in an order.
+    /// Returns the users whose end time is in the requested range, or else the suspended users if those are requested.
+    /// Both are contiguous in a sort index. Returns `None` if there are more than `most`.
     fn neighbours(&self, people: &List, most: usize) -> Option<BTreeSet<Id>> {
         let (order, places) = if self.ends.is_some() {
             let order = people.ordered(Field::Ends)?;
@@ -234,7 +235,8 @@ impl Place {
         Self { value: people.get(&id).and_then(|fields| fields.first(by)).map(<[u8]>::to_vec), id }
     }
 
-    /// As callers have it. In the order of user names it is the last one's, which people can write too.
+    /// Encodes the cursor for callers. When sorting by user name it is the last user's name, so that it can also be
+    /// written by hand.
     fn text(&self, by: Field) -> String {
         let value = self.value.as_deref();
         if by == Field::UserName {
@@ -244,11 +246,11 @@ impl Place {
         BASE64_URL_SAFE_NO_PAD.encode([&self.id[..], &marked].concat())
     }
 
-    /// Where a page of this order ended; `None`: none ended so.
+    /// Parses a cursor for this sort order. Returns `None` if the text is not a valid cursor.
     #[must_use]
     pub fn parse(by: Field, is_reverse: bool, text: &str) -> Option<Self> {
         if by == Field::UserName {
-            // No two people have the same name: every id is behind it, or before.
+            // User names are unique, so the lowest or highest ID places the cursor just before or after the name.
             let id = if is_reverse { [0; 16] } else { [0xff; 16] };
             return Some(Self { value: Some(folded(text).into_bytes()), id });
         }

@@ -1,4 +1,4 @@
-//! A cache of long searches, so that the next page of the same search need not look at everybody again.
+//! A cache of expensive searches, so that the next page of the same search need not scan all rows again.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -8,20 +8,20 @@ use parking_lot::Mutex;
 use super::rows::PieceRows;
 use super::slots::PieceSet;
 
-/// Searches remembered at once: each takes 150 KB for 10⁶ people.
+/// The maximum number of cached searches. Each takes 150 KB for 10⁶ users.
 const MOST: usize = 16;
 
 /// The result of a search.
 #[derive(Debug)]
 pub(super) struct Answer {
-    /// The versions of the pieces that were looked at.
+    /// The versions of the chunks that were scanned.
     pub(super) versions: Vec<u64>,
-    /// The matching rows of each piece.
+    /// The matching rows of each chunk.
     pub(super) found: Vec<PieceSet>,
 }
 
 impl Answer {
-    /// The matching rows of a piece; `None`: it is new, or has changed since.
+    /// Returns the matching rows of a chunk, or `None` if the chunk is new or has changed since the search.
     pub(super) fn of(&self, at: usize, piece: PieceRows<'_>) -> Option<PieceSet> {
         let is_same = self.versions.get(at) == Some(&piece.version);
         self.found.get(at).filter(|_| is_same).copied()
@@ -30,7 +30,7 @@ impl Answer {
 
 type Named = (Box<[u8]>, Arc<Answer>);
 
-/// The last searches that had to look at many rows, by name. All versions of a list share them.
+/// The most recent searches that had to scan many rows, by name. All versions of a list share the cache.
 #[derive(Debug, Default)]
 pub(super) struct Remembered(Mutex<VecDeque<Named>>);
 

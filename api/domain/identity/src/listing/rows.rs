@@ -1,4 +1,5 @@
-//! A short row for each resource, in pieces that readers keep: a change copies a piece that somebody still reads.
+//! Storage for the short row of each resource, in copy-on-write chunks: a change copies a chunk that a reader still
+//! holds.
 
 use std::sync::Arc;
 
@@ -7,11 +8,11 @@ use super::fields::Fields;
 use super::signature::{Clues, Signature};
 use super::slots::{PIECE, PieceSet, Slot, parts};
 
-/// The rows of some slots.
+/// The rows of one range of slots.
 #[derive(Clone, Debug, Default)]
 struct Piece {
     ids: Vec<Id>,
-    /// Where each row ends in `bytes`.
+    /// The offset in `bytes` at which each row ends.
     ends: Vec<u32>,
     bytes: Vec<u8>,
     /// The slots that have a row.
@@ -29,7 +30,7 @@ impl Piece {
         self.taken.set(self.ids.len(), true);
         self.ids.push(id);
         self.bytes.extend_from_slice(row);
-        // A piece is far from 4 GiB: a record holds 1 MiB at most, which bounds the names in it.
+        // A chunk stays far below 4 GiB: a record holds at most 1 MiB, which bounds the names in it.
         self.ends.push(u32::try_from(self.bytes.len()).unwrap_or(u32::MAX));
         if self.ids.len() == PIECE {
             self.ids.shrink_to_fit();
@@ -38,7 +39,7 @@ impl Piece {
         }
     }
 
-    /// Replaces a row. An empty one frees the slot.
+    /// Replaces a row. An empty row frees the slot.
     fn put(&mut self, at: usize, id: Id, row: &[u8]) {
         let old = self.row(at).map_or(0, |row| row.0.len());
         let Some(end) = self.ends.get(at).map(|end| *end as usize) else { return };
@@ -60,9 +61,9 @@ impl Piece {
 
 #[derive(Clone, Debug, Default)]
 struct Place {
-    /// Another one after each change.
+    /// Changes whenever the chunk is modified.
     version: u64,
-    /// Made once the piece is full. Until then a search reads all of its rows.
+    /// Built once the chunk is full. Until then a search scans all of its rows.
     signature: Signature,
     piece: Arc<Piece>,
 }
@@ -83,26 +84,26 @@ impl Place {
         }
     }
 
-    /// The slots whose rows may be looked for.
+    /// Returns the slots whose rows may match.
     fn candidates(&self, clues: &Clues) -> PieceSet {
         self.signature.find(clues).unwrap_or_else(|| self.piece.taken)
     }
 }
 
-/// The rows of a list by slot. A copy costs nothing and stays as it is.
+/// The rows of a list by slot. A clone is cheap, and is not affected by later changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Rows {
     places: Arc<Vec<Place>>,
-    /// Slots whose resources are gone.
+    /// Slots freed by removed resources.
     free: Arc<Vec<Slot>>,
     count: usize,
     changes: u64,
 }
 
-/// The rows of a piece that are looked through.
+/// A read-only view of one chunk, for searches.
 #[derive(Clone, Copy)]
 pub(super) struct PieceRows<'a> {
-    /// Another one whenever a row of this piece changes.
+    /// Changes whenever a row of this chunk changes.
     pub(super) version: u64,
     place: &'a Place,
 }
@@ -112,24 +113,24 @@ impl<'a> PieceRows<'a> {
         Self { version: place.version, place }
     }
 
-    /// The slots that have a row.
+    /// Returns the slots that have a row.
     pub(super) fn taken(self) -> PieceSet {
         self.place.piece.taken
     }
 
-    /// The slots whose rows may be looked for.
+    /// Returns the slots whose rows may match.
     pub(super) fn candidates(self, clues: &Clues) -> PieceSet {
         let mut rows = self.place.candidates(clues);
         self.narrow(&mut rows, clues);
         rows
     }
 
-    /// Leaves in `rows` only those that hold the text, if it is too short to have marks.
+    /// Keeps in `rows` only those that contain the search text, if that text is too short to have n-gram buckets.
     pub(super) fn narrow(self, rows: &mut PieceSet, clues: &Clues) {
         clues.narrow(rows, &self.place.piece.bytes, &self.place.piece.ends);
     }
 
-    /// The row at a place of the piece.
+    /// Returns the row at an offset in the chunk.
     pub(super) fn row(self, at: usize) -> Option<Fields<'a>> {
         self.place.piece.row(at)
     }
@@ -145,7 +146,7 @@ impl Rows {
         self.places.get(piece)?.piece.row(at)
     }
 
-    /// The id of the resource in a row.
+    /// Returns the ID of the resource in a slot.
     pub(super) fn id(&self, slot: Slot) -> Option<&Id> {
         let (piece, at) = parts(slot);
         self.places.get(piece)?.piece.ids.get(at)
@@ -159,8 +160,8 @@ impl Rows {
         self.places.iter().map(PieceRows::of)
     }
 
-    /// For each piece the slots whose rows may be looked for, as far as marks tell. Nothing else is read meanwhile, so that the
-    /// processor fetches the marks of several pieces from memory at once.
+    /// Returns, for each chunk, the slots whose rows may match according to its signature. Nothing else is read in
+    /// between, so that the processor fetches the signatures of several chunks from memory in parallel.
     pub(super) fn candidates(&self, clues: &Clues) -> Vec<PieceSet> {
         self.places.iter().map(|place| place.candidates(clues)).collect()
     }
@@ -169,7 +170,7 @@ impl Rows {
         self.places.get(at).map(PieceRows::of)
     }
 
-    /// The same clues, of which the best are looked at first.
+    /// Returns a copy of the hints with the most selective ones first.
     pub(super) fn choose(&self, clues: &Clues) -> Clues {
         let mut clues = clues.clone();
         if let Some(place) = self.places.first() {
@@ -190,7 +191,7 @@ impl Rows {
         }
     }
 
-    /// Takes a new row, and says where it lies.
+    /// Inserts a new row and returns its slot.
     pub(super) fn insert(&mut self, id: Id, row: &[u8]) -> Slot {
         self.count += 1;
         if let Some(slot) = self.free.last().copied() {
@@ -203,11 +204,11 @@ impl Rows {
         let used = self.places.last().map_or(0, |place| place.piece.ids.len());
         let (piece, at) = if used == PIECE { (last + 1, 0) } else { (last, used) };
         self.change(piece, |place| place.push(id, row));
-        // More resources than a `Slot` can number do not fit into memory.
+        // More resources than a `Slot` can number would not fit into memory.
         Slot::try_from(piece * PIECE + at).unwrap_or(Slot::MAX)
     }
 
-    /// Puts another row in the place of one.
+    /// Replaces the row in a slot.
     pub(super) fn replace(&mut self, slot: Slot, id: Id, row: &[u8]) {
         let (piece, at) = parts(slot);
         self.change(piece, |place| place.put(at, id, row));

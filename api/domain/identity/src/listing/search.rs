@@ -1,4 +1,4 @@
-//! Searches as a management interface makes them: a part of a name, a label, an authority, and a page of what is found.
+//! Paged searches for management interfaces: by part of a name, by label, or by authority.
 
 use std::ops::Range;
 
@@ -13,16 +13,16 @@ use super::{Id, OfRealm};
 use crate::ids::UserId;
 use crate::user::Authority;
 
-/// Some of a list's ids, and how many there are in all.
+/// One page of matching IDs, and the total number of matches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// How many there are on all pages.
+    /// The number of matches on all pages.
     pub total: usize,
-    /// Those of the page that was asked for; fewer, or none, if the list ends before.
+    /// The IDs on the requested page. There are fewer, or none, if the results end earlier.
     pub ids: Vec<Id>,
 }
 
-/// The order of people who were found. Equal ones are sorted by id; those without a value come last.
+/// The sort order of a user search. Ties are sorted by ID, and users without a value come last.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SearchOrder {
     /// Given name, then family name.
@@ -30,18 +30,18 @@ pub enum SearchOrder {
     Name,
     /// User name.
     UserName,
-    /// The e-mail address that counts.
+    /// Primary email address.
     Email,
-    /// When the record was made.
+    /// Creation time.
     Created,
 }
 
-/// A search for people.
+/// The parameters of a user search.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Search<'a> {
-    /// A part of a name or address, or the beginning of an id; empty: everybody.
+    /// Part of a name or email address, or the beginning of an ID. Empty text matches all users.
     pub text: &'a str,
-    /// The order of what is found.
+    /// The sort order of the results.
     pub by: SearchOrder,
     /// Whether that order is reversed.
     pub descending: bool,
@@ -68,7 +68,7 @@ enum SearchedFields {
     EmailsAndCertificates,
 }
 
-/// Text that is looked for in people.
+/// A matcher for search text.
 struct Text {
     folded: String,
     finder: Finder<'static>,
@@ -84,7 +84,7 @@ impl Text {
         self.finder.find(value).is_some()
     }
 
-    /// Whether "given family", user name or another searched field holds it.
+    /// Returns whether the text occurs in "given family", the user name, or another searched field.
     fn is_of(&self, row: Fields<'_>, searched: SearchedFields) -> bool {
         let (mut given, mut family) = (&[][..], &[][..]);
         for (field, value) in row.each() {
@@ -103,7 +103,7 @@ impl Text {
         !given.is_empty() && !family.is_empty() && self.is_across(given, family)
     }
 
-    /// Whether it begins in one name and ends in the next.
+    /// Returns whether the text begins in the given name and ends in the family name.
     fn is_across(&self, given: &[u8], family: &[u8]) -> bool {
         let mut splits = self.folded.match_indices(' ').map(|(at, space)| {
             let (before, behind) = self.folded.split_at(at);
@@ -112,7 +112,7 @@ impl Text {
         splits.any(|(before, behind)| given.ends_with(before.as_bytes()) && family.starts_with(behind.as_bytes()))
     }
 
-    /// People whose names or addresses hold it.
+    /// Selects the users whose names or email addresses contain the text.
     fn select(&self, people: &List, searched: SearchedFields) -> Selection {
         if self.folded.is_empty() {
             return people.all();
@@ -122,7 +122,7 @@ impl Text {
         people.select(name.as_bytes(), &Question::new(&holds).with_text(self.folded.as_bytes()))
     }
 
-    /// Adds everything whose id begins with it.
+    /// Adds every resource whose ID begins with the text.
     fn add_by_id(&self, list: &List, found: &mut Selection) {
         let completed = |with: &str| {
             let rest = with.get(self.folded.len()..)?;
@@ -139,7 +139,7 @@ impl Text {
     }
 }
 
-/// Looks for a label.
+/// Selects the resources that have a label.
 fn labelled(list: &List, prefix: &str, name: &str, value: Option<&str>) -> Selection {
     let wanted = label(prefix, name, value.unwrap_or_default());
     let holds = |row: Fields<'_>| {
@@ -150,8 +150,8 @@ fn labelled(list: &List, prefix: &str, name: &str, value: Option<&str>) -> Selec
 }
 
 impl OfRealm {
-    /// People whose "given family" name, user name, e-mail address or certificate subject holds the text, ignoring case,
-    /// width and Unicode normal form, or whose id begins with it.
+    /// Finds users whose "given family" name, user name, email address or certificate subject contains the text,
+    /// ignoring case, width and Unicode normal form, or whose ID begins with it.
     #[must_use]
     pub fn search_people(&self, search: &Search<'_>, places: Range<usize>) -> Found {
         let Some(order) = self.users.sorted(search.by.fields()) else { return Found::default() };
@@ -166,13 +166,14 @@ impl OfRealm {
         Found::page(&order.only(&found), search.descending, places)
     }
 
-    /// People with this label, by user name. `value` `None`: whatever its value. All three are compared exactly.
+    /// Returns the users with this label, sorted by user name. If `value` is `None`, any value matches. Prefix, name
+    /// and value are compared exactly.
     #[must_use]
     pub fn people_labelled(&self, prefix: &str, name: &str, value: Option<&str>, places: Range<usize>) -> Found {
         self.by_user_name(&labelled(&self.users, prefix, name, value), places)
     }
 
-    /// People with an authority, by user name. Whether they are active does not matter.
+    /// Returns the users with an authority, active or not, sorted by user name.
     #[must_use]
     pub fn people_with(&self, authority: Authority, places: Range<usize>) -> Found {
         let wanted = [authority as u8];
@@ -181,8 +182,8 @@ impl OfRealm {
         self.by_user_name(&self.users.select(&[b"authority ", &wanted[..]].concat(), &question), places)
     }
 
-    /// Searches these people, in any order, for a text in their "given family" name, user name or e-mail address.
-    /// Returns them by user name. Unknown ids are left out.
+    /// Searches the users in `ids`, which may be in any order, for text in their "given family" name, user name or
+    /// email address. Returns them sorted by user name. Unknown IDs are ignored.
     #[must_use]
     pub fn among(&self, ids: &[Id], text: &str, places: Range<usize>) -> Found {
         let (text, mut found) = (Text::of(text), Selection::default());
@@ -196,8 +197,8 @@ impl OfRealm {
         self.by_user_name(&found, places)
     }
 
-    /// Searches everybody except these people for a text in their "given family" name, user name or e-mail address.
-    /// Returns them by user name.
+    /// Searches all users except those in `ids` for text in their "given family" name, user name or email address.
+    /// Returns them sorted by user name.
     #[must_use]
     pub fn others(&self, ids: &[Id], text: &str, places: Range<usize>) -> Found {
         let mut found = Text::of(text).select(&self.users, SearchedFields::Emails);
@@ -207,8 +208,8 @@ impl OfRealm {
         self.by_user_name(&found, places)
     }
 
-    /// Groups whose full name (`a/b/c`) holds the text, ignoring case, width and Unicode normal form, or whose id begins
-    /// with it, by full name. Empty text: all.
+    /// Finds groups whose full name (`a/b/c`) contains the text, ignoring case, width and Unicode normal form, or whose
+    /// ID begins with it. Returns them sorted by full name. Empty text matches all groups.
     #[must_use]
     pub fn search_groups(&self, text: &str, places: Range<usize>) -> Found {
         let text = Text::of(text);
@@ -217,13 +218,14 @@ impl OfRealm {
         self.by_full_name(&found, places)
     }
 
-    /// A group's full name; `None`: there is no such group.
+    /// Returns a group's full name, or `None` if the group does not exist.
     #[must_use]
     pub fn group_name(&self, id: &Id) -> Option<String> {
         full_names::given(&self.groups, id)
     }
 
-    /// Groups with this label, by full name. `value` `None`: whatever its value. All three are compared exactly.
+    /// Returns the groups with this label, sorted by full name. If `value` is `None`, any value matches. Prefix, name
+    /// and value are compared exactly.
     #[must_use]
     pub fn groups_labelled(&self, prefix: &str, name: &str, value: Option<&str>, places: Range<usize>) -> Found {
         self.by_full_name(&labelled(&self.groups, prefix, name, value), places)

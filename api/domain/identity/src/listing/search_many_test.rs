@@ -1,4 +1,4 @@
-//! Searches among more people than are looked at one by one, between changes, beside a plain look at each.
+//! Compares searches with a linear scan, between rounds of changes, on lists too large to be searched row by row.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -50,13 +50,13 @@ fn full_name(user: &User) -> String {
     format!("{} {}", name.given, name.family).trim().to_owned()
 }
 
-/// Whether a name or an address holds the text.
+/// Returns whether a name or an email address contains the text.
 fn is_named(user: &User, text: &str) -> bool {
     let addresses = user.emails.iter().map(|email| &email.value);
     [&full_name(user), &user.user_name].into_iter().chain(addresses).any(|value| folded(value).contains(&folded(text)))
 }
 
-/// The page of those who are found, in an order.
+/// Computes the expected page of matches in a sort order.
 fn page<K: Ord>(
     people: &People,
     is_found: impl Fn(&Id, &User) -> bool,
@@ -122,7 +122,7 @@ fn check(lists: &OfRealm, people: &People, start: usize) -> Result<(), TestCaseE
     Ok(())
 }
 
-/// The first two pages of the console's list, whether it finds few people or more than are counted.
+/// Checks the first two pages of the console's user list, both with few matches and with more than are counted.
 fn check_pages(lists: &OfRealm, people: &People) -> Result<(), TestCaseError> {
     for (text, active) in
         TEXTS.into_iter().zip([None, Some(true), Some(false)].into_iter().cycle()).chain([("", Some(false))])

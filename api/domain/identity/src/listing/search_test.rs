@@ -33,7 +33,7 @@ fn group(name: &str, parent: Option<u8>, labels: Vec<Label>) -> Group {
     Group { name: name.into(), parent, labels, ..Group::default() }
 }
 
-/// The lists of a realm with these people and groups, whose ids are sixteen times the same byte.
+/// Builds the lists of a realm with these users and groups. Each ID is one byte repeated sixteen times.
 fn lists(people: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<MemoryStore>, OfRealm) {
     let store = MemoryStore::new(START, crate::tables());
     for some in people.chunks(50) {
@@ -58,7 +58,7 @@ fn lists(people: &[(u8, User)], groups: &[(u8, Group)]) -> (std::sync::Arc<Memor
     (store, lists)
 }
 
-/// The numbers of who was found.
+/// Returns the repeated byte of each ID found.
 fn numbers(found: &Found) -> Vec<u8> {
     found.ids.iter().map(|id| id[0]).collect()
 }
@@ -145,7 +145,7 @@ fn people_are_found_by_label_authority_or_within_a_group() {
     assert_eq!(numbers(&lists.others(&[], "ann", ALL)), [0x3c, 0x2b]);
 }
 
-/// Who is on the first page and on those behind it, one a page; and how many there are.
+/// Fetches all pages, one user per page, and returns those users and the total count.
 fn paged(people: &List, mut query: people::Query) -> (Vec<u8>, usize) {
     query.count = 1;
     let (mut all, number) = (Vec::new(), query.number(people));
@@ -205,7 +205,7 @@ fn groups_are_found_by_a_part_of_their_full_name() {
     assert_eq!(numbers(&lists.groups_labelled("", "wlcg.optional", None, ALL)), NOBODY);
 }
 
-/// Names that share much, in some letters that fold.
+/// A pattern for names that overlap heavily and include letters that fold.
 const NAME: &str = "[abAß ]{0,6}";
 
 proptest! {
@@ -249,7 +249,8 @@ proptest! {
     fn full_names_are_those_of_the_tree(parents in proptest::collection::vec((0_usize..20, "[abA]{1,3}"), 1..60)) {
         let record = |(at, (parent, name)): (usize, &(usize, String))| {
             let id = u8::try_from(at + 1).unwrap();
-            // Every fifth has no parent; the others are below one of the few before them, so that no chain is too long.
+            // Every fifth group has no parent. Each of the others is under one of the few before it, so that the tree
+            // is never too deep.
             let parent = (at % 5 != 0).then(|| u8::try_from(at - at % 5 + parent % (at % 5) + 1).unwrap());
             (id, group(&format!("{name}{at}"), parent, Vec::new()))
         };

@@ -1,8 +1,8 @@
-//! Which rows may hold a text, without reading them.
+//! N-gram signatures, which tell which rows may contain a text without reading the rows.
 //!
-//! Each sequence of three and of four bytes in a row's texts is hashed to one of 512 marks. For each mark a piece has a set
-//! of the rows that have it. A row that holds a text has all of the text's marks; few others have, and these are found
-//! out by reading them.
+//! Each sequence of three and of four bytes in a row's text fields is hashed to one of 512 buckets. For each bucket, a
+//! chunk keeps the set of its rows that are in that bucket. A row that contains a text is in all of the text's buckets.
+//! Few other rows are, and those false positives are eliminated by reading them.
 
 use std::sync::Arc;
 
@@ -11,25 +11,27 @@ use memchr::memmem::Finder;
 use super::fields::{Field, Fields};
 use super::slots::{PIECE, PieceSet};
 
-/// Marks that there are: 64 bytes of memory for each row. With half as many, a search for five letters reads three times
-/// as many rows in vain.
+/// The number of buckets, which costs 64 bytes of memory per row. With half as many, a search for five letters reads
+/// three times as many false positives.
 const MARKS: usize = 512;
-/// Marks of a label or an authority. It has no parts that others share, and a single mark would let a tenth of all rows pass.
+/// The number of buckets for a label or an authority. Such a value is not split into n-grams, and a single bucket would
+/// let a tenth of all rows pass.
 const MARKS_OF_WORD: u8 = 4;
-/// Marks that are taken of a text, and those of them that are looked at: more exclude nobody any more.
+/// The maximum number of buckets computed for a search text, and the number of those that are checked. Checking more
+/// excludes no further rows.
 const MOST_TAKEN: usize = 50;
 const MOST_ASKED: usize = 4;
 
-/// The marks that matching rows must have.
+/// The buckets that matching rows must be in.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Clues {
     marks: Vec<usize>,
-    /// A text that is too short to have marks. Of a single byte nothing is known, since nearly every row has it.
+    /// A text that is too short to have buckets. A single byte gives no hint, because nearly every row contains it.
     short: Option<Finder<'static>>,
 }
 
 fn mark(bytes: &[u8], salt: u8) -> usize {
-    // FNV-1a, and a last step that spreads what the last bytes changed.
+    // FNV-1a, with a final mixing step that spreads the effect of the last bytes.
     let mut hash = 0xcbf2_9ce4_8422_2325_u64 ^ u64::from(salt);
     for byte in bytes {
         hash = (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
@@ -48,7 +50,7 @@ fn of_word(field: Field, word: &[u8]) -> impl Iterator<Item = usize> {
 }
 
 impl Clues {
-    /// Such a row holds this text in one of its fields, or in "given family".
+    /// Adds the hint that a matching row contains this text in one of its fields, or in "given family".
     pub(super) fn add_text(&mut self, text: &[u8]) {
         self.marks.extend(of_text(text).take(MOST_TAKEN));
         if text.len() == 2 && !text.contains(&b' ') {
@@ -56,19 +58,21 @@ impl Clues {
         }
     }
 
-    /// Such a row has this value in a field or, if it is a label, one that begins with this prefix and name.
+    /// Adds the hint that a matching row has this value in a field or, for a label, a value that begins with this
+    /// prefix and name.
     pub(super) fn add_word(&mut self, field: Field, word: &[u8]) {
         self.marks.extend(of_word(field, word));
     }
 
-    /// Keeps the marks that exclude most, judging by one piece.
+    /// Keeps the buckets that exclude the most rows, using one chunk as a sample.
     pub(super) fn choose(&mut self, piece: &Signature) {
         self.marks.sort_by_cached_key(|mark| piece.0.get(*mark).map(PieceSet::len));
         self.marks.dedup();
         self.marks.truncate(MOST_ASKED);
     }
 
-    /// Leaves in `found` only rows that hold the short text. `bytes` has all rows, and `ends` says where each ends.
+    /// Keeps in `found` only the rows that contain the short text. `bytes` holds all rows, and `ends` the offset at
+    /// which each ends.
     pub(super) fn narrow(&self, found: &mut PieceSet, bytes: &[u8], ends: &[u32]) {
         let Some(short) = &self.short else { return };
         let (mut holding, mut from) = (PieceSet::default(), 0);
@@ -82,7 +86,7 @@ impl Clues {
     }
 }
 
-/// Calls `f` with each mark of a row.
+/// Calls `f` with each bucket of a row.
 fn each_mark(row: Fields<'_>, mut f: impl FnMut(usize)) {
     let (mut given, mut family) = (&[][..], &[][..]);
     for (field, value) in row.each() {
@@ -111,7 +115,7 @@ fn each_mark(row: Fields<'_>, mut f: impl FnMut(usize)) {
     }
 }
 
-/// The marks of a piece's rows; empty: nobody knows them yet. A copy costs nothing and stays as it is.
+/// The buckets of a chunk's rows; empty if not built yet. A clone is cheap, and is not affected by later changes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Signature(Arc<[PieceSet]>);
 
@@ -136,7 +140,7 @@ impl Signature {
         });
     }
 
-    /// Writes the marks of a row in place of those that the slot has.
+    /// Replaces the buckets of a slot with those of `row`.
     pub(super) fn put(&mut self, at: usize, row: Fields<'_>) {
         debug_assert!(at < PIECE);
         let sets = Arc::make_mut(&mut self.0);
@@ -146,11 +150,12 @@ impl Signature {
         Self::add(sets, at, row);
     }
 
-    /// The rows that have all these marks; `None`: nothing is known of the rows, or of what is looked for.
+    /// Returns the rows that are in all the hinted buckets, or `None` if the signature is not built or there are no
+    /// such hints.
     pub(super) fn find(&self, clues: &Clues) -> Option<PieceSet> {
         let mut sets = clues.marks.iter().filter_map(|mark| self.0.get(*mark));
         let mut found = *sets.next()?;
-        // Without a way out, so that the processor fetches all sets from memory at once.
+        // No early exit, so that the processor fetches all sets from memory in parallel.
         for set in sets {
             found.retain(set);
         }

@@ -1,17 +1,17 @@
-//! Sets of slots: the places in memory where rows lie.
+//! Slots, which are the positions of rows in memory, and sets of slots.
 
-/// Where a row lies. It stays there while its resource exists.
+/// The position of a row in memory. It does not change while the resource exists.
 pub(super) type Slot = u32;
 
-/// Slots of a piece.
+/// The number of slots in a chunk.
 pub(super) const PIECE: usize = 512;
 
-/// A slot's piece, and its place there.
+/// Splits a slot into its chunk index and its offset in that chunk.
 pub(super) const fn parts(slot: Slot) -> (usize, usize) {
     (slot as usize / PIECE, slot as usize % PIECE)
 }
 
-/// Some slots of one piece, a bit for each. Aligned, so that it lies in a single cache line.
+/// A set of slots of one chunk, with one bit for each. It is aligned so that it occupies a single cache line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[repr(align(64))]
 pub(super) struct PieceSet([u64; PIECE / 64]);
@@ -35,7 +35,7 @@ impl PieceSet {
         self.0.iter().all(|bits| *bits == 0)
     }
 
-    /// Leaves out those that are not in `other`.
+    /// Removes the slots that are not in `other`.
     pub(super) fn retain(&mut self, other: &Self) {
         for (bits, other) in self.0.iter_mut().zip(&other.0) {
             *bits &= other;
@@ -53,20 +53,20 @@ impl PieceSet {
     }
 }
 
-/// Some of a list's resources. Only for the list that it was made from.
+/// A subset of a list's resources. It is valid only for the list that it was selected from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Selection {
     pub(super) pieces: Vec<PieceSet>,
 }
 
 impl Selection {
-    /// How many there are.
+    /// Returns the number of selected rows.
     #[must_use]
     pub fn len(&self) -> usize {
         self.pieces.iter().map(PieceSet::len).sum()
     }
 
-    /// Whether there are none.
+    /// Returns whether no row is selected.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.pieces.iter().all(PieceSet::is_empty)

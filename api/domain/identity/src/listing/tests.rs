@@ -9,7 +9,7 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::testing::{START, vo};
 use crate::user::{Email, Name, Status, User, Users};
 
-/// Writes the user with this number or, if `name` is `None`, deletes the record.
+/// A write of the user with this number or, if `name` is `None`, a deletion of the record.
 #[derive(Clone, Debug)]
 struct Change {
     number: u16,
@@ -37,10 +37,10 @@ fn write(store: &MemoryStore, changes: &[Change]) {
                     tx.delete::<Users>(&key)?;
                     continue;
                 };
-                // With the number in it, because user names are unique within a realm.
+                // Include the number, because user names are unique within a realm.
                 let user_name = format!("Ü{}-{}", name % 50, change.number);
                 let status = if change.deleting { Status::Deleting } else { Status::Active };
-                // Some users have no display name, and many have the same.
+                // Some users have no display name, and many share one.
                 let display_name = if name % 3 == 0 { String::new() } else { format!("N{}", name % 40) };
                 let user = User {
                     user_name,
@@ -57,7 +57,7 @@ fn write(store: &MemoryStore, changes: &[Change]) {
     }
 }
 
-/// Lets the lists follow the store until they are complete, `step` records at a time.
+/// Syncs the lists with the store until they are complete, `step` records at a time.
 fn follow(store: &MemoryStore, lists: &mut Lists, step: usize) {
     while !store.look(|view| lists.follow(view, step)).unwrap() {}
 }
@@ -70,7 +70,7 @@ fn rows(list: &List) -> Vec<Row> {
     list.by_id().rows(0..list.len()).map(row).collect()
 }
 
-/// Checks that the lists of users are consistent, and the same as lists that are newly built from the state.
+/// Checks that the user lists are consistent, and equal to lists rebuilt from the state.
 fn check(store: &MemoryStore, followed: &Lists) {
     let mut fresh = Lists::default();
     follow(store, &mut fresh, 1000);
@@ -124,7 +124,7 @@ proptest! {
         for batch in batches {
             let change = |(number, name, deleting)| Change { number, name, deleting: deleting < 20 };
             write(&store, &batch.into_iter().map(change).collect::<Vec<_>>());
-            // Some changes come while the lists are still being built.
+            // Some changes arrive while the lists are still being built.
             store.look(|view| lists.follow(view, step)).unwrap();
         }
         follow(&store, &mut lists, step);

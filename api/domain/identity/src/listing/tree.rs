@@ -1,4 +1,4 @@
-//! Groups by their places in the tree. Those below a group follow each other in the order of full names.
+//! Queries over the group tree. A group's descendants are contiguous in the order of full names.
 
 use std::collections::BTreeSet;
 use std::iter;
@@ -8,16 +8,17 @@ use super::full_names::{FullNames, folded_name};
 use super::search::Found;
 use super::{Id, OfRealm};
 
-/// Ends the names that begin with a group's and a `/`: the character behind it.
+/// The character that follows `/`. Appended to a group's name, it gives the upper bound of its descendants' names.
 const BEHIND: &[u8] = b"0";
 
 impl FullNames {
-    /// Where the groups below one lie, on all levels.
+    /// Returns the positions of a group's descendants at all levels.
     fn below(&self, name: &[u8]) -> Range<usize> {
         self.place(&[name, b"/"].concat())..self.place(&[name, BEHIND].concat())
     }
 
-    /// Where those right below one lie. `above`: its name and a `/`, or nothing for those at the top.
+    /// Iterates over the positions of a group's direct children. `above` is the group's name followed by `/`, or empty
+    /// for top-level groups.
     fn right_below(&self, above: &[u8]) -> impl Iterator<Item = usize> {
         let mut next = self.place(above);
         iter::from_fn(move || {
@@ -27,7 +28,7 @@ impl FullNames {
                     next += 1;
                     return Some(place);
                 };
-                // All that lies deeper is left out in one step.
+                // Skip all deeper groups in one step.
                 let (child, _) = leaf.split_at(slash);
                 next = self.place(&[above, child, BEHIND].concat());
             }
@@ -36,7 +37,7 @@ impl FullNames {
 }
 
 impl OfRealm {
-    /// The groups right below one, by name; `None`: those that have none above them.
+    /// Returns a group's direct children, or the top-level groups for `None`, sorted by name.
     #[must_use]
     pub fn groups_right_below(&self, above: Option<&Id>, places: Range<usize>) -> Found {
         let above = match above {
@@ -47,7 +48,7 @@ impl OfRealm {
         self.page(self.groups.full_names().right_below(above.as_bytes()), &places)
     }
 
-    /// The groups below one, on all levels: each comes before those below it.
+    /// Returns a group's descendants at all levels. Each group comes before its own descendants.
     #[must_use]
     pub fn groups_below(&self, above: &Id, places: Range<usize>) -> Found {
         let Some(name) = folded_name(&self.groups, above) else { return Found::default() };
@@ -56,7 +57,7 @@ impl OfRealm {
         Found { total: all.len(), ids: self.page(page, &(0..usize::MAX)).ids }
     }
 
-    /// The same search as [`search_groups`](Self::search_groups), among these groups and all below them.
+    /// Searches like [`search_groups`](Self::search_groups), but only among these groups and their descendants.
     #[must_use]
     pub fn search_groups_among(&self, tops: &[Id], text: &str, places: Range<usize>) -> Found {
         let (names, mut among) = (self.groups.full_names(), BTreeSet::new());
@@ -72,7 +73,7 @@ impl OfRealm {
         Found { total: found.len(), ids: found.into_iter().skip(places.start).take(places.len()).collect() }
     }
 
-    /// Counts the groups at these places of the order of full names, and gives those of a page.
+    /// Counts the groups at these positions in the order of full names, and returns one page of them.
     fn page(&self, all: impl Iterator<Item = usize>, places: &Range<usize>) -> Found {
         let (names, mut found) = (self.groups.full_names(), Found::default());
         for place in all {

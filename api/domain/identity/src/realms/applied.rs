@@ -1,4 +1,4 @@
-//! What was last applied from files, by which a change by hand is told from a change of the files.
+//! The configuration that was last applied from files. It distinguishes a manual change from a change in the files.
 
 use std::collections::BTreeMap;
 
@@ -8,24 +8,24 @@ use crate::access::{self, Caller, Right};
 use crate::ids::RealmId;
 use crate::tables;
 
-/// From which level on a realm can be configured by files.
+/// The cluster level from which a realm can be configured from files.
 pub const SINCE: Level = Level::PEOPLE;
 
-/// An item of the configuration as it was applied.
+/// A configuration item as it was applied.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct AppliedItem {
-    /// A digest of each field's value. The values may name people.
+    /// A digest of each field's value. The values themselves may identify users.
     #[prost(btree_map = "string, uint64", tag = "1")]
     pub fields: BTreeMap<String, u64>,
-    /// When its secrets were set, cluster time in ms.
+    /// When the item's secrets were set, as cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub secrets_ms: u64,
-    /// What audit events call it.
+    /// The item's object name in audit events.
     #[prost(string, tag = "3")]
     pub object: String,
 }
 
-/// These by realm, section and name.
+/// Applied items by realm, section and name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AppliedItems;
 
@@ -39,10 +39,10 @@ impl Table for AppliedItems {
     const SINCE: Level = SINCE;
 }
 
-/// An item by section and name; `None`: it was never applied.
+/// Returns the item with this section and name, or `None` if it was never applied.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn get(
     read: &impl Read,
     realm: &RealmId,
@@ -53,10 +53,10 @@ pub fn get(
     Ok(read.get::<AppliedItems>(&(realm.clone(), section.to_owned(), name.to_owned()))?.map(|stored| stored.row))
 }
 
-/// Notes how an item was applied; `None`: it was deleted. Writes only what differs.
+/// Records how an item was applied, or with `None` that it was deleted. Writes only if the record changes.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn note(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Realms, settings of the whole cluster, and what a restored backup changes.
+//! Realms, cluster-wide settings, and the changes that restoring a backup makes.
 
 pub mod applied;
 pub mod realm;

@@ -64,8 +64,8 @@ fn remove(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference, caller: &Call
     }
 }
 
-/// Removes the references to a target whose deletion the caller was allowed, each with its audit event. Creating a client or
-/// an identity source calls it too, for the references to a predecessor that release 0.3 deleted.
+/// Removes the references to a target that the caller is authorized to delete, each with its audit event. Creating a
+/// client or an identity source calls this too, to remove references to a predecessor that release 0.3 deleted.
 ///
 /// # Errors
 /// When storage fails.

@@ -6,7 +6,7 @@ use crate::tables as t;
 
 /// The kind of object that a reference points to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[expect(missing_docs, reason = "the names say it")]
+#[expect(missing_docs, reason = "the variant names are self-explanatory")]
 pub enum TargetKind {
     User,
     Group,
@@ -24,7 +24,7 @@ pub enum OnDelete {
     /// The reference loses its effect, and is removed later or kept as history. It cannot apply to a successor, because the id is
     /// random or the record is older than the successor.
     Invalidate,
-    /// The deletion is refused, with the list of referrers.
+    /// The deletion is rejected, with the list of referrers.
     Refuse,
     /// The reference stays in effect.
     Keep,
@@ -33,11 +33,11 @@ pub enum OnDelete {
 use OnDelete::{Cascade, Invalidate, Keep, Refuse};
 use TargetKind::{Client, Group, IdentitySource, Role, Scope, User};
 
-/// References to users are declared with each table, in `tables.rs`.
+/// The declared effects, except for references to users, which are declared with each table in `tables.rs`.
 const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (Group, Refuse, &[t::GROUPS, t::REALMS, t::IDENTITY_MANAGERS, t::POLICY_VERSIONS, t::POLICY_FILES, t::RECEIVERS]),
     (Group, Refuse, &[t::VOS, t::VO_SIGNERS]),
-    // A scope policy that denies refuses instead: see `Reference::on_delete`.
+    // A scope policy that denies prevents the deletion instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GIVEN_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
     (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_DATES, t::HELD_ROLE_ENDS]),
     (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::END_NOTICES]),
@@ -63,7 +63,8 @@ const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
     (IdentitySource, Keep, &[t::GROUPS]),
 ];
 
-/// The declared effect for the references from a table to a kind of target; `None` if the table must have no such reference.
+/// Returns the declared effect for the references from a table to a kind of target, or `None` if the table must have no
+/// such reference.
 #[must_use]
 pub fn on_delete(table: TableId, target: TargetKind) -> Option<OnDelete> {
     if target == User {
@@ -82,7 +83,7 @@ pub fn on_delete(table: TableId, target: TargetKind) -> Option<OnDelete> {
 mod tests {
     use super::*;
 
-    /// The tables that refer to nothing but users, or only mention other objects in text that decides nothing.
+    /// The tables that refer only to users, or mention other objects only in text that affects no decision.
     #[rustfmt::skip]
     const WITHOUT_REFERENCES: &[TableId] = &[
         t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,

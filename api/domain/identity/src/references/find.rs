@@ -105,13 +105,13 @@ fn in_cedar_policies(read: &impl Read, realm: &RealmId) -> References {
     Ok(found)
 }
 
-/// A VO's name is the name of its root group, and part of every FQAN.
+/// Finds the references of VOs. A VO's name is the name of its root group, and part of every FQAN.
 fn in_vos(read: &impl Read, realm: &RealmId) -> References {
     let own = voms::list(read)?.into_iter().filter(|vo| vo.key.0 == *realm);
     Ok(own.map(|vo| Reference::new(Kind::Vo, &vo.key.1, "", Target::GroupName(vo.key.1.to_string()))).collect())
 }
 
-/// All references to one kind of target from the referrers that have no index by target. Their number is limited.
+/// Finds all references to one kind of target from the referrers that have no index by target. Their number is limited.
 pub(super) fn by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) -> References {
     let readers: &[fn(&_, &RealmId) -> References] = match kind {
         TargetKind::User => &[in_scope_policies],
@@ -129,7 +129,7 @@ pub(super) fn by_kind(read: &impl Read, realm: &RealmId, kind: TargetKind) -> Re
     Ok(found)
 }
 
-/// The policy files that contain a user's subject.
+/// Finds the policy files that contain a user's subject.
 fn files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Vec<(ClientId, String)>, Abort> {
     let mut found = Vec::new();
     for version in policy_set::current_versions(view, realm)? {
@@ -143,7 +143,7 @@ fn files_with_user(view: &View<'_>, realm: &RealmId, user: UserId) -> Result<Vec
     Ok(found)
 }
 
-/// The references that are looked up by their target.
+/// Finds the references that can be looked up by their target.
 fn by_target(read: &impl Read, realm: &RealmId, target: &Target) -> References {
     let (view, mut found) = (read.unguarded(), Vec::new());
     let mut add = |kind, name: String, field: &str| found.push(Reference::new(kind, &name, field, target.clone()));
@@ -211,7 +211,7 @@ fn by_target(read: &impl Read, realm: &RealmId, target: &Target) -> References {
 }
 
 impl Reference {
-    /// The group that it is bound to, or that its name finds now.
+    /// Returns the group that this reference is bound to, or that its name currently resolves to.
     pub(super) fn group(&self, view: &View<'_>, realm: &RealmId) -> Result<Option<GroupId>, Abort> {
         match (&self.target, self.kind) {
             (Target::Group(id), _) => Ok(Some(*id)),
@@ -221,7 +221,8 @@ impl Reference {
         }
     }
 
-    /// Whether the target does not exist. Scopes need no record, and a source creates its parent group on first use.
+    /// Returns whether the target does not exist. Scopes need no record, and a source creates its parent group on first
+    /// use.
     pub(super) fn is_unresolved(&self, view: &View<'_>, realm: &RealmId) -> Result<bool, Abort> {
         Ok(match &self.target {
             Target::User(id) => user::get(view, realm, *id)?.is_none(),
@@ -239,7 +240,7 @@ impl Reference {
     }
 }
 
-/// Everything in the realm's configuration that refers to a target.
+/// Lists everything in the realm's configuration that refers to a target.
 ///
 /// # Errors
 /// When storage fails.
@@ -257,7 +258,7 @@ pub(crate) fn referrers(read: &impl Read, realm: &RealmId, target: &Target) -> R
     Ok(found)
 }
 
-/// The referrers that prevent the deletion of a target, if any.
+/// Returns the referrers that prevent the deletion of a target, if any.
 ///
 /// # Errors
 /// When storage fails.
@@ -267,7 +268,7 @@ pub fn blockers(read: &impl Read, realm: &RealmId, target: &Target) -> Result<Op
     Ok((!found.is_empty()).then_some(Referrers(found)))
 }
 
-/// The references whose target does not exist.
+/// Lists the references whose target does not exist.
 ///
 /// # Errors
 /// When storage fails.

@@ -23,7 +23,7 @@ fn bind_version(tx: &mut Tx<'_>, mut version: Stored<PolicyVersions>) -> Result<
     tx.put::<PolicyVersions>(version.key, version.row).map(drop)
 }
 
-/// Whether a reference by name can be bound now.
+/// Returns whether a reference by name can be bound now.
 pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
     match reference.kind {
         Kind::RealmSetting => true,
@@ -72,7 +72,8 @@ pub fn migrate_step(tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<bool>
         return bind_version(tx, version).map(|()| TxDecision::Commit(true));
     }
     for reference in by_kind(tx, realm, TargetKind::Group)? {
-        // Writing a source interrupts its synchronisation, which may just have created the parent group. A rename binds that.
+        // Writing a source interrupts its synchronisation, which may just have created the parent group. That reference
+        // is bound when the group is renamed.
         if matches!(reference.target, Target::GroupName(_))
             && reference.field != GROUP_PARENT.name
             && can_bind(tx, &reference)

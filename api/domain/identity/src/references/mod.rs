@@ -1,7 +1,7 @@
 //! Stored references to users, groups, clients, roles, scopes and identity sources (ADR 0062).
 //!
-//! A reference holds its target's id, so that a rename changes no decision. Its [declaration](on_delete) says what deleting
-//! the target does, so that a new object with an old name inherits nothing.
+//! A reference holds its target's id, so that a rename changes no decision. Its [declaration](on_delete) defines the
+//! effect of deleting the target, so that a new object with an old name inherits nothing.
 
 pub(crate) mod cascade;
 mod declarations;

@@ -9,7 +9,7 @@ use crate::app_role::RoleName;
 use crate::ids::{GroupId, UserId};
 use crate::tables;
 
-/// Referrers that an error message lists.
+/// Maximum number of referrers that an error message lists.
 const MAX_LISTED: usize = 20;
 
 /// The object that a reference points to.
@@ -60,7 +60,7 @@ impl fmt::Display for Target {
 
 /// The part of a realm's configuration that holds a reference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the names say it")]
+#[expect(missing_docs, reason = "the variant names are self-explanatory")]
 pub enum ReferrerKind {
     RealmSetting,
     IdentitySource,
@@ -112,7 +112,7 @@ impl Reference {
         Self { kind, name: name.to_string(), field: field.to_owned(), target }
     }
 
-    /// The effect of deleting the target.
+    /// Returns the effect of deleting the target.
     #[must_use]
     pub fn on_delete(&self) -> OnDelete {
         match (self.kind, self.target.kind()) {
@@ -122,7 +122,7 @@ impl Reference {
         }
     }
 
-    /// The referrer's name with the field.
+    /// Returns the referrer's name, followed by the field if there is one.
     #[must_use]
     pub fn location(&self) -> String {
         if self.field.is_empty() { self.name.clone() } else { format!("{} ({})", self.name, self.field) }

@@ -48,12 +48,13 @@ impl Refusal for GroupNameError {
     }
 }
 
-/// The segments of a full name, as they are compared.
+/// Returns the segments of a full name, folded for comparison.
 fn folded(name: &str) -> Vec<String> {
     name.split('/').map(fold::group_name).collect()
 }
 
-/// Whether an unresolved reference has the full name of `new`, or a name below it, and the caller may not resolve it.
+/// Returns whether an unresolved reference has the full name of `new`, or a name below it, and the caller may not
+/// resolve that reference.
 pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, Abort> {
     if access::can_resolve_references(read, realm, caller)? {
         return Ok(false);
@@ -71,7 +72,7 @@ pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller
     Ok(false)
 }
 
-/// Whether the full name of the group `id` would be the id of another group.
+/// Returns whether the full name of the group `id` would be the id of another group.
 pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId, new: &Group) -> Result<bool, Abort> {
     match GroupId::parse(&new.name) {
         Ok(other) if other != id && new.parent().is_none() => Ok(group::get(read, realm, other)?.is_some()),
@@ -79,7 +80,8 @@ pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId,
     }
 }
 
-/// The identity source that would create the group again under its old name. One that uses SCIM knows its groups by id.
+/// Returns the identity source that would create the group again under its old name. A source that uses SCIM knows its
+/// groups by id, and would not.
 fn naming_source(read: &impl Read, group: &Stored<Groups>) -> Result<Option<Reference>, Abort> {
     let source = ManagerId::parse(&group.row.manager).map_or(Ok(None), |id| idm::get(read, &group.key.0, &id))?;
     let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));

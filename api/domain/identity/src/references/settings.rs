@@ -10,7 +10,8 @@ use crate::ids::{GroupId, RealmId};
 use crate::policy_set::BINDINGS_SINCE;
 use crate::realm::{Realm, Realms};
 
-/// The two sides of a line of `group_map`. The source's name may contain `=`; if the realm's does, ` = ` separates them.
+/// Parses the two sides of a line of `group_map`. The source's group name may contain `=`; if the realm's does, ` = `
+/// separates them.
 #[must_use]
 pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
     let (theirs, ours) = line.split_once(" = ").or_else(|| line.rsplit_once('='))?;
@@ -18,7 +19,7 @@ pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
         .filter(|(theirs, ours)| !theirs.is_empty() && !ours.is_empty())
 }
 
-/// The group that an entry of a setting refers to, by id or by full name.
+/// Returns the group that an entry of a setting refers to, by id or by full name.
 ///
 /// # Errors
 /// When storage fails.
@@ -35,14 +36,15 @@ fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String
     Ok(resolve_group(read, realm, entry)?.map(|id| id.to_string()))
 }
 
-/// The full name for an entry, unless it would be read back as another group's id.
+/// Returns the full name for an entry, unless that name would be read back as another group's id.
 fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, Abort> {
     let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
     let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
     Ok((resolve_group(read, realm, &name)? == Some(id)).then_some(name))
 }
 
-/// Calls `replace` with the setting's name for each group in a realm's settings. `None` keeps the entry.
+/// Calls `replace` with the setting's name for each group in a realm's settings. If it returns `None`, the entry is
+/// kept.
 pub(super) fn visit_realm(
     row: &mut Realm,
     mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
@@ -61,7 +63,7 @@ pub(super) fn visit_realm(
     Ok(())
 }
 
-/// As [`visit_realm`], for an identity source's settings.
+/// Like [`visit_realm`], for an identity source's settings.
 pub(super) fn visit_source(
     settings: &mut BTreeMap<String, String>,
     mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
@@ -92,7 +94,7 @@ pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> 
     visit_realm(row, |_, entry| to_id(read, realm, entry))
 }
 
-/// A realm's record with the current names of the groups in its settings.
+/// Returns a realm's record with the current names of the groups in its settings.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,37 +1,37 @@
-//! The forms under which names are compared. What is stored is what was given, in NFC.
+//! The folded forms in which names are compared. The stored form is the original input, in NFC.
 //!
-//! These forms are keys of indexes: what a name folds to must never change. Names hold only characters that were
-//! assigned when they were taken, for which Unicode promises just that.
+//! These forms are index keys, so the folded form of a name must never change. Names contain only characters that were
+//! assigned when the name was accepted, and Unicode guarantees stability for those.
 
 use caseless::Caseless;
 use unicode_normalization::UnicodeNormalization;
 
-/// Compatibility characters and case made equal (NFKC and full case folding), so that no two names differ by them
-/// alone. Unicode's compatibility caseless matching, D146, composed.
+/// Folds compatibility characters and case (NFKC and full case folding), so that no two names differ only in those.
+/// This is Unicode's compatibility caseless matching (D146), in composed form.
 #[must_use]
 fn fold(text: &str) -> String {
     text.nfd().default_case_fold().nfkd().default_case_fold().nfkc().collect()
 }
 
-/// A user name as it is compared.
+/// Folds a user name for comparison.
 #[must_use]
 pub fn user_name(text: &str) -> String {
     fold(text)
 }
 
-/// An e-mail address as it is compared.
+/// Folds an email address for comparison.
 #[must_use]
 pub fn email(text: &str) -> String {
     fold(text)
 }
 
-/// A group's leaf name as it is compared with its siblings'.
+/// Folds a group's leaf name for comparison with those of its siblings.
 #[must_use]
 pub fn group_name(text: &str) -> String {
     fold(text)
 }
 
-/// Any other word as it is compared.
+/// Folds any other word for comparison.
 #[must_use]
 pub fn word(text: &str) -> String {
     fold(text)

@@ -1,12 +1,11 @@
-//! Text of several lines that people write into a form.
+//! Multi-line text that users enter into a form.
 
 use super::{TextFault, check, trimmed};
 
-/// Such text as it was meant: with the same ends of lines however it was sent, and without what came along at both ends. It may be
-/// empty.
+/// Normalises multi-line text: unifies line endings, and trims stray characters at both ends. The result may be empty.
 ///
 /// # Errors
-/// When it has more than `max` characters, or one that deceives.
+/// When the text has more than `max` characters, or a deceptive character.
 pub fn lines(text: &str, max: usize) -> Result<String, TextFault> {
     let text = trimmed(text).replace("\r\n", "\n").replace('\r', "\n").replace('\t', " ");
     if text.chars().count() > max {

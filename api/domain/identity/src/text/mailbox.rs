@@ -1,4 +1,4 @@
-//! Whether two email addresses reach the same mailbox.
+//! Decides whether two email addresses reach the same mailbox.
 //!
 //! [`fold::email`](super::fold::email) keeps similar addresses from belonging to different accounts, and also equates
 //! addresses of different domains, such as `straße.example` and `strasse.example`. Use it to find an account. Use this module to
@@ -6,25 +6,25 @@
 
 use unicode_normalization::UnicodeNormalization;
 
-/// The address in the form in which accounts store it and emails are sent to it (NFC).
+/// Returns the address in the form in which accounts store it and emails are sent to it (NFC).
 #[must_use]
 pub fn normalise(address: &str) -> String {
     address.nfc().collect()
 }
 
-/// The form under which mailboxes are compared: only the case of ASCII letters is ignored.
+/// Returns the form in which mailboxes are compared. Only the case of ASCII letters is ignored.
 #[must_use]
 pub fn key(address: &str) -> String {
     normalise(address).to_ascii_lowercase()
 }
 
-/// Whether both addresses reach the same mailbox.
+/// Returns whether both addresses reach the same mailbox.
 #[must_use]
 pub fn is_same(one: &str, other: &str) -> bool {
     key(one) == key(other)
 }
 
-/// The SHA-256 of [`key`], which ties a secret to a mailbox without storing the address.
+/// Returns the SHA-256 of [`key`], which ties a secret to a mailbox without storing the address.
 pub(crate) fn digest(address: &str) -> Vec<u8> {
     aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, key(address).as_bytes()).as_ref().to_vec()
 }

@@ -1,4 +1,4 @@
-//! Names and descriptions that people read.
+//! Validation and normalisation of human-readable names and descriptions.
 
 pub mod fold;
 mod lines;
@@ -6,18 +6,18 @@ pub mod mailbox;
 
 pub use lines::lines;
 
-/// Why text that people will read was refused.
+/// The reason why human-readable text was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TextFault {
-    /// Fewer or more characters than allowed.
-    #[error("wrong length")]
+    /// The text has fewer or more characters than allowed.
+    #[error("invalid length")]
     Length,
-    /// A control character, a change of writing direction, or an invisible character.
+    /// The text contains a control character, a change of writing direction, or an invisible character.
     #[error("character not allowed")]
     Character,
 }
 
-/// Checks that text of `min` to `max` characters shows as what it is.
+/// Validates that the text has `min` to `max` characters, none of which can disguise its content.
 ///
 /// # Errors
 /// See [`TextFault`].
@@ -28,15 +28,16 @@ pub fn check(text: &str, min: usize, max: usize) -> Result<(), TextFault> {
     if text.chars().any(deceives) { Err(TextFault::Character) } else { Ok(()) }
 }
 
-/// A name or an address as it was meant, without what came along when it was typed or copied: no name and no address
-/// begins or ends with a space or with a character that does not show.
+/// Trims the stray characters that typing or copying adds to a name or an address, neither of which begins or ends with
+/// whitespace or an invisible character.
 #[must_use]
 pub fn trimmed(text: &str) -> &str {
-    // The joiners belong to words of some scripts.
+    // The joiners are part of words in some scripts.
     text.trim_matches(|c: char| c.is_whitespace() || (deceives(c) && !matches!(c, '\u{200c}' | '\u{200d}')))
 }
 
-/// Text as one line of at most `max` characters, without those that don't show or that deceive: for a mail's subject.
+/// Converts text to a single line of at most `max` characters, without invisible or deceptive characters, for example
+/// for an email subject.
 #[must_use]
 pub fn one_line(text: &str, max: usize) -> String {
     let words: Vec<String> = text
@@ -47,7 +48,8 @@ pub fn one_line(text: &str, max: usize) -> String {
     if line.chars().count() <= max { line } else { line.chars().take(max.saturating_sub(1)).chain(['…']).collect() }
 }
 
-/// Control characters, bidirectional controls, and what Unicode calls default-ignorable.
+/// Returns whether a character is a control character, a bidirectional control, or default-ignorable according to
+/// Unicode.
 fn deceives(c: char) -> bool {
     c.is_control()
         || matches!(c,
@@ -57,7 +59,7 @@ fn deceives(c: char) -> bool {
             | '\u{1bca0}'..='\u{1bca3}' | '\u{1d173}'..='\u{1d17a}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// Bytes as small hexadecimal digits.
+/// Encodes bytes as lower-case hexadecimal digits.
 pub(crate) fn hex(bytes: impl AsRef<[u8]>) -> String {
     let digits = bytes.as_ref().iter().flat_map(|byte| [byte >> 4, byte & 15]);
     digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect()

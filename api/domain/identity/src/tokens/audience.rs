@@ -1,43 +1,44 @@
-//! For whom a token is: `resource` (RFC 8707), `aud` and `audience`.
+//! The audience of a token, requested with `resource` (RFC 8707), `aud` or `audience`.
 
 use url::Url;
 
-/// Audiences in one token: a bound on its size.
+/// Maximum number of audiences in one token, which bounds its size.
 pub const MAX_AUDIENCES: usize = 32;
-/// Longest audience, in bytes.
+/// Maximum length of an audience, in bytes.
 pub const MAX_AUDIENCE_LEN: usize = 1024;
 
-/// The audiences asked for, in order, none twice. Empty: none was asked for.
+/// The requested audiences, in order and without duplicates. Empty if none was requested.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Audience {
     values: Vec<String>,
-    /// Whether later tokens of the same grant may be for others: so it is with `aud` and `audience`, as at INDIGO.
+    /// Whether later tokens of the same grant may have other audiences. This is the case with `aud` and `audience`, as
+    /// in INDIGO IAM.
     open: bool,
 }
 
-/// Why an audience was refused. All but [`AudienceFault::Malformed`] are RFC 8707's `invalid_target`.
+/// The reason why an audience was rejected. All except [`AudienceFault::Malformed`] are RFC 8707's `invalid_target`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AudienceFault {
-    /// A `resource` that is no absolute URI.
+    /// A `resource` is not an absolute URI.
     #[error("Not a valid URI")]
     NotAUri,
-    /// A `resource` with a query.
+    /// A `resource` has a query.
     #[error("The resource indicator contains a query component")]
     Query,
-    /// A `resource` with a fragment.
+    /// A `resource` has a fragment.
     #[error("The resource indicator contains a fragment component")]
     Fragment,
-    /// Too many values, or one too long.
-    #[error("too many audiences, or one too long")]
+    /// There are too many values, or a value is too long.
+    #[error("too many audiences, or an audience is too long")]
     TooLarge,
-    /// A character that has no place in an audience.
-    #[error("audience holds a character that is not allowed")]
+    /// A value contains a character that is not allowed in an audience.
+    #[error("audience contains a character that is not allowed")]
     Malformed,
 }
 
 impl Audience {
-    /// Chooses among a request's parameters: the first of `resource`, `aud` and `audience` that is not empty. Each may
-    /// be given several times, and each value is split at spaces.
+    /// Parses the first of the request parameters `resource`, `aud` and `audience` that is not empty. Each may be
+    /// repeated, and each value is split at spaces.
     ///
     /// # Errors
     /// See [`AudienceFault`]. A `resource` must be an absolute URI without query or fragment.
@@ -70,17 +71,17 @@ impl Audience {
         Ok(out)
     }
 
-    /// The audience that a stored record names.
+    /// Creates the audience from the values in a stored record.
     pub(crate) fn chosen(values: &[String], open: bool) -> Self {
         Self { values: values.to_vec(), open }
     }
 
-    /// Whether later tokens of the same grant may be for others.
+    /// Returns whether later tokens of the same grant may have other audiences.
     pub(crate) const fn is_open(&self) -> bool {
         self.open
     }
 
-    /// The values.
+    /// Returns the audience values.
     #[must_use]
     pub fn values(&self) -> &[String] {
         &self.values

@@ -1,4 +1,5 @@
-//! The discovery document: OpenID Connect Discovery 1.0 §3 and RFC 8414 §2 in one. It names only what is served.
+//! The discovery document, which combines OpenID Connect Discovery 1.0 §3 and RFC 8414 §2. It lists only what is
+//! supported.
 
 use raft_store_core::{Level, Table as _};
 use serde_json::{Value, json};
@@ -18,8 +19,8 @@ use crate::realm_scope::KnownScope;
 use crate::session::Acr;
 use crate::token::{AFFILIATION_CLAIMS, PERSON_CLAIMS};
 
-/// How clients authenticate at the token and revocation endpoints. `none` is for public clients, which redeem codes and
-/// revoke their tokens.
+/// The client authentication methods of the token and revocation endpoints. `none` is for public clients, which redeem
+/// codes and revoke their tokens.
 pub(crate) const AUTH_METHODS: [AuthMethod; 5] = [
     AuthMethod::ClientSecretBasic,
     AuthMethod::ClientSecretPost,
@@ -27,16 +28,17 @@ pub(crate) const AUTH_METHODS: [AuthMethod; 5] = [
     AuthMethod::PrivateKeyJwt,
     AuthMethod::None,
 ];
-/// The further methods of realms to which clients can present certificates.
+/// The additional methods of realms that accept client certificates.
 const CERTIFICATE_AUTH_METHODS: [AuthMethod; 2] = [AuthMethod::TlsClientAuth, AuthMethod::SelfSignedTlsClientAuth];
-/// What signs ID tokens everywhere. RS256 comes first: some programs take the first, and all know it.
+/// The ID token signing algorithms that every realm supports. RS256 comes first, because some clients pick the first
+/// entry and all support it.
 const ID_TOKEN_ALGS: [IdTokenAlg; 2] = [IdTokenAlg::Rs256, IdTokenAlg::Es256];
-/// Claims of an ID token about itself and the sign-in. Those about the user are in [`PERSON_CLAIMS`] and
+/// The claims of an ID token that describe the token and the login. Claims about the user are in [`PERSON_CLAIMS`] and
 /// [`AFFILIATION_CLAIMS`].
 const CLAIMS: [&str; 10] = ["iss", "sub", "aud", "exp", "iat", "auth_time", "nonce", "at_hash", "acr", "amr"];
 
-/// A realm's document in a cluster of this level; `known` are the realm's scopes. The issuer is published byte for byte as
-/// configured; the members are in a fixed order.
+/// Builds a realm's discovery document for this cluster level. `known` holds the realm's scopes. The issuer is
+/// published exactly as configured, and the members are in a fixed order.
 #[must_use]
 pub fn document(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
     let mut document = fixed(realm, level, known);
@@ -50,13 +52,13 @@ pub fn document(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         for (name, path, _) in served.into_iter().filter(|(.., served)| *served) {
             members.insert(name.into(), endpoint(&realm.issuer, path).into());
         }
-        // A list without elements is left out (RFC 8414 §3.2).
+        // Empty lists are omitted (RFC 8414 §3.2).
         members.retain(|_, value| value.as_array().is_none_or(|list| !list.is_empty()));
     }
     document
 }
 
-/// The document without the endpoints that [`document`] adds where a realm has them.
+/// Builds the document without the optional endpoints, which [`document`] adds.
 fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
     let url = |path| endpoint(&realm.issuer, path);
     let names = |methods: &[AuthMethod]| methods.iter().map(|method| method.name()).collect::<Vec<_>>();
@@ -66,7 +68,7 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
     let methods = AUTH_METHODS.iter().chain(by_certificate);
     let methods: Vec<_> = methods.filter(|method| takes_assertions || !method.signs()).copied().collect();
     let methods = names(&methods);
-    // Introspection is not for public clients.
+    // Public clients may not introspect.
     let confidential: Vec<_> = methods.iter().filter(|method| **method != AuthMethod::None.name()).collect();
     let algs: Vec<_> = AssertionAlg::ALL.iter().filter(|_| takes_assertions).map(|alg| alg.name()).collect();
     let claims = [&CLAIMS[..], &PERSON_CLAIMS, &AFFILIATION_CLAIMS].concat();

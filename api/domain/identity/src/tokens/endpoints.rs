@@ -1,36 +1,37 @@
-//! Where a realm's endpoints are.
+//! The paths and URLs of a realm's endpoints.
 
 use crate::federation::CONFIGURATION_PATH;
 
-/// The authorization endpoint. Like all paths here, at the issuer's host.
+/// The authorization endpoint. Like all paths here, it is relative to the issuer's host.
 pub const AUTHORIZATION_PATH: &str = "/authorize";
-/// Where clients push authorization requests (RFC 9126).
+/// The pushed authorization request endpoint (RFC 9126).
 pub const PUSH_PATH: &str = "/par";
-/// Where tokens are issued.
+/// The token endpoint.
 pub const TOKEN_PATH: &str = "/token";
-/// Where devices ask for codes (RFC 8628).
+/// The device authorization endpoint (RFC 8628).
 pub const DEVICE_AUTHORIZATION_PATH: &str = "/devicecode";
-/// Where people enter the code that a device shows.
+/// The page on which users enter the code that a device shows.
 pub const DEVICE_PATH: &str = "/device";
-/// Where a client reads about the user of a token.
+/// The userinfo endpoint.
 pub const USERINFO_PATH: &str = "/userinfo";
-/// Where people sign out.
+/// The end session (logout) endpoint.
 pub const END_SESSION_PATH: &str = "/logout";
-/// Where the public keys are.
+/// The endpoint that publishes the public keys (JWKS).
 pub const JWKS_PATH: &str = "/jwk";
-/// Where clients are registered.
+/// The dynamic client registration endpoint.
 pub const REGISTRATION_PATH: &str = "/iam/api/client-registration";
-/// Where tokens are introspected.
+/// The token introspection endpoint.
 pub const INTROSPECTION_PATH: &str = "/introspect";
-/// Where tokens are revoked.
+/// The token revocation endpoint.
 pub const REVOCATION_PATH: &str = "/revoke";
 
-/// Where the discovery document is: also below the issuer's path, if it has one.
+/// The discovery document. It is also served below the issuer's path, if there is one.
 pub const DISCOVERY_PATH: &str = "/.well-known/openid-configuration";
-/// The same by RFC 8414, which the issuer's path follows.
+/// The discovery document's path according to RFC 8414. The issuer's path is appended to it.
 const METADATA_PATH: &str = "/.well-known/oauth-authorization-server";
 
-/// What is below an issuer's path, and leads to ours: the addresses that applications of Keycloak have in their settings.
+/// Paths below an issuer's path and the endpoints they map to. These are the URLs that clients of Keycloak have in
+/// their settings.
 const BELOW_ISSUER: [(&str, &str); 13] = [
     (CONFIGURATION_PATH, CONFIGURATION_PATH),
     (DISCOVERY_PATH, DISCOVERY_PATH),
@@ -47,19 +48,19 @@ const BELOW_ISSUER: [(&str, &str); 13] = [
     ("/account", "/account"),
 ];
 
-/// Scheme and host of an issuer, and its path without a final `/`.
+/// Splits an issuer into its scheme and host, and its path without a trailing `/`.
 fn split(issuer: &str) -> (&str, &str) {
     let issuer = issuer.strip_suffix('/').unwrap_or(issuer);
     issuer.match_indices('/').nth(2).map_or((issuer, ""), |(at, _)| issuer.split_at(at))
 }
 
-/// An endpoint's URL: the issuer's scheme and host, and the path.
+/// Builds an endpoint's URL from the issuer's scheme and host, and `path`.
 #[must_use]
 pub fn endpoint(issuer: &str, path: &str) -> String {
     format!("{}{path}", split(issuer).0)
 }
 
-/// The endpoint to which a path leads that is below this issuer's own.
+/// Maps a path below the issuer's own path to the endpoint that serves it.
 #[must_use]
 pub fn below_issuer(issuer: &str, path: &str) -> Option<&'static str> {
     let own = Some(split(issuer).1).filter(|own| !own.is_empty())?;
@@ -70,7 +71,7 @@ pub fn below_issuer(issuer: &str, path: &str) -> Option<&'static str> {
     BELOW_ISSUER.iter().find(|(below, _)| *below == rest).map(|(_, ours)| *ours)
 }
 
-/// Whether a URL is that of the endpoint at `path`, by either of its addresses.
+/// Returns whether `url` is either of the two URLs of the endpoint at `path`.
 pub(crate) fn is_endpoint(issuer: &str, url: &str, path: &str) -> bool {
     url.strip_prefix(split(issuer).0).is_some_and(|named| named == path || below_issuer(issuer, named) == Some(path))
 }

@@ -1,4 +1,4 @@
-//! What applications get: from a request for authorisation to the end of a token.
+//! Tokens for clients, from the authorization request to expiry or revocation.
 
 pub mod audience;
 pub mod binding;

@@ -1,4 +1,5 @@
-//! Finds the user behind a credential before it is redeemed, so that their identity source can be queried first.
+//! Finds the user that a credential belongs to before it is redeemed, so that their identity source can be queried
+//! first.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -22,7 +23,7 @@ pub enum Presented<'a> {
     Code(&'a str),
     /// A refresh token.
     RefreshToken(&'a str),
-    /// An access token, to exchange it.
+    /// An access token that is to be exchanged.
     AccessToken(&'a str),
     /// A device code. It has a user once it is approved.
     DeviceCode(&'a str),
@@ -40,17 +41,17 @@ pub enum Presented<'a> {
     Client(&'a ClientId, &'a ScopeList),
 }
 
-/// The users whose status decides on a credential.
+/// The users whose status determines whether a credential is accepted.
 #[derive(Debug, Default)]
 pub struct CredentialHolders {
-    /// The user whom it is about.
+    /// The user who is the credential's subject.
     pub user: Option<Stored<Users>>,
-    /// If it is about a client: see [`external_owners`].
+    /// The client's owners, if the subject is a client; see [`external_owners`].
     pub owners: Vec<Stored<Users>>,
 }
 
-/// The owners who limit a client's own token with these scopes, and who come from an identity source. There are none if an
-/// administrator granted all of the scopes.
+/// Lists the owners who come from an identity source and whose status limits the client's own token with these scopes.
+/// There are none if an administrator granted all of the scopes.
 ///
 /// # Errors
 /// When storage fails.
@@ -74,7 +75,8 @@ pub fn external_owners(
 }
 
 impl Presented<'_> {
-    /// The users behind it, if this realm has issued it. It need not be valid any more.
+    /// Finds the users that the credential belongs to, if this realm issued it. The credential need not be valid any
+    /// more.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.

@@ -1,4 +1,4 @@
-//! Who there is: people, their groups, and the VOs that grid services know them by.
+//! Users, their groups and roles, and the VOs through which grid services know them.
 
 pub mod app_role;
 pub mod group;

@@ -1,6 +1,7 @@
-//! Organisations: groups that also have mail domains, a look and an identity manager. They are changed in `woad-authorization`.
+//! Organisations: groups that also have email domains, branding and an identity source. They are modified in
+//! `woad-authorization`.
 //!
-//! What is found here is public: the sign-in page shows it to whoever types an address of the domain.
+//! This data is public: the sign-in page shows it to anyone who enters an email address in the domain.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx, Unique};
 
@@ -8,19 +9,19 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{GroupId, ManagerId, RealmId};
 use crate::tables;
 
-/// What a group has as an organisation.
+/// The additional data that makes a group an organisation.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Organisation {
-    /// What the sign-in page calls it.
+    /// The name shown on the sign-in page.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// Its mail domains, as [`domain`] writes them.
+    /// The email domains, in the form that [`domain`] returns.
     #[prost(string, repeated, tag = "2")]
     pub domains: Vec<String>,
-    /// The identity manager of its people; empty: none.
+    /// The identity source of the organisation's users; empty if there is none.
     #[prost(string, tag = "3")]
     pub manager: String,
-    /// A PNG picture; empty: none.
+    /// A PNG image; empty if there is none.
     #[prost(bytes = "vec", tag = "4")]
     pub logo: Vec<u8>,
 }
@@ -39,7 +40,7 @@ impl Table for Organisations {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// The organisation of a mail domain.
+/// The index of organisations by email domain.
 #[derive(Clone, Copy, Debug)]
 pub struct OrganisationByDomain;
 
@@ -57,7 +58,7 @@ impl Index for OrganisationByDomain {
 
 impl Unique for OrganisationByDomain {}
 
-/// The organisation of an identity manager.
+/// The index of organisations by identity source.
 #[derive(Clone, Copy, Debug)]
 pub struct OrganisationByManager;
 
@@ -90,7 +91,8 @@ impl Set for OrganisationsOfRealm {
     }
 }
 
-/// A mail domain in lower case and ASCII; `None`: the text is none. An address stands for its domain.
+/// Normalises an email domain, or the domain of an email address, to lower-case ASCII. Returns `None` if it is not a
+/// valid domain.
 #[must_use]
 pub fn domain(text: &str) -> Option<String> {
     let name = text.trim().rsplit('@').next()?.trim_end_matches('.');
@@ -100,7 +102,7 @@ pub fn domain(text: &str) -> Option<String> {
     (name.len() <= 253 && name.contains('.') && name.split('.').all(is_label)).then_some(name)
 }
 
-/// Whether a realm has any.
+/// Returns whether a realm has any organisation.
 ///
 /// # Errors
 /// When storage fails.
@@ -108,7 +110,7 @@ pub fn any(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
     Ok(read.level() >= Organisations::SINCE && read.count_bound::<OrganisationsOfRealm>(realm)? != 0)
 }
 
-/// The organisation that a group is.
+/// Returns a group's organisation record, if the group is an organisation.
 ///
 /// # Errors
 /// When storage fails.
@@ -116,7 +118,7 @@ pub fn get(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Option<S
     if read.level() < Organisations::SINCE { Ok(None) } else { read.get::<Organisations>(&(realm.clone(), group)) }
 }
 
-/// The organisation of a domain, or of an address in it.
+/// Finds the organisation of a domain, or of an email address in that domain.
 ///
 /// # Errors
 /// When storage fails.
@@ -125,7 +127,7 @@ pub fn by_domain(read: &impl Read, realm: &RealmId, text: &str) -> Result<Option
     read.find::<OrganisationByDomain>(&(realm.clone(), domain))
 }
 
-/// The organisation whose people come from this identity manager.
+/// Finds the organisation whose users come from this identity source.
 ///
 /// # Errors
 /// When storage fails.
@@ -141,7 +143,7 @@ pub fn by_manager(
     }
 }
 
-/// Removes the organisation of a group that is being deleted, which only administrators may.
+/// Removes the organisation of a group that is being deleted. Only administrators may do that.
 pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId, caller: &Caller) -> Result<(), Abort> {
     if let Some(organisation) = get(tx, realm, group)? {
         let allowed = access::may(tx, realm, caller, Right::Administer)?;

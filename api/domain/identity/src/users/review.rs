@@ -1,4 +1,5 @@
-//! The records of review campaigns, in which somebody confirms or withdraws each access. They are run in `woad-authorization`.
+//! The records of access reviews, in which a reviewer confirms or revokes each access. Reviews are run in
+//! `woad-authorization`.
 
 use raft_store_core::{Level, Table, TableId, Timestamp};
 
@@ -6,55 +7,57 @@ use crate::ids::RealmId;
 use crate::role::Holder;
 use crate::tables;
 
-/// A campaign about the roles of an application, or the members of a group. Times are cluster time in ms.
+/// An access review of an application's roles or of a group's members. Times are cluster time in ms.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[expect(clippy::struct_excessive_bools, reason = "a stored record: new flags are new tags")]
 pub struct Review {
-    /// For people.
+    /// A human-readable name.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// The client whose roles are reviewed; empty: those of the realm, unless there is a group.
+    /// The client whose roles are reviewed. If it is empty and no group is set, the realm roles are reviewed.
     #[prost(string, tag = "2")]
     pub application: String,
     /// The group whose members are reviewed.
     #[prost(bytes = "vec", tag = "3")]
     pub group: Vec<u8>,
-    /// Whether what nobody has confirmed by the end is withdrawn.
+    /// Whether access that is still unconfirmed at the deadline is revoked.
     #[prost(bool, tag = "4")]
     pub withdraws_unanswered: bool,
-    /// When it was asked for.
+    /// When the review was requested.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
-    /// When its list was complete; zero: it is being made.
+    /// When the list of items was complete; zero while it is being built.
     #[prost(uint64, tag = "6")]
     pub opened_ms: u64,
-    /// Until when there are answers.
+    /// The deadline for decisions.
     #[prost(uint64, tag = "7")]
     pub ends_ms: u64,
-    /// When all was done that follows from its end; zero: not yet.
+    /// When all processing after the deadline was finished; zero if it is not finished yet.
     #[prost(uint64, tag = "8")]
     pub closed_ms: u64,
-    /// When the record goes.
+    /// When the record expires.
     #[prost(uint64, tag = "9")]
     pub kept_until_ms: u64,
-    /// Whether it was cancelled, at `closed_ms`. This field and the following ones are written from cluster level 4 on.
+    /// Whether the review was cancelled, at `closed_ms`. This field and the following ones are written from cluster
+    /// level 4 on.
     #[prost(bool, tag = "10")]
     pub cancelled: bool,
-    /// Whether it was under way at the point of a restore, which may have lost answers.
+    /// Whether the review was in progress at a restore point, so that decisions may have been lost.
     #[prost(bool, tag = "11")]
     pub restored: bool,
-    /// How many unanswered items are not revoked until an administrator approves; zero: the campaign is not held.
+    /// The number of unanswered items that are not revoked until an administrator approves; zero if the review is not
+    /// on hold.
     #[prost(uint64, tag = "12")]
     pub held: u64,
     /// Whether an administrator has approved revoking the unanswered items.
     #[prost(bool, tag = "13")]
     pub approved: bool,
-    /// How many users the unanswered items affected when the campaign was last held.
+    /// The number of users that the unanswered items affected when the review was last put on hold.
     #[prost(uint64, tag = "14")]
     pub held_users: u64,
 }
 
-/// Campaigns by realm and number.
+/// Access reviews by realm and number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reviews;
 
@@ -72,24 +75,24 @@ impl Table for Reviews {
     }
 }
 
-/// One access in a campaign.
+/// One role assignment or membership under review.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ReviewItem {
-    /// `kept` or `withdrawn`; empty: nobody has answered.
+    /// `kept` or `withdrawn`; empty if there is no decision yet.
     #[prost(string, tag = "1")]
     pub answer: String,
-    /// The person who answered; empty: an operator or a client did, or the campaign's end.
+    /// The user who decided; empty if an operator or a client did, or if the deadline passed.
     #[prost(bytes = "vec", tag = "2")]
     pub by: Vec<u8>,
-    /// When, cluster time in ms.
+    /// The time of the decision, as cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub at_ms: u64,
-    /// When the record goes.
+    /// When the record expires.
     #[prost(uint64, tag = "4")]
     pub kept_until_ms: u64,
 }
 
-/// Items by realm, campaign, holder, and role, which is empty for a membership.
+/// Review items by realm, review, holder and role. The role is empty for a membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReviewItems;
 

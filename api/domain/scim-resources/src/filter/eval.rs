@@ -1,4 +1,4 @@
-//! Decides whether a resource matches a filter.
+//! Evaluates a filter against a resource.
 
 use std::cmp::Ordering;
 
@@ -17,21 +17,21 @@ use crate::schema::Attribute;
 pub enum Comparand {
     /// Text that is compared exactly.
     Exact(String),
-    /// Text that is compared regardless of case, width and normal form.
+    /// Text that is compared ignoring case, width and Unicode normalisation form.
     Folded {
-        /// The folded text, for comparing.
+        /// The folded text, used for comparison.
         folded: String,
         /// The text as written in the filter.
         written: String,
     },
-    /// True or false.
+    /// A boolean.
     Boolean(bool),
-    /// A time.
+    /// A timestamp.
     Moment(OffsetDateTime),
 }
 
 impl Comparand {
-    /// Text to compare with an attribute.
+    /// Builds the comparand for a string attribute, folding the text unless the attribute is case-exact.
     pub(super) fn text(attribute: &Attribute, text: &str) -> Self {
         if attribute.case_exact {
             Self::Exact(text.to_owned())
@@ -40,7 +40,7 @@ impl Comparand {
         }
     }
 
-    /// The JSON value that a resource would hold; `None` for a time.
+    /// Returns the JSON value that a resource would hold, or `None` for a timestamp.
     pub(super) fn as_value(&self) -> Option<Value> {
         match self {
             Self::Exact(text) | Self::Folded { written: text, .. } => Some(text.as_str().into()),
@@ -49,7 +49,7 @@ impl Comparand {
         }
     }
 
-    /// The text to compare with; `None` if the value is not text.
+    /// Returns the text to compare with, or `None` if the value is not text.
     pub(super) fn as_text(&self) -> Option<&str> {
         match self {
             Self::Exact(text) | Self::Folded { folded: text, .. } => Some(text),
@@ -58,19 +58,19 @@ impl Comparand {
     }
 }
 
-/// Text as it is compared without regard to case.
+/// Folds text for case-insensitive comparison.
 #[must_use]
 pub fn folded(text: &str) -> String {
     if text.is_ascii() { text.to_ascii_lowercase() } else { fold::word(text) }
 }
 
-/// Parses a time in the format of RFC 3339.
+/// Parses an RFC 3339 timestamp.
 pub(crate) fn moment(text: &str) -> Option<OffsetDateTime> {
     OffsetDateTime::parse(text, &Rfc3339).ok()
 }
 
 impl Filter {
-    /// Whether a resource matches the filter.
+    /// Returns whether a resource matches the filter.
     #[must_use]
     pub fn matches(&self, resource: &Map<String, Value>) -> bool {
         match self {
@@ -98,7 +98,7 @@ fn is_present(value: &Value) -> bool {
     }
 }
 
-/// The values of an attribute: each one of a multi-valued attribute, or the only one.
+/// Returns the values of an attribute: all values of a multi-valued attribute, or its single value.
 fn at<'a>(place: &Place, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
     let under = match place.extension {
         Some(extension) => resource.get(extension).and_then(Value::as_object),
@@ -111,7 +111,8 @@ fn at<'a>(place: &Place, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
     }
 }
 
-/// The values that a term looks at. Inside a value path (`emails[...]`), `resource` is one value of the attribute.
+/// Returns the values that a term refers to. Inside a value path (`emails[...]`), `resource` is one value of the
+/// attribute.
 fn values<'a>(term: &Term, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
     match (&term.place, term.sub) {
         (Some(place), None) => at(place, resource),
@@ -121,7 +122,7 @@ fn values<'a>(term: &Term, resource: &'a Map<String, Value>) -> Vec<&'a Value> {
     }
 }
 
-/// Whether any value passes the comparison. `ne` is different: no value may be equal.
+/// Returns whether any value passes the comparison. `ne` is the exception: no value may be equal.
 fn compare(values: &[&Value], op: Op, wanted: &Comparand) -> bool {
     if op == Op::Ne {
         return !compare(values, Op::Eq, wanted);

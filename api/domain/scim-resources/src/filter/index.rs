@@ -1,27 +1,28 @@
-//! Chooses the index that finds the resources a filter can match.
+//! Chooses the indexes that find the resources a filter can match.
 
 use super::resolve::{Filter, Term};
 use super::syntax::Op;
 use crate::path::Place;
 
-/// Resources that an index finds. All that the filter holds of are among them, and others.
+/// An index lookup. Its results include every resource that matches the filter, and possibly others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lookup {
-    /// By id.
+    /// A resource by ID.
     Id(String),
-    /// By the provisioning client's id.
+    /// Resources by the provisioning client's external ID.
     ExternalId(String),
-    /// A user by the folded name.
+    /// A user by folded user name.
     UserName(String),
-    /// Users by a folded address.
+    /// Users by folded email address.
     Email(String),
-    /// Users by a group that they are in.
+    /// The users in a group.
     InGroup(String),
-    /// Groups by a member.
+    /// The groups that have a given member.
     WithMember(String),
 }
 
-/// The indexes to look in, if some serve: of an `and` any part's, of an `or` every part's.
+/// Returns the index lookups that cover a filter, if there are any. An `and` needs a lookup for any one operand; an
+/// `or` needs one for every operand.
 #[must_use]
 pub fn lookups(filter: &Filter) -> Option<Vec<Lookup>> {
     match filter {
@@ -29,7 +30,7 @@ pub fn lookups(filter: &Filter) -> Option<Vec<Lookup>> {
         Filter::Or(all) => all.iter().map(lookups).collect::<Option<Vec<_>>>().map(|all| all.concat()),
         Filter::Compare(term, Op::Eq, wanted) => lookup(term, wanted.as_text()?).map(|one| vec![one]),
         Filter::Within(place, inner) => {
-            // An attribute with several values matches if one of them does.
+            // A multi-valued attribute matches if any of its values does.
             let Filter::Compare(term, Op::Eq, wanted) = conjunct(inner)? else { return None };
             let term = Term { place: Some(*place), sub: term.sub };
             lookup(&term, wanted.as_text()?).map(|one| vec![one])
@@ -39,8 +40,8 @@ pub fn lookups(filter: &Filter) -> Option<Vec<Lookup>> {
     }
 }
 
-/// The members that a filter asks for, if it asks for some by id and not for any other: then no other need be read to
-/// know whether it holds. `None`: it may look at each.
+/// Returns the IDs of the members that a filter refers to, if it refers to members only by ID. No other member then
+/// needs to be read to evaluate the filter. Returns `None` if the filter may depend on any member.
 pub(crate) fn members_named(filter: &Filter) -> Option<Vec<String>> {
     let is_members = |place: &Place| place.is("members");
     match filter {
@@ -71,7 +72,7 @@ pub(crate) fn members_named(filter: &Filter) -> Option<Vec<String>> {
     }
 }
 
-/// A comparison of `value` that must hold.
+/// Finds an equality on `value` that must hold for the filter to match.
 fn conjunct(filter: &Filter) -> Option<&Filter> {
     match filter {
         Filter::And(all) => all.iter().find_map(conjunct),

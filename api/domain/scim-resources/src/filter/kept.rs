@@ -1,4 +1,4 @@
-//! Evaluates filters on the few fields that the lists in memory keep of each resource ([`woad_identity::listing`]), so
+//! Evaluates filters on the few fields that the in-memory lists keep for each resource ([`woad_identity::listing`]), so
 //! that the record itself need not be read.
 
 use woad_identity::listing::{Field, Fields, ORDERS, moment};
@@ -9,11 +9,12 @@ use super::syntax::Op;
 use crate::path::Place;
 use crate::schema::Attribute;
 
-/// A condition on these fields, made from a filter. Every resource that matches the filter fulfils the condition.
+/// A condition on the in-memory fields, derived from a filter. Every resource that matches the filter satisfies the
+/// condition.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Test {
     condition: Condition,
-    /// Whether the reverse is true as well: every resource that fulfils the condition matches the filter. If not, the
+    /// Whether the converse also holds: every resource that satisfies the condition matches the filter. If not, the
     /// record must be read to decide.
     pub(crate) is_exact: bool,
 }
@@ -27,7 +28,7 @@ enum Condition {
     Present(Field),
 }
 
-/// The field that holds an attribute's values.
+/// Returns the in-memory field that holds an attribute's values.
 pub(crate) fn field(place: &Place, sub: Option<&Attribute>) -> Option<Field> {
     if place.extension.is_some() {
         return None;
@@ -47,7 +48,7 @@ pub(crate) fn field(place: &Place, sub: Option<&Attribute>) -> Option<Field> {
 }
 
 impl Test {
-    /// Makes the condition from a filter; `None` if what the lists keep can't narrow the search down.
+    /// Derives the condition from a filter. Returns `None` if the in-memory fields cannot narrow the search.
     pub(crate) fn of(filter: &Filter) -> Option<Self> {
         let exactly = |condition| Some(Self { condition, is_exact: true });
         match filter {
@@ -72,14 +73,14 @@ impl Test {
             Filter::Compare(Term { place: Some(place), sub }, op, wanted) => {
                 exactly(compare(field(place, *sub)?, *op, wanted)?)
             }
-            // An e-mail address without a value does not count as present.
+            // An email entry without a value does not count as present.
             Filter::Present(Term { place: Some(place), sub: None }) if place.is("emails") => {
                 exactly(Condition::Present(Field::Email))
             }
             Filter::Present(Term { place: Some(place), sub }) => exactly(Condition::Present(field(place, *sub)?)),
             Filter::Within(place, inner) => {
-                // If one value passes a comparison, so does the attribute. The reverse is not exact: each comparison
-                // may be passed by a different value.
+                // If one value passes a comparison, so does the attribute. The converse is not exact, because a
+                // different value may pass each comparison.
                 let condition = of_value(place, inner)?;
                 Some(Self { condition, is_exact: false })
             }
@@ -88,24 +89,25 @@ impl Test {
         }
     }
 
-    /// Whether a resource fulfils the condition.
+    /// Returns whether a resource satisfies the condition.
     pub(crate) fn holds(&self, fields: Fields<'_>) -> bool {
         self.condition.holds(fields)
     }
 
-    /// A text that every resource which fulfils the condition has in some name or address: a quick way to skip others.
+    /// Returns a substring that every matching resource has in one of its names or email addresses, so that other
+    /// resources can be skipped quickly.
     pub(crate) fn text(&self) -> Option<&[u8]> {
         self.condition.text()
     }
 
-    /// The range of values that the condition asks for, if it is a single comparison on a field by which the lists are
-    /// ordered, and the matching values are contiguous.
+    /// Returns the range of values that the condition selects, if it is a single comparison on a field that the lists
+    /// are sorted by and the matching values are contiguous.
     pub(crate) fn span(&self) -> Option<Span> {
         let Condition::Compare(field, op, value) = &self.condition else { return None };
         let (before, behind) = (|| Limit::before(value), || Limit { value: Some(value.clone()), is_behind: true });
         let (start, end) = match op {
             Op::Eq => (before(), behind()),
-            // UTF-8 never has the byte 0xff, so this limit is after every text that begins with `value`.
+            // UTF-8 never contains the byte 0xff, so this bound is after every string that starts with `value`.
             Op::Sw => (before(), Limit::before(&[value.as_slice(), &[0xff]].concat())),
             Op::Gt => (behind(), Limit::END),
             Op::Ge => (before(), Limit::END),
@@ -117,17 +119,17 @@ impl Test {
     }
 }
 
-/// A position in the order of a field's values. Resources without a value come last.
+/// A position in the sort order of a field's values. Resources without a value come last.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Limit {
-    /// `None`: after all values.
+    /// The value at the bound; `None` is after all values.
     pub(crate) value: Option<Vec<u8>>,
-    /// Whether the position is after the resources with this value, or before them.
+    /// Whether the position is after the resources with this value, rather than before them.
     pub(crate) is_behind: bool,
 }
 
 impl Limit {
-    /// After all values.
+    /// The position after all values.
     const END: Self = Self { value: None, is_behind: false };
 
     fn before(value: &[u8]) -> Self {
@@ -156,9 +158,10 @@ impl Condition {
 
     fn text(&self) -> Option<&[u8]> {
         match self {
-            // All of these texts must be there. The longest one is likely to be the rarest.
+            // All of these substrings must occur, and the longest is likely to be the rarest.
             Self::All(all) => all.iter().filter_map(Self::text).max_by_key(|text| text.len()),
-            // Only if all branches need the same text, as when a search box looks for it in several attributes.
+            // Usable only if all branches require the same substring, as when a search box looks for it in several
+            // attributes.
             Self::Any(all) => {
                 let first = all.first()?.text()?;
                 all.iter().all(|one| one.text() == Some(first)).then_some(first)
@@ -170,7 +173,7 @@ impl Condition {
     }
 }
 
-/// A comparison that a value of this attribute must pass to match the inner filter.
+/// Returns a comparison that some value of this attribute must pass to match the inner filter.
 fn of_value(place: &Place, inner: &Filter) -> Option<Condition> {
     match inner {
         Filter::And(all) => all.iter().find_map(|one| of_value(place, one)),
@@ -191,8 +194,8 @@ fn compare(field: Field, op: Op, wanted: &Comparand) -> Option<Condition> {
         Comparand::Moment(time) => {
             let nanos = time.unix_timestamp_nanos();
             let (ms, rest) = (u64::try_from(nanos.div_euclid(1_000_000)).ok()?, nanos.rem_euclid(1_000_000));
-            // The lists keep whole milliseconds. A time between two of them is rounded down, and the operator changed
-            // to fit.
+            // The lists keep whole milliseconds. Round a timestamp between two of them down, and adjust the operator to
+            // match.
             let op = match op {
                 _ if rest == 0 => op,
                 Op::Eq => return Some(Condition::Any(Vec::new())),

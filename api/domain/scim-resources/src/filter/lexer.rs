@@ -1,8 +1,8 @@
-//! A filter in pieces.
+//! Splits a filter into tokens.
 
 use super::FilterError;
 
-/// A piece.
+/// A token of a filter.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Token {
     /// `(`
@@ -13,13 +13,13 @@ pub(super) enum Token {
     OpenBracket,
     /// `]`
     CloseBracket,
-    /// A string, without its quotes and escapes.
+    /// A string literal, unquoted and unescaped.
     Text(String),
-    /// Anything else up to a space or one of the above.
+    /// Any other text, up to a space or one of the tokens above.
     Word(String),
 }
 
-/// The pieces of `text`, each with the byte it begins at.
+/// Splits `text` into tokens, each with its starting byte offset.
 pub(super) fn tokens(text: &str) -> Result<Vec<(usize, Token)>, FilterError> {
     let mut out = Vec::new();
     let mut at = 0;
@@ -46,7 +46,7 @@ pub(super) fn tokens(text: &str) -> Result<Vec<(usize, Token)>, FilterError> {
     Ok(out)
 }
 
-/// A JSON string at the beginning of `text`, and its length there.
+/// Reads a JSON string at the start of `text`, and returns it with its length in the source.
 fn string(text: &str) -> Option<(Token, usize)> {
     let mut escaped = false;
     let end = text.char_indices().skip(1).find_map(|(place, c)| match c {
@@ -62,6 +62,6 @@ fn string(text: &str) -> Option<(Token, usize)> {
         _ => None,
     })?;
     let value: String = serde_json::from_str(text.get(..end)?).ok()?;
-    // No attribute holds a zero byte, and other programs may cut the text there.
+    // No attribute contains a NUL byte, and other programs may truncate the string there.
     (!value.contains('\0')).then_some((Token::Text(value), end))
 }

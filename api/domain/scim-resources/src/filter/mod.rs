@@ -1,4 +1,5 @@
-//! Filters (RFC 7644 §3.4.2.2): text to [`Syntax`], and with a resource type's attributes to a [`Filter`].
+//! Filters (RFC 7644 §3.4.2.2): text is parsed into a [`Syntax`], which is resolved against a resource type's
+//! attributes into a [`Filter`].
 
 mod eval;
 mod index;
@@ -20,11 +21,11 @@ pub use parser::{parse, parse_value_path};
 pub use resolve::Filter;
 pub use syntax::Syntax;
 
-/// Why a filter was refused.
+/// The reason that a filter was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FilterError {
     /// Longer than [`crate::limits::MAX_FILTER_BYTES`].
-    #[error("the filter has more than 8192 bytes")]
+    #[error("the filter is longer than 8192 bytes")]
     TooLong,
     /// Deeper than [`crate::limits::MAX_FILTER_DEPTH`].
     #[error("the filter is more than 32 levels deep")]
@@ -32,16 +33,16 @@ pub enum FilterError {
     /// More comparisons than [`crate::limits::MAX_FILTER_TERMS`].
     #[error("the filter has more than 64 comparisons")]
     TooManyTerms,
-    /// It does not follow the grammar.
+    /// The filter does not follow the grammar; holds the byte offset of the error.
     #[error("the filter is malformed at byte {0}")]
     Syntax(usize),
-    /// It names what there is not.
-    #[error("the filter asks for {0}, and there is no such attribute")]
+    /// The filter names an attribute that does not exist.
+    #[error("the filter refers to the unknown attribute {0}")]
     UnknownAttribute(String),
-    /// The operator or the value does not fit the attribute.
-    #[error("the operator or the value does not fit the attribute {0}")]
+    /// The operator or the value does not match the attribute's type.
+    #[error("the operator or the value does not match the type of the attribute {0}")]
     WrongType(&'static str),
-    /// It asks for a secret.
-    #[error("the attribute can't be asked for")]
+    /// The filter refers to a secret attribute.
+    #[error("the attribute is secret and cannot be queried")]
     Sensitive,
 }

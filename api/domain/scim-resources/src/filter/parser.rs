@@ -1,4 +1,4 @@
-//! The grammar of RFC 7644 figure 1. `not` binds more than `and`, `and` more than `or`.
+//! Parses the grammar in figure 1 of RFC 7644. `not` binds more tightly than `and`, and `and` more tightly than `or`.
 
 use super::FilterError;
 use super::lexer::{Token, tokens};
@@ -16,8 +16,8 @@ pub fn parse(text: &str) -> Result<Syntax, FilterError> {
     if parser.peek().is_some() { Err(parser.fault()) } else { Ok(filter) }
 }
 
-/// Parses the path of a PATCH: `members`, `name.givenName`, `emails[type eq "work"]`, `emails[type eq "work"].value`.
-/// Answers the name, the filter, and the name behind it.
+/// Parses a PATCH path: `members`, `name.givenName`, `emails[type eq "work"]` or `emails[type eq "work"].value`.
+/// Returns the attribute name, the filter, and the sub-attribute name after the filter.
 ///
 /// # Errors
 /// See [`FilterError`].
@@ -160,7 +160,7 @@ impl Parser {
 
 fn literal(word: &str) -> Option<Literal> {
     match word.to_ascii_lowercase().as_str() {
-        // As JSON has them; some clients write them as their language does.
+        // JSON literals, matched case-insensitively because some clients spell them as their programming language does.
         "true" => Some(Literal::Boolean(true)),
         "false" => Some(Literal::Boolean(false)),
         "null" => Some(Literal::Null),

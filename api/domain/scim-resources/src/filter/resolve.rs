@@ -1,4 +1,4 @@
-//! A filter whose names are resolved to the attributes of a resource type.
+//! Resolves the names in a filter to the attributes of a resource type.
 
 use serde_json::{Map, Value};
 
@@ -8,17 +8,17 @@ use super::syntax::{Literal, Op, Syntax};
 use crate::path::{self, Named, PathError, Place, cut};
 use crate::schema::{Attribute, Kind, ResourceType};
 
-/// What a comparison looks at.
+/// The attribute or sub-attribute that a comparison refers to.
 #[derive(Clone, Debug)]
 pub struct Term {
-    /// The attribute; `None` inside a value path (`emails[...]`), where one value of it is looked at.
+    /// The attribute; `None` inside a value path (`emails[...]`), which is evaluated against one value at a time.
     pub(crate) place: Option<Place>,
     /// The sub-attribute; `None` for the attribute itself.
     pub(crate) sub: Option<&'static Attribute>,
 }
 
 impl Term {
-    /// The attribute or sub-attribute whose type decides how values are compared.
+    /// Returns the attribute or sub-attribute whose type determines how values are compared.
     pub(super) fn attribute(&self) -> Option<&'static Attribute> {
         self.sub.or_else(|| self.place.as_ref().map(|place| place.attribute))
     }
@@ -27,24 +27,24 @@ impl Term {
 /// A filter whose attributes exist, and whose values have the right types.
 #[derive(Clone, Debug)]
 pub enum Filter {
-    /// All of them.
+    /// Matches if all operands match.
     And(Vec<Self>),
-    /// Any of them.
+    /// Matches if any operand matches.
     Or(Vec<Self>),
-    /// The opposite.
+    /// Matches if the operand does not.
     Not(Box<Self>),
-    /// A comparison.
+    /// Compares an attribute with a value.
     Compare(Term, Op, Comparand),
-    /// Whether there is a value.
+    /// Matches if the attribute has a value.
     Present(Term),
     /// A value path: some value of the attribute matches the whole inner filter.
     Within(Place, Box<Self>),
-    /// Matches nothing: it asks for an attribute that resources of this type don't have.
+    /// Matches nothing: the filter refers to an attribute that this resource type does not have.
     Never,
 }
 
 impl Filter {
-    /// Resolves the attributes' names.
+    /// Resolves the attribute names in a parsed filter.
     ///
     /// # Errors
     /// See [`FilterError`].
@@ -52,8 +52,8 @@ impl Filter {
         Resolver { kind, within: None, lenient: false }.filter(syntax)
     }
 
-    /// The same for a search over several types: an attribute that this type lacks counts as one without a value (RFC
-    /// 7644 §3.4.2.1).
+    /// Resolves a filter for a search over several resource types: an attribute that this type lacks is treated as
+    /// having no value (RFC 7644 §3.4.2.1).
     ///
     /// # Errors
     /// See [`FilterError`].
@@ -61,7 +61,7 @@ impl Filter {
         Resolver { kind, within: None, lenient: true }.filter(syntax)
     }
 
-    /// The same for the inner filter of a value path, which names the sub-attributes of `attribute`.
+    /// Resolves the inner filter of a value path, whose names are sub-attributes of `attribute`.
     ///
     /// # Errors
     /// See [`FilterError`].
@@ -73,8 +73,8 @@ impl Filter {
         Resolver { kind, within: Some(attribute), lenient: false }.filter(syntax)
     }
 
-    /// The value that the inner filter of a value path describes, if it consists of nothing but equalities joined by
-    /// `and`: `type eq "work" and primary eq true`.
+    /// Returns the value that the inner filter of a value path describes, if the filter consists only of equalities
+    /// joined by `and`: `type eq "work" and primary eq true`.
     #[must_use]
     pub fn as_value(&self) -> Option<Map<String, Value>> {
         match self {
@@ -96,7 +96,7 @@ impl Filter {
         }
     }
 
-    /// Whether it looks at this sub-attribute, as the inner filter of a value path.
+    /// Returns whether this inner filter of a value path refers to the given sub-attribute.
     #[must_use]
     pub fn looks_at(&self, name: &str) -> bool {
         match self {
@@ -107,7 +107,7 @@ impl Filter {
         }
     }
 
-    /// Every attribute that it looks at.
+    /// Appends every attribute that the filter refers to.
     pub(crate) fn places(&self, out: &mut Vec<Place>) {
         match self {
             Self::And(all) | Self::Or(all) => all.iter().for_each(|one| one.places(out)),
@@ -175,7 +175,7 @@ impl Resolver<'_> {
     }
 }
 
-/// A complex attribute is compared by its `value`.
+/// Type-checks a comparison. A complex attribute is compared by its `value` sub-attribute.
 fn compare(mut term: Term, op: Op, value: &Literal) -> Result<Filter, FilterError> {
     let Some(mut attribute) = term.attribute() else { return Ok(Filter::Never) };
     let wrong = Err(FilterError::WrongType(attribute.name));
@@ -194,7 +194,7 @@ fn compare(mut term: Term, op: Op, value: &Literal) -> Result<Filter, FilterErro
     let wanted = match (attribute.kind, value) {
         (Kind::String | Kind::Reference(_), Literal::String(text)) => Comparand::text(attribute, text),
         (Kind::Boolean, Literal::Boolean(value)) if matches!(op, Op::Eq | Op::Ne) => Comparand::Boolean(*value),
-        // As some clients write it: `roles[primary eq "True"]`.
+        // Some clients send booleans as strings: `roles[primary eq "True"]`.
         (Kind::Boolean, Literal::String(text)) if matches!(op, Op::Eq | Op::Ne) => {
             let is = |word: &str| text.eq_ignore_ascii_case(word);
             if !is("true") && !is("false") {

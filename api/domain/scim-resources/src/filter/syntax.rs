@@ -1,8 +1,8 @@
-//! A filter as it is written.
+//! The syntax tree of a filter.
 
 use std::fmt;
 
-/// An operator between an attribute and a value.
+/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Op {
     Eq,
@@ -33,39 +33,39 @@ impl Op {
         }
     }
 
-    /// In any case.
+    /// Parses an operator, ignoring case.
     pub(super) fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|op| op.name().eq_ignore_ascii_case(word))
     }
 }
 
-/// A value in a filter.
+/// A literal value in a filter.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Literal {
-    /// Text.
+    /// A string.
     String(String),
-    /// A number; no attribute is one.
+    /// A number. No attribute is numeric.
     Number(serde_json::Number),
-    /// True or false.
+    /// A boolean.
     Boolean(bool),
-    /// No value.
+    /// `null`.
     Null,
 }
 
-/// A filter whose attributes nobody has looked at yet. Never deeper than [`crate::limits::MAX_FILTER_DEPTH`].
+/// A parsed filter whose attribute names have not been resolved. Never deeper than [`crate::limits::MAX_FILTER_DEPTH`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Syntax {
-    /// All of them, two at least.
+    /// A conjunction of at least two operands.
     And(Vec<Self>),
-    /// Any of them, two at least.
+    /// A disjunction of at least two operands.
     Or(Vec<Self>),
-    /// Not it.
+    /// A negation.
     Not(Box<Self>),
     /// A comparison.
     Compare(String, Op, Literal),
-    /// Whether there is a value.
+    /// A presence test (`pr`).
     Present(String),
-    /// One value of an attribute that fulfils all.
+    /// A value path: one value of the attribute must match the whole inner filter.
     Within(String, Box<Self>),
 }
 

@@ -1,39 +1,40 @@
-//! A place in a list. It holds no more than what was shown, and opens nothing: a forged one is another place.
+//! A position in a list. A cursor holds only data that was already returned and grants no access: a forged cursor is
+//! merely another position.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-/// Bytes of one: the longest attribute to order by, and an id.
+/// The maximum length of a cursor in bytes: enough for the longest sortable attribute and an ID.
 const MAX_BYTES: usize = 8 * 1024;
 
-/// A place: before or behind a resource.
+/// A position before or after a resource.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Cursor {
-    /// Its value of the attribute to order by.
+    /// The resource's sort key.
     #[serde(rename = "k", default, skip_serializing_if = "Option::is_none")]
     pub(super) key: Option<String>,
-    /// Its type's place among the types.
+    /// The index of the resource's type among the searched types.
     #[serde(rename = "t")]
     pub(super) kind: usize,
-    /// Its id.
+    /// The resource's ID.
     #[serde(rename = "i")]
     pub(super) id: Uuid,
-    /// Whether the page lies before it.
+    /// Whether the requested page precedes the resource.
     #[serde(rename = "b", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) backward: bool,
 }
 
 impl Cursor {
-    /// As clients hold it: unreserved characters alone (RFC 9865 §2).
+    /// Encodes the cursor for clients, using only unreserved characters (RFC 9865 §2).
     pub(super) fn text(&self) -> String {
         let json = serde_json::to_vec(self).unwrap_or_default();
         BASE64_URL_SAFE_NO_PAD.encode(json)
     }
 
-    /// From a client.
+    /// Parses a cursor sent by a client.
     pub(super) fn parse(text: &str) -> Option<Self> {
         if text.len() > MAX_BYTES {
             return None;

@@ -1,4 +1,4 @@
-//! Pages that are had from the lists in memory, without reading the records of others than are shown.
+//! Builds pages from the in-memory lists, reading only the records that are returned.
 
 use std::ops::Range;
 
@@ -12,13 +12,13 @@ use crate::filter::{Limit, Span, Test, lookups};
 use crate::schema::GROUPS;
 
 impl Part {
-    /// Its list.
+    /// Returns the in-memory list for this resource type.
     pub(super) fn list<'a>(&self, lists: &'a OfRealm) -> &'a List {
         if self.kind.name == GROUPS.name { &lists.groups } else { &lists.users }
     }
 
-    /// The filter, if the lists decide it.
-    #[expect(clippy::option_option, reason = "inside, `None` means that there is no filter")]
+    /// Returns the filter as a prefilter, if the in-memory lists can evaluate it exactly.
+    #[expect(clippy::option_option, reason = "the inner `None` means that there is no filter")]
     fn test(&self) -> Option<Option<Test>> {
         match &self.filter {
             None => Some(None),
@@ -26,8 +26,8 @@ impl Part {
         }
     }
 
-    /// What it is ordered by, if the lists keep it.
-    #[expect(clippy::option_option, reason = "inside, `None` means by id")]
+    /// Returns the field to sort by, if the in-memory lists keep it.
+    #[expect(clippy::option_option, reason = "the inner `None` means sorting by ID")]
     fn order(&self) -> Option<Option<Field>> {
         match &self.sort {
             None => Some(None),
@@ -36,18 +36,18 @@ impl Part {
     }
 }
 
-/// What is looked for in a list, `None`: everything; and what it is ordered by, `None`: by id.
+/// The plan for one resource type: the prefilter (`None` matches everything) and the sort field (`None` sorts by ID).
 type Asked = (Option<Test>, Option<Field>);
 
-/// How a list is had from the lists in memory.
+/// A plan for answering a list request from the in-memory lists.
 pub(super) enum Plan {
-    /// Those whose values lie in a span, in the order of these values.
+    /// The resources whose values lie in a range, sorted by those values.
     Span(Span),
-    /// For each type what is asked.
+    /// A prefilter and a sort field for each resource type.
     All(Vec<Asked>),
 }
 
-/// The rows that pass a test.
+/// Selects the rows that match a prefilter.
 pub(super) fn select(list: &List, test: &Test) -> Selection {
     let holds = |row: Fields<'_>| test.holds(row);
     list.select(format!("{test:?}").as_bytes(), &question(test, &holds))
@@ -59,7 +59,7 @@ fn question<'a>(test: &Test, holds: &'a dyn Fn(Fields<'_>) -> bool) -> Question<
 }
 
 impl Plan {
-    /// `None`: an index finds fewer, or the records must be read.
+    /// Returns `None` if an index finds fewer candidates, or if the records must be read.
     pub(super) fn of(parts: &[Part]) -> Option<Self> {
         if parts.iter().all(|part| part.filter.as_ref().and_then(lookups).is_some()) {
             return None;
@@ -73,7 +73,7 @@ impl Plan {
         Some(Self::All(all))
     }
 
-    /// Whether it costs the same however many there are.
+    /// Returns whether the cost is independent of the number of resources.
     pub(super) fn is_short(&self) -> bool {
         match self {
             Self::Span(_) => true,
@@ -83,12 +83,13 @@ impl Plan {
         }
     }
 
-    /// The page. In a list of more than `long`, one by cursor comes without what lies before and far behind it.
+    /// Builds the page. If the lists hold more than `long` resources, an unsorted forward cursor page is built without
+    /// examining the resources before it or far after it.
     pub(super) fn page(self, lists: &[&List], page: &Page, descending: bool, long: usize) -> Listed {
         let all = match self {
             Self::Span(span) => {
                 let order = lists.first().and_then(|list| list.ordered(span.field));
-                // A realm that never had anybody has no orders.
+                // A realm that never had any resources has no sort orders.
                 return order.map_or_else(
                     || Listed::at(0, Vec::new(), 0, page),
                     |order| of_span(&order, &span, page, descending),
@@ -125,7 +126,7 @@ fn only<'a>(order: InOrder<'a>, found: Option<&'a Selection>) -> InOrder<'a> {
     if let Some(found) = found { order.only(found) } else { order }
 }
 
-/// A page by type and id.
+/// Builds a page sorted by type and ID.
 fn by_id(orders: &[InOrder<'_>], page: &Page) -> Listed {
     let total = orders.iter().map(InOrder::len).sum();
     let places = places_among(total, page, |place, with_it| {
@@ -142,7 +143,7 @@ fn by_id(orders: &[InOrder<'_>], page: &Page) -> Listed {
     Listed::at(places.start, entries, total, page)
 }
 
-/// A page behind a place, by type and id, without looking at what lies before it or far behind.
+/// Builds the page after a position, sorted by type and ID, without examining the resources before it or far after it.
 fn onward(lists: &[&List], all: &[Asked], from: Option<&Entry>, count: usize) -> Listed {
     let mut entries: Vec<Entry> = Vec::with_capacity(count + 1);
     for (kind, (list, (test, _))) in lists.iter().zip(all).enumerate() {
@@ -178,10 +179,10 @@ fn of_span(order: &InOrder<'_>, span: &Span, page: &Page, descending: bool) -> L
     in_order(order, place(&span.start)..place(&span.end), span.field, page, descending)
 }
 
-/// A page of those at `found`, in the order of a field.
+/// Builds a page from the resources at the positions `found`, sorted by a field.
 fn in_order(order: &InOrder<'_>, found: Range<usize>, by: Field, page: &Page, descending: bool) -> Listed {
     let total = found.len();
-    // Read from the end, what lies before a place is what is greater.
+    // In descending order, the entries before a position are the greater ones.
     let turned = |place: usize| if descending { total - place } else { place };
     let places = places_among(total, page, |place, with_it| {
         let value = place.key.as_deref().map(|text| key_of(Some(by), text));

@@ -1,4 +1,4 @@
-//! Lists: filter, order and pages (RFC 7644 §3.4.2, RFC 9865).
+//! List requests: filtering, sorting and pagination (RFC 7644 §3.4.2, RFC 9865).
 
 mod cursor;
 mod known;

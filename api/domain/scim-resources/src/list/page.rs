@@ -1,4 +1,4 @@
-//! Cuts a page out of an ordered list.
+//! Extracts a page from a sorted list.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -9,26 +9,26 @@ use super::cursor::Cursor;
 use super::query::Page;
 use super::sort::compare;
 
-/// A resource in an ordered list.
+/// A resource in a sorted list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Entry {
     /// The sort key.
     pub(super) key: Option<String>,
-    /// Its type's place among the types.
+    /// The index of the resource's type among the searched types.
     pub(super) kind: usize,
-    /// Its id.
+    /// The resource's ID.
     pub(super) id: [u8; 16],
 }
 
 impl Entry {
-    /// The order of the list: by key, then by type and id, or all of that turned round.
+    /// Compares entries in list order: by key, then by type and ID, all reversed if `descending` is set.
     pub(super) fn order(&self, other: &Self, descending: bool) -> Ordering {
         let by_key = compare(self.key.as_ref(), other.key.as_ref());
         let order = by_key.then_with(|| (self.kind, self.id).cmp(&(other.kind, other.id)));
         if descending { order.reverse() } else { order }
     }
 
-    /// The place behind it, or before it.
+    /// Returns a cursor for the position after this entry, or before it if `backward` is set.
     pub(super) fn cursor(&self, backward: bool) -> Cursor {
         Cursor { key: self.key.clone(), kind: self.kind, id: Uuid::from_bytes(self.id), backward }
     }
@@ -40,7 +40,7 @@ impl From<&Cursor> for Entry {
     }
 }
 
-/// Some entries in order, and what is known of the others.
+/// A page of sorted entries, with the total and the neighbouring cursors where they are known.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Listed {
     pub(super) entries: Vec<Entry>,
@@ -50,22 +50,22 @@ pub(super) struct Listed {
 }
 
 impl Listed {
-    /// A page whose end is known, and no more.
+    /// Creates a page for which only the end is known: it has no total and no previous cursor.
     pub(super) fn until(entries: Vec<Entry>, end: Option<Entry>) -> Self {
         Self { entries, total: None, next: end.map(|end| end.cursor(false)), previous: None }
     }
 
-    /// The page that begins at this place of a list with so many entries.
+    /// Creates the page that begins at `start` in a list of `total` entries.
     pub(super) fn at(start: usize, entries: Vec<Entry>, total: usize, page: &Page) -> Self {
         let by_cursor = matches!(page, Page::Cursor { .. });
         let end = start + entries.len();
-        // Behind an empty page there is nothing, and before it whatever there is.
+        // An empty page has no entry to anchor a cursor to, so it gets none.
         let next = entries.last().filter(|_| by_cursor && end < total).map(|last| last.cursor(false));
         let previous = entries.first().filter(|_| by_cursor && start > 0).map(|first| first.cursor(true));
         Self { entries, total: Some(total), next, previous }
     }
 
-    /// The page of a whole list.
+    /// Extracts the requested page from a complete, sorted list.
     pub(super) fn cut(entries: &[Entry], page: &Page, descending: bool) -> Self {
         let places = places(entries, page, descending);
         let shown = entries.get(places.clone()).unwrap_or_default().to_vec();
@@ -73,7 +73,8 @@ impl Listed {
     }
 }
 
-/// The places of a page in a list of so many entries; `before` says how many lie before a place, or up to it.
+/// Returns the index range of a page in a list of `total` entries. `before` counts the entries that precede a position,
+/// optionally including the position itself.
 pub(super) fn places_among(total: usize, page: &Page, before: impl FnOnce(&Entry, bool) -> usize) -> Range<usize> {
     let (start, count) = match page {
         Page::Index { start, count } => ((start - 1).min(total), *count),
@@ -87,7 +88,7 @@ pub(super) fn places_among(total: usize, page: &Page, before: impl FnOnce(&Entry
     start..start.saturating_add(count).min(total)
 }
 
-/// The places of a page in an ordered list.
+/// Returns the index range of a page in a sorted slice.
 pub(super) fn places(entries: &[Entry], page: &Page, descending: bool) -> Range<usize> {
     places_among(entries.len(), page, |place, with_it| {
         let is_before = |entry: &Entry| {

@@ -1,4 +1,4 @@
-//! The parameters of a list request, from a query or from a `.search` body.
+//! The parameters of a list request, from a query string or a `.search` body.
 
 use serde_json::{Map, Value};
 
@@ -9,68 +9,69 @@ use crate::projection::Names;
 
 const MESSAGE: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
 
-/// Why a list request can't be read.
+/// The reason that a list request could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum QueryError {
-    /// The filter.
+    /// The filter is invalid.
     #[error(transparent)]
     Filter(#[from] FilterError),
-    /// A parameter, or a member of the body.
-    #[error("{0} has no value that it can have")]
+    /// A query parameter or a member of the body has an invalid value.
+    #[error("{0} has an invalid value")]
     Value(String),
-    /// The body has a member that a search request does not have.
-    #[error("The search request has a member it can't have")]
+    /// The body has a member that search requests do not define.
+    #[error("the search request has an unknown member")]
     Member,
-    /// The body does not say that it is a search request.
-    #[error("schemas must name the SearchRequest message alone")]
+    /// The body does not declare the `SearchRequest` schema.
+    #[error("schemas must contain only the SearchRequest message")]
     Schemas,
-    /// Two kinds of pages at once.
-    #[error("startIndex and cursor exclude each other")]
+    /// Both index and cursor pagination were requested.
+    #[error("startIndex and cursor are mutually exclusive")]
     Pages,
-    /// An empty page could not lead on.
-    #[error("With a cursor, count is at least 1")]
+    /// `count` is below 1 with a cursor; an empty page could not yield a next cursor.
+    #[error("count must be at least 1 when a cursor is used")]
     Count,
     /// The cursor is malformed.
-    #[error("The cursor is not one that was given here")]
+    #[error("the cursor was not issued by this server")]
     Cursor,
 }
 
-/// A list request.
+/// A parsed list request.
 #[derive(Clone, Debug)]
 pub struct Query {
-    /// Which resources.
+    /// Selects the resources to return.
     pub(super) filter: Option<Syntax>,
-    /// The attribute to order by.
+    /// The attribute to sort by.
     pub(super) sort_by: Option<String>,
-    /// From last to first. Without an order there is nothing to turn round.
+    /// Whether to sort in descending order. Has no effect without `sortBy`.
     pub(super) descending: bool,
-    /// Which of them.
+    /// The requested page.
     pub(super) page: Page,
-    /// How much of each.
+    /// The attributes to return for each resource.
     pub(super) names: Names,
 }
 
-/// A page.
+/// The page that a list request asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Page {
-    /// From this one on, counted from 1.
+    /// Index pagination.
     Index {
-        /// The first.
+        /// The 1-based index of the first result.
         start: usize,
-        /// How many at most.
+        /// The maximum number of results.
         count: usize,
     },
-    /// From a place on.
+    /// Cursor pagination.
     Cursor {
-        /// The place; `None`: the beginning.
+        /// The position to continue from; `None` for the first page.
         from: Option<Cursor>,
-        /// How many at most; at least one.
+        /// The maximum number of results; at least one.
         count: usize,
     },
 }
 
 impl Query {
-    /// From the parameters of a GET, which `get` finds unless they are empty. An empty `cursor` asks for the first page.
+    /// Parses the query parameters of a GET request; `get` returns a parameter unless it is empty. An empty `cursor`
+    /// requests the first page.
     ///
     /// # Errors
     /// See [`QueryError`].
@@ -87,14 +88,14 @@ impl Query {
         })
     }
 
-    /// So many people or groups from this one on, counted from 1.
+    /// Creates a query for `count` users or groups, beginning at the 1-based index `start`.
     #[must_use]
     pub const fn by_number(filter: Option<Syntax>, start: usize, count: usize) -> Self {
         let names = Names { only: Vec::new(), without: Vec::new() };
         Self { filter, sort_by: None, descending: false, page: Page::Index { start, count }, names }
     }
 
-    /// From the body of a `.search`.
+    /// Parses the body of a `.search` request.
     ///
     /// # Errors
     /// See [`QueryError`].
@@ -126,12 +127,13 @@ impl Query {
         Self::new(parts)
     }
 
-    /// Whether it asks for everything, in no order.
+    /// Returns whether the query has neither a filter nor a sort order.
     pub(super) const fn is_plain(&self) -> bool {
         self.filter.is_none() && self.sort_by.is_none()
     }
 
-    /// Whether it goes on from a place through everything: then nothing but the page is looked at.
+    /// Returns whether the query pages forward by cursor through all resources, in which case only the page itself is
+    /// read.
     pub(super) fn is_onward(&self) -> bool {
         let onward =
             matches!(&self.page, Page::Cursor { from, .. } if !from.as_ref().is_some_and(|from| from.backward));
@@ -184,7 +186,7 @@ fn wrong(name: &str) -> QueryError {
     QueryError::Value(name.to_owned())
 }
 
-/// A whole number. One beyond what we count to is as good as the last.
+/// Parses an integer, saturating at the bounds of `i64`.
 fn whole(text: &str) -> Option<i64> {
     let digits = text.strip_prefix('-').unwrap_or(text);
     if digits.is_empty() || digits.len() > 64 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -194,7 +196,7 @@ fn whole(text: &str) -> Option<i64> {
     Some(text.parse().unwrap_or(bound))
 }
 
-/// A list of texts, or one of comma-separated ones as in a query.
+/// Parses a list of strings, or a comma-separated string as in a query parameter.
 fn strings(value: Value) -> Option<Vec<String>> {
     match value {
         Value::Array(values) => values

@@ -1,4 +1,4 @@
-//! Reads users and groups in the same way.
+//! Reads users and groups through a common interface.
 
 use std::collections::BTreeSet;
 
@@ -13,16 +13,16 @@ use crate::limits::MAX_SCANNED;
 use crate::render::{Renderer, Shown, TooManyMembers};
 use crate::schema::{GROUPS, ResourceType};
 
-/// A record.
+/// The stored record of a user or a group.
 pub enum Record {
-    /// A person's.
+    /// A user's record.
     User(Box<Stored<Users>>),
-    /// A group's.
+    /// A group's record.
     Group(Box<Stored<Groups>>),
 }
 
 impl Record {
-    /// Its id.
+    /// Returns the record's ID.
     pub(super) const fn id(&self) -> [u8; 16] {
         match self {
             Self::User(stored) => stored.key.1.0,
@@ -30,10 +30,10 @@ impl Record {
         }
     }
 
-    /// The record as a SCIM resource.
+    /// Renders the record as a SCIM resource.
     ///
     /// # Errors
-    /// Inner: it has too many members or groups for this answer. Outer: when storage fails.
+    /// Inner: when it has too many members or groups for this response. Outer: when storage fails.
     pub fn show(&self, renderer: &Renderer<'_>) -> Result<Result<Shown, TooManyMembers>, Abort> {
         match self {
             Self::User(stored) => renderer.user(stored),
@@ -42,11 +42,11 @@ impl Record {
     }
 }
 
-/// The records of one type in one realm.
+/// A reader for the records of one resource type in one realm.
 pub struct Records<'a> {
-    /// What the caller may see.
+    /// The caller's read access.
     pub seen: Seen<'a, View<'a>>,
-    /// The type.
+    /// The resource type.
     pub kind: &'static ResourceType,
 }
 
@@ -55,7 +55,7 @@ impl Records<'_> {
         self.kind.name == GROUPS.name
     }
 
-    /// The record with this id.
+    /// Returns the record with this ID.
     ///
     /// # Errors
     /// When storage fails.
@@ -67,7 +67,7 @@ impl Records<'_> {
         })
     }
 
-    /// At most `limit` records with ids greater than `after`, ordered by id.
+    /// Returns at most `limit` records with IDs greater than `after`, sorted by ID.
     pub(super) fn after(&self, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
         Ok(if self.is_group() {
             let page = self.seen.groups(after.map(GroupId), limit)?;
@@ -78,7 +78,7 @@ impl Records<'_> {
         })
     }
 
-    /// At most `limit` members of a group with ids greater than `after`, ordered by id.
+    /// Returns at most `limit` members of a group with IDs greater than `after`, sorted by ID.
     pub(super) fn in_group(&self, group: &str, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
         let Ok(group) = GroupId::parse(group) else { return Ok(Vec::new()) };
         let mut out = Vec::new();
@@ -88,8 +88,8 @@ impl Records<'_> {
         Ok(out)
     }
 
-    /// The records that the indexes find, without duplicates. Of a group with more than [`MAX_SCANNED`] members, only
-    /// one more than that is returned.
+    /// Returns the records that the index lookups find, without duplicates. For a group with more than [`MAX_SCANNED`]
+    /// members, only one more than that is returned.
     pub(super) fn found(&self, lookups: &[Lookup]) -> Result<Vec<Record>, Abort> {
         let mut seen = BTreeSet::new();
         let mut out = Vec::new();

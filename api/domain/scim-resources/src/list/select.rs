@@ -1,4 +1,4 @@
-//! From a query to a `ListResponse`.
+//! Executes a query and builds the `ListResponse`.
 
 use raft_store_core::{Abort, View};
 use serde_json::{Map, Value, json};
@@ -18,30 +18,30 @@ use crate::render::{Needs, Renderer, TooManyMembers};
 use crate::schema::ResourceType;
 
 const MESSAGE: &str = "urn:ietf:params:scim:api:messages:2.0:ListResponse";
-/// Records that are read per step when all are counted.
+/// The number of records read per batch when counting all of them.
 const STEP: usize = 1000;
 
-/// Why there is no list.
+/// The reason that a list request failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ListError {
-    /// The filter.
+    /// The filter is invalid.
     #[error(transparent)]
     Filter(#[from] FilterError),
-    /// The order.
+    /// The sort attribute is invalid.
     #[error(transparent)]
     Sort(#[from] SortError),
-    /// The attributes to show.
+    /// The attributes to return are invalid.
     #[error(transparent)]
     Projection(#[from] ProjectionError),
     /// More than [`MAX_SCANNED`] records would have to be read.
     #[error(
-        "too many resources for this filter or order: name userName, displayName, name, emails, active or meta in it, \
-         or use a cursor without sortBy"
+        "too many resources for this filter or sort order: filter or sort by userName, displayName, name, \
+         emails, active or meta, or use a cursor without sortBy"
     )]
     TooManyToScan,
-    /// The same, or more than [`MAX_COUNTED`] would have to be counted, while this node is still making the lists in
-    /// memory that would answer at once.
-    #[error("this node is still making its lists of people and groups")]
+    /// Too many records would have to be read, or more than [`MAX_COUNTED`] counted, because this node is still
+    /// building the in-memory lists that would serve the request immediately.
+    #[error("this node is still building its user and group lists")]
     NotYet,
     /// A group has too many members.
     #[error(transparent)]
@@ -56,18 +56,18 @@ pub(super) struct Part {
     projection: Projection,
 }
 
-/// The data from which a list response is made.
+/// The data that a list response is built from.
 #[derive(Clone, Copy)]
 pub struct Source<'a> {
-    /// The records.
+    /// The caller's read access to the records.
     pub seen: Seen<'a, View<'a>>,
-    /// The lists in memory as they are in that view; `None`: they are not needed, or not there yet.
+    /// The in-memory lists as of the same view; `None` if they are not needed or not built yet.
     pub lists: Option<&'a OfRealm>,
     /// The protocol's base URL.
     pub base: &'a str,
 }
 
-/// The resources of these types that the query asks for, as a `ListResponse`.
+/// Returns the resources of these types that match the query, as a `ListResponse`.
 ///
 /// # Errors
 /// Inner: see [`ListError`]. Outer: when storage fails.
@@ -79,7 +79,7 @@ pub fn answer(
     answer_within(MAX_SCANNED, source, kinds, query)
 }
 
-/// The same with another limit of records that are looked at.
+/// Like [`answer`], with a custom limit on the number of records scanned.
 ///
 /// # Errors
 /// As [`answer`].
@@ -95,8 +95,8 @@ pub fn answer_within(
     };
     let list = List { source, parts, query, max_scanned };
     let listed = match (list.places()?, &query.page) {
-        // There are too many for a complete list. A cursor without `sortBy` still works: each page reads only a part of
-        // them.
+        // There are too many records for a complete list. A cursor without `sortBy` still works, because each page
+        // reads only some of them.
         (
             Err(ListError::TooManyToScan | ListError::NotYet | ListError::Members(TooManyMembers::OfAll)),
             Page::Cursor { from, count },
@@ -111,19 +111,19 @@ pub fn answer_within(
     }
 }
 
-/// How costly a list request is.
+/// The estimated cost of a list request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cost {
-    /// Whether the lists in memory help to answer it.
+    /// Whether the in-memory lists help to serve the request.
     pub by_lists: bool,
-    /// Whether many resources may be looked at.
+    /// Whether the request may scan many resources.
     pub is_long: bool,
 }
 
-/// How costly the answer is, if the lists in memory are complete (`are_whole`) or are still being made.
+/// Estimates the cost of a query. `are_whole` tells whether the in-memory lists are complete or still being built.
 #[must_use]
 pub fn cost(kinds: &[&'static ResourceType], query: &Query, are_whole: bool) -> Cost {
-    // Looking up a group's members is not short: there may be many.
+    // Looking up a group's members is not cheap, because there may be many.
     let is_short = |all: Vec<Lookup>| !all.iter().any(|one| matches!(one, Lookup::InGroup(_)));
     let by_index = |part: &Part| part.filter.as_ref().and_then(lookups).is_some_and(is_short);
     match resolve(kinds, query) {
@@ -151,8 +151,8 @@ fn resolve(kinds: &[&'static ResourceType], query: &Query) -> Result<Vec<Part>, 
             Some(syntax) => Some(Filter::resolve(syntax, kind)?),
         };
         let sort = match &query.sort_by {
-            // Pages by number without `sortBy` may have any order, if it is always the same. If the filter asks for a
-            // range of a field's values, take the order of that field: the lists in memory have it ready.
+            // Index pages without `sortBy` may use any stable order. If the filter selects a range of a field's values,
+            // sort by that field: the in-memory lists already have that order.
             None if kinds.len() == 1 && matches!(query.page, Page::Index { .. }) => {
                 let span = filter.as_ref().and_then(Test::of).and_then(|test| test.span());
                 span.and_then(|span| SortBy::of_span(kind, span.field))
@@ -169,7 +169,7 @@ fn resolve(kinds: &[&'static ResourceType], query: &Query) -> Result<Vec<Part>, 
     Ok(parts)
 }
 
-/// The ids of one page, and how many there are in all, where the lists in memory are there.
+/// Returns the IDs on one page and the total number of matches. Requires the in-memory lists.
 ///
 /// # Errors
 /// As [`answer`].
@@ -203,7 +203,7 @@ impl List<'_> {
         Records { seen: self.source.seen, kind: part.kind }
     }
 
-    /// The page, however it is had fastest.
+    /// Selects the entries of the page by the fastest available method.
     fn places(&self) -> Result<Result<Listed, ListError>, Abort> {
         let plan = if self.query.is_onward() { None } else { Plan::of(&self.parts) };
         match (plan, self.source.lists) {
@@ -220,7 +220,7 @@ impl List<'_> {
         self.parts.iter().filter_map(|part| part.sort).any(|sort| sort.is_descending)
     }
 
-    /// A page of all resources, ordered by type and id.
+    /// Builds a page of all resources, sorted by type and ID.
     fn plain(&self) -> Result<Result<Listed, ListError>, Abort> {
         match &self.query.page {
             Page::Cursor { from, count } if !from.as_ref().is_some_and(|cursor| cursor.backward) => {
@@ -245,7 +245,7 @@ impl List<'_> {
         }
     }
 
-    /// A renderer for just the attributes that filter and order look at.
+    /// Returns a renderer for only the attributes that the filter and the sort order use.
     pub(super) fn looking(&self, part: &Part) -> Renderer<'_> {
         let mut places = Vec::new();
         if let Some(filter) = &part.filter {
@@ -263,7 +263,7 @@ impl List<'_> {
         }
     }
 
-    /// A page of the resources that match the filter, in the order asked for.
+    /// Builds a page of the resources that match the filter, in the requested order.
     fn ordered(&self) -> Result<Result<Listed, ListError>, Abort> {
         let mut entries = Vec::new();
         let mut seen = 0;
@@ -294,7 +294,7 @@ impl List<'_> {
         Ok(Ok(Listed::cut(&entries, &self.query.page, descending)))
     }
 
-    /// At most `limit` records that may match the filter. If there are fewer, these are all.
+    /// Loads at most `limit` records that may match the filter. If it returns fewer, there are no other candidates.
     fn candidates(&self, part: &Part, limit: usize) -> Result<Vec<Record>, Abort> {
         let records = self.records(part);
         let test = part.filter.as_ref().and_then(Test::of);
@@ -304,7 +304,8 @@ impl List<'_> {
         ids.filter_map(|id| records.get(id).transpose()).collect()
     }
 
-    /// The error for too many records: whether to try again once the lists in memory are there, or never.
+    /// Returns the error for exceeding the scan limit: temporary if the in-memory lists will be able to serve the
+    /// request, and permanent otherwise.
     fn too_many(&self) -> ListError {
         let by_lists = |part: &Part| part.filter.as_ref().and_then(Test::of).is_some();
         let may_come =
@@ -312,8 +313,8 @@ impl List<'_> {
         if may_come { ListError::NotYet } else { ListError::TooManyToScan }
     }
 
-    /// Ends the page early when its resources have too many members for one answer. With a cursor, the next page
-    /// continues after the last resource shown.
+    /// Renders the page, ending it early if its resources have too many members for one response. With a cursor, the
+    /// next page continues after the last resource returned.
     fn response(&self, mut listed: Listed) -> Result<Result<Value, ListError>, Abort> {
         let Source { seen, base, .. } = self.source;
         let mut resources = Vec::with_capacity(listed.entries.len());
@@ -324,7 +325,7 @@ impl List<'_> {
             let (Some(part), Some(renderer)) = (self.parts.get(entry.kind), renderers.get(entry.kind)) else {
                 continue;
             };
-            // It is always there, since the entries are from the same view.
+            // The record always exists, since the entries come from the same view.
             let Some(record) = self.records(part).get(entry.id)? else { continue };
             match Record::show(&record, renderer)? {
                 Ok(mut shown) => {

@@ -1,4 +1,4 @@
-//! Orders (RFC 7644 §3.4.2.3).
+//! Sorting (RFC 7644 §3.4.2.3).
 
 use std::cmp::Ordering;
 
@@ -9,29 +9,27 @@ use crate::filter::{field, folded, moment};
 use crate::path::{self, Named, Place};
 use crate::schema::{Attribute, Kind, ResourceType};
 
-/// Why there is no such order.
+/// The reason that `sortBy` was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SortError {
-    /// There is no such attribute, or its values have no order.
-    #[error("sortBy names no attribute that can be ordered by")]
+    /// The attribute does not exist, or its values cannot be sorted.
+    #[error("sortBy does not name a sortable attribute")]
     Unknown,
-    /// It would tell of a secret.
-    #[error("the attribute can't be asked for")]
+    /// Sorting by the attribute would reveal information about a secret.
+    #[error("the attribute is secret and cannot be queried")]
     Sensitive,
 }
 
-/// The attribute to order by.
+/// The attribute to sort by, and the direction.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SortBy {
-    /// The attribute.
     pub(super) place: Place,
     sub: Option<&'static Attribute>,
-    /// Whether from last to first.
     pub(super) is_descending: bool,
 }
 
 impl SortBy {
-    /// The order in which those are found whom a filter asks for by values of a field that follow each other.
+    /// Returns the default sort order for a filter that selects a contiguous range of a field's values.
     pub(super) fn of_span(kind: &ResourceType, field: Field) -> Option<Self> {
         let (name, is_descending) = match field {
             Field::UserName => ("userName", false),
@@ -39,15 +37,15 @@ impl SortBy {
             Field::FamilyName => ("name.familyName", false),
             Field::Active => ("active", false),
             Field::Created => ("meta.created", false),
-            // The newest first: who changes between two pages by number is shown twice then. The other way round
-            // somebody else would take their place on a page that was shown already, and be missed.
+            // Newest first, so that a resource modified between two index pages causes a duplicate. In ascending order,
+            // another resource would move onto a page that was already returned, and be missed.
             Field::Modified => ("meta.lastModified", true),
             _ => return None,
         };
         Self::resolve(kind, name, is_descending).ok()
     }
 
-    /// Finds it in a resource type.
+    /// Resolves the attribute name in a resource type.
     pub(super) fn resolve(kind: &ResourceType, text: &str, is_descending: bool) -> Result<Self, SortError> {
         let Ok(Named::Attribute { place, sub }) = path::resolve(kind, text) else { return Err(SortError::Unknown) };
         if place.attribute.is_secret() {
@@ -60,12 +58,12 @@ impl SortBy {
         Ok(Self { place, sub, is_descending })
     }
 
-    /// Where the lists in memory hold it.
+    /// Returns the field of the in-memory lists that holds the attribute.
     pub(super) fn field(&self) -> Option<Field> {
         field(&self.place, self.sub)
     }
 
-    /// The sort key of a resource: of several values the primary, else the first.
+    /// Returns the sort key of a resource. For a multi-valued attribute, it uses the primary value, or else the first.
     pub(super) fn key(&self, resource: &Map<String, Value>) -> Option<String> {
         let under = match self.place.extension {
             Some(extension) => resource.get(extension)?.as_object()?,
@@ -84,7 +82,7 @@ impl SortBy {
         };
         match (attribute.kind, value) {
             (Kind::DateTime, Value::String(text)) => {
-                // All of one length, so that they can be compared as text. None is before 1970.
+                // Pad to a fixed width so that timestamps can be compared as text. None is before 1970.
                 Some(format!("{:030}", moment(text)?.unix_timestamp_nanos().max(0)))
             }
             (_, Value::String(text)) if attribute.case_exact => Some(text.clone()),
@@ -95,7 +93,7 @@ impl SortBy {
     }
 }
 
-/// Orders two keys. A resource without value is last.
+/// Compares two sort keys. Resources without a value come last.
 pub(super) fn compare(one: Option<&String>, other: Option<&String>) -> Ordering {
     one.is_none().cmp(&other.is_none()).then_with(|| one.cmp(&other))
 }

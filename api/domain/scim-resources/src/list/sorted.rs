@@ -1,4 +1,4 @@
-//! Lists in an order that is not kept: everybody who is found is looked at.
+//! Pages in a sort order that the in-memory lists do not maintain, which requires examining every match.
 
 use std::cmp::Ordering;
 
@@ -9,13 +9,13 @@ use super::query::Page;
 
 const NANOS_OF_A_MS: u64 = 1_000_000;
 
-/// Lists with what was found in each (`None`: everything), and what each is ordered by.
+/// The lists to sort, each with its selected rows (`None` selects all) and its sort field.
 pub(super) struct Sorted<'a> {
     pub(super) lists: Vec<(&'a List, Option<Selection>, Option<Field>)>,
     pub(super) descending: bool,
 }
 
-/// Somebody who was found.
+/// A matching resource with its sort key.
 #[derive(Clone, Copy)]
 struct Found<'a> {
     key: Option<&'a [u8]>,
@@ -24,7 +24,7 @@ struct Found<'a> {
 }
 
 impl Found<'_> {
-    /// As [`Entry::order`].
+    /// Compares in the same way as [`Entry::order`].
     fn order(&self, other: &Found<'_>, descending: bool) -> Ordering {
         let by_key = self.key.is_none().cmp(&other.key.is_none()).then_with(|| self.key.cmp(&other.key));
         let order = by_key.then_with(|| (self.kind, self.id).cmp(&(other.kind, other.id)));
@@ -33,7 +33,7 @@ impl Found<'_> {
 }
 
 impl Sorted<'_> {
-    /// The page: only those who are on it are put in order.
+    /// Builds the page, sorting only the resources that are on it.
     pub(super) fn page(&self, page: &Page) -> Listed {
         let mut found: Vec<Found<'_>> = Vec::new();
         for (kind, (list, selection, by)) in self.lists.iter().enumerate() {
@@ -64,7 +64,7 @@ impl Sorted<'_> {
     }
 }
 
-/// A cursor's key as rows have it.
+/// Converts a cursor's sort key to the encoding that rows use.
 pub(super) fn key_of(field: Option<Field>, text: &str) -> Vec<u8> {
     match field {
         Some(Field::Created | Field::Modified) => {
@@ -75,7 +75,7 @@ pub(super) fn key_of(field: Option<Field>, text: &str) -> Vec<u8> {
     }
 }
 
-/// A row's key as cursors have it: see [`super::sort::SortBy::key`].
+/// Converts a row's sort key to the encoding that cursors use: see [`super::sort::SortBy::key`].
 pub(super) fn text_of(field: Option<Field>, key: &[u8]) -> String {
     match field {
         Some(Field::Created | Field::Modified) => {

@@ -1,4 +1,4 @@
-//! A page of a list that may be of any length.
+//! Cursor pagination through a list of any length.
 
 use raft_store_core::Abort;
 
@@ -9,7 +9,7 @@ use super::select::{List, ListError, Part};
 use crate::filter::{Lookup, lookups};
 use crate::render::{Renderer, TooManyMembers};
 
-/// Records that are read at once, at least.
+/// The minimum number of records read per batch.
 const MIN_STEP: usize = 100;
 
 impl Part {
@@ -20,8 +20,8 @@ impl Part {
 }
 
 impl List<'_> {
-    /// A page by type and id, without looking at what lies before it or far behind. It ends early when too many were
-    /// looked at: the cursor then leads on from the last of them.
+    /// Builds a page sorted by type and ID, without reading the records before it or far after it. The page ends early
+    /// when the scan limit is reached, and the cursor then continues after the last record scanned.
     pub(super) fn walk(&self, from: Option<&Cursor>, count: usize) -> Result<Result<Listed, ListError>, Abort> {
         let from = from.map(Entry::from);
         let (mut entries, mut looked_at): (Vec<Entry>, usize) = (Vec::new(), 0);
@@ -43,7 +43,7 @@ impl List<'_> {
                     after = Some(entry.id);
                     let holds = match part.holds(&record, &renderer)? {
                         Ok(holds) => holds,
-                        // The entries before this one are a page of their own.
+                        // Return the entries before this one as a page of their own.
                         Err(TooManyMembers::OfAll) if last.is_some() => return Ok(Ok(Listed::until(entries, last))),
                         Err(error) => return Ok(Err(error.into())),
                     };
@@ -65,7 +65,7 @@ impl List<'_> {
         Ok(Ok(Listed::until(entries, None)))
     }
 
-    /// Some of the records that the filter can hold of, by id.
+    /// Loads the next batch of records that can match the filter, sorted by ID.
     fn step(&self, part: &Part, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
         let records = self.records(part);
         match part.filter.as_ref().and_then(lookups).as_deref() {

@@ -1,11 +1,11 @@
-//! A person's roles, as INDIGO IAM's extension shows them.
+//! A user's roles, as the INDIGO IAM extension represents them.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 use woad_identity::role::{Held, Role};
 
-/// What somebody may do here, by INDIGO IAM's names and others in their style.
+/// Renders a user's roles, using INDIGO IAM's authority names and others in the same style.
 pub(super) fn authorities(roles: &[Held]) -> Vec<Value> {
     let name = |role: Role| match role {
         Role::Administrator => "ROLE_ADMIN".to_owned(),
@@ -15,7 +15,7 @@ pub(super) fn authorities(roles: &[Held]) -> Vec<Value> {
         Role::ClientAdministrator => "ROLE_CLIENT_ADMIN".to_owned(),
         Role::Manager(group) => format!("ROLE_GM:{group}"),
     };
-    // The same role may come by several groups.
+    // The same role may be granted through several groups.
     let roles: BTreeSet<Role> = roles.iter().map(|held| held.role).collect();
     std::iter::once("ROLE_USER".to_owned()).chain(roles.into_iter().map(name)).map(Value::from).collect()
 }

@@ -1,4 +1,4 @@
-//! A group's record as a SCIM resource.
+//! Renders a group record as a SCIM resource.
 
 use raft_store_core::{Abort, Stored};
 use serde_json::{Map, Value, json};
@@ -11,10 +11,10 @@ use super::{Renderer, Shown, TooManyMembers, put, put_all};
 use crate::schema::{GROUPS, INDIGO_GROUP, USERS};
 
 impl Renderer<'_> {
-    /// A group, before the projection.
+    /// Renders a group, before the projection is applied.
     ///
     /// # Errors
-    /// Inner: its members were asked for, and are too many. Outer: when storage fails.
+    /// Inner: when its members were requested and there are too many. Outer: when storage fails.
     pub(crate) fn group(&self, stored: &Stored<Groups>) -> Result<Result<Shown, TooManyMembers>, Abort> {
         let (row, id) = (&stored.row, stored.key.1);
         let mut revision = stored.revision;
@@ -89,13 +89,13 @@ impl Renderer<'_> {
     }
 }
 
-/// What a member is called: `display`.
+/// Returns a member's `display` value: the display name, or else the user name.
 #[must_use]
 pub fn member_name(user: &User) -> &str {
     if user.display_name.is_empty() { &user.user_name } else { &user.display_name }
 }
 
-/// The attributes that can be had from the group's record alone.
+/// Renders the attributes that need only the group's own record.
 #[must_use]
 pub fn fields(row: &Group) -> Map<String, Value> {
     let mut out = Map::new();
@@ -113,7 +113,7 @@ pub fn fields(row: &Group) -> Map<String, Value> {
     out
 }
 
-/// A label of a user or a group.
+/// Renders a label of a user or a group.
 pub(super) fn label(label: &Label) -> Value {
     let mut out = Map::new();
     put(&mut out, "prefix", &label.prefix);

@@ -1,5 +1,5 @@
-//! Turns records into SCIM resources. Other records (groups, members, their names) are read only if the answer needs
-//! them.
+//! Renders records as SCIM resources. Related records (groups, members and their names) are read only if the response
+//! needs them.
 
 mod authorities;
 mod group;
@@ -23,49 +23,49 @@ pub use group::{fields as group_fields, member_name};
 pub use needs::Needs;
 pub use user::fields as user_fields;
 
-/// A resource has more members or groups than can be shown, or looked at, in one answer.
+/// A resource has more members or groups than one response may return or scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TooManyMembers {
-    /// This resource alone has too many.
-    #[error("more than 10000 members: find them as Users by groups.value with a cursor")]
+    /// This resource has too many on its own.
+    #[error("the group has more than 10000 members: list them as Users with a filter on groups.value and a cursor")]
     OfOne,
-    /// This resource and those before it in the answer have too many together.
-    #[error("too many memberships to look at: filter or order by something else, or by one group or member")]
+    /// This resource and those before it in the response have too many in total.
+    #[error("too many memberships to scan: filter or sort by another attribute, or by a single group or member")]
     OfAll,
 }
 
-/// A resource as it is shown, before the projection.
+/// A rendered resource, before the projection is applied.
 pub struct Shown {
-    /// Its attributes.
+    /// The resource's attributes.
     pub body: Map<String, Value>,
-    /// When it, or its memberships, last changed.
+    /// The revision at which the resource or its memberships last changed.
     pub revision: Revision,
 }
 
-/// Turns records of one realm into resources, reading from one view.
+/// Renders the records of one realm as resources, reading from a single view.
 pub struct Renderer<'a> {
     seen: Seen<'a, View<'a>>,
     base: &'a str,
     needs: Needs,
-    /// The top-level attributes and extensions to show; `None`: all. Those that cost little are shown anyway.
+    /// The top-level attributes and extensions to render; `None` for all. Cheap attributes are always rendered.
     only: Option<Vec<&'static str>>,
-    /// How many members of groups, and groups of users, this answer may still read.
+    /// The number of group members and user groups that this response may still read.
     budget: Cell<usize>,
 }
 
 impl<'a> Renderer<'a> {
-    /// For a single resource: any number of members or groups may be read.
+    /// Creates a renderer for a single resource, which may read any number of members or groups.
     #[must_use]
     pub const fn new(seen: Seen<'a, View<'a>>, base: &'a str, needs: Needs) -> Self {
         Self { seen, base, needs, only: None, budget: Cell::new(usize::MAX) }
     }
 
-    /// For a page of a list.
+    /// Creates a renderer for a page of a list.
     pub(crate) fn of_page(seen: Seen<'a, View<'a>>, base: &'a str, needs: Needs) -> Self {
         Self { budget: Cell::new(MAX_MEMBERS), ..Self::new(seen, base, needs) }
     }
 
-    /// For a filter or an order that looks at these attributes of many resources.
+    /// Creates a renderer for a filter or sort order that reads these attributes of many resources.
     pub(crate) fn of_places(seen: Seen<'a, View<'a>>, base: &'a str, places: &[Place]) -> Self {
         let name = |place: &Place| place.extension.unwrap_or(place.attribute.name);
         let only = Some(places.iter().map(name).collect());
@@ -73,7 +73,7 @@ impl<'a> Renderer<'a> {
         Self { only, budget, ..Self::new(seen, base, Needs::of_places(places)) }
     }
 
-    /// The same, but of a group's members only these users are read, because the filter asks for no others.
+    /// Reads only these users among a group's members, because the filter refers to no others.
     pub(crate) fn with_members(self, users: Vec<UserId>) -> Self {
         Self { needs: self.needs.with_members(users), ..self }
     }
@@ -82,7 +82,7 @@ impl<'a> Renderer<'a> {
         self.only.as_ref().is_none_or(|only| only.contains(&name))
     }
 
-    /// Takes `count` members or groups off the budget.
+    /// Deducts `count` members or groups from the budget.
     fn spend(&self, count: usize) -> Result<(), TooManyMembers> {
         match self.budget.get().checked_sub(count) {
             Some(rest) => {
@@ -108,41 +108,41 @@ impl<'a> Renderer<'a> {
     }
 }
 
-/// A resource's URI.
+/// Returns a resource's URI.
 #[must_use]
 pub fn location(base: &str, kind: &ResourceType, id: &str) -> String {
     format!("{base}{}/{id}", kind.endpoint)
 }
 
-/// The entity tag of a resource that last changed at this revision (RFC 7644 §3.14).
+/// Formats the entity tag of a resource that last changed at this revision (RFC 7644 §3.14).
 #[must_use]
 pub fn tag(revision: Revision) -> String {
     format!("W/\"{}\"", revision.0)
 }
 
-/// Cluster time in the format of RFC 3339.
+/// Formats cluster time as an RFC 3339 timestamp.
 fn moment(ms: u64) -> String {
     let nanos = i128::from(ms) * 1_000_000;
-    // Only times after the year 9999 can't be formatted. Cluster time is bounded, so there are none.
+    // Formatting fails only after the year 9999, which the bounded cluster time never reaches.
     let time = OffsetDateTime::from_unix_timestamp_nanos(nanos).unwrap_or(OffsetDateTime::UNIX_EPOCH);
     time.format(&Rfc3339).unwrap_or_default()
 }
 
-/// Inserts a text that is not empty.
+/// Inserts a string unless it is empty.
 fn put(out: &mut Map<String, Value>, name: &str, text: &str) {
     if !text.is_empty() {
         out.insert(name.to_owned(), text.into());
     }
 }
 
-/// Inserts a list that is not empty.
+/// Inserts a list unless it is empty.
 fn put_all(out: &mut Map<String, Value>, name: &str, values: Vec<Value>) {
     if !values.is_empty() {
         out.insert(name.to_owned(), values.into());
     }
 }
 
-/// Inserts an object that is not empty.
+/// Inserts an object unless it is empty.
 fn put_fields(out: &mut Map<String, Value>, name: &str, fields: Map<String, Value>) {
     if !fields.is_empty() {
         out.insert(name.to_owned(), fields.into());

@@ -1,4 +1,4 @@
-//! Which other records an answer has to read.
+//! Determines which related records a response has to read.
 
 use woad_identity::UserId;
 
@@ -7,31 +7,31 @@ use crate::path::Place;
 use crate::projection::Projection;
 use crate::schema::{Attribute, GROUPS, INDIGO_GROUP, INDIGO_USER, ResourceType, Schema, USERS};
 
-/// Attributes in other records that an answer, a filter or an order uses.
+/// The data from related records that a response, filter or sort order uses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a kind of record that may be read or not")]
+#[expect(clippy::struct_excessive_bools, reason = "each flag independently enables reading one kind of record")]
 pub struct Needs {
     /// A user's groups.
     pub(super) groups: bool,
-    /// Their roles.
+    /// A user's roles.
     pub(super) roles: bool,
     /// A group's members.
     pub(super) members: Members,
-    /// Their names.
+    /// The names of a group's members.
     pub(super) member_names: bool,
-    /// The names of the groups above.
+    /// The names of a group's ancestors.
     pub(super) full_names: bool,
 }
 
-/// How members are shown.
+/// The members of a group to render.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) enum Members {
-    /// Not at all.
+    /// No members.
     #[default]
     No,
-    /// Unless there are too many.
+    /// All members, or none if there are too many.
     IfFew,
-    /// Or the answer is a refusal.
+    /// All members, or an error if there are too many.
     All,
     /// Only these users.
     These(Vec<UserId>),
@@ -56,7 +56,7 @@ fn added(schema: &'static Schema, name: &str) -> Option<Place> {
 }
 
 impl Needs {
-    /// The records that are needed to read these attributes.
+    /// Returns the related data that is needed to read these attributes.
     pub(crate) fn of_places(places: &[Place]) -> Self {
         let looks_at = |name: &str| places.iter().any(|place| place.attribute.name == name);
         Self {
@@ -68,12 +68,12 @@ impl Needs {
         }
     }
 
-    /// The same where a filter asks for no other members.
+    /// Restricts the members to these users, for a filter that refers to no others.
     pub(crate) fn with_members(self, users: Vec<UserId>) -> Self {
         Self { members: Members::These(users), ..self }
     }
 
-    /// The records that are needed to show these attributes.
+    /// Returns the related data that is needed to render the attributes of a projection.
     #[must_use]
     pub fn of(projection: &Projection) -> Self {
         let wants = |place: Option<Place>| place.is_some_and(|place| projection.wants(&place));

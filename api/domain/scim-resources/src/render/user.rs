@@ -1,4 +1,4 @@
-//! A user's record as a SCIM resource.
+//! Renders a user record as a SCIM resource.
 
 use raft_store_core::{Abort, Stored};
 use serde_json::{Map, Value, json};
@@ -14,10 +14,10 @@ use super::{Renderer, Shown, TooManyMembers, moment, put, put_all, put_fields};
 use crate::schema::{ENTERPRISE_USER, GROUPS, INDIGO_USER, USERS};
 
 impl Renderer<'_> {
-    /// A user, before the projection.
+    /// Renders a user, before the projection is applied.
     ///
     /// # Errors
-    /// Inner: the groups are too many for this answer. Outer: when storage fails.
+    /// Inner: when the user has too many groups for this response. Outer: when storage fails.
     pub(crate) fn user(&self, stored: &Stored<Users>) -> Result<Result<Shown, TooManyMembers>, Abort> {
         let (row, id) = (&stored.row, stored.key.1.to_string());
         let mut revision = stored.revision;
@@ -59,7 +59,7 @@ impl Renderer<'_> {
     }
 }
 
-/// The attributes that can be had from the user's record alone.
+/// Renders the attributes that need only the user's own record.
 ///
 /// # Errors
 /// When the record has a status that this version does not know.
@@ -67,7 +67,7 @@ pub fn fields(row: &User) -> Result<Map<String, Value>, Abort> {
     some_fields(row, |_| true)
 }
 
-/// The same, but costly attributes are included only if `wants` asks for them.
+/// Like [`fields`], but includes expensive attributes only if `wants` selects them.
 fn some_fields(row: &User, wants: impl Fn(&str) -> bool) -> Result<Map<String, Value>, Abort> {
     let mut out = Map::new();
     put(&mut out, "externalId", &row.external_id);
@@ -190,8 +190,9 @@ fn indigo(row: &User) -> Map<String, Value> {
     let attributes = row.attributes.iter().map(|it| attribute(&it.name, &it.value)).collect();
     put_all(&mut out, "attributes", attributes);
     put_all(&mut out, "labels", row.labels.iter().map(super::group::label).collect());
-    // `authorities` is shown only when asked for by name, and then replaced by all that the person has. Otherwise every user
-    // would have INDIGO's extension, if only for this.
+    // `authorities` is returned only when requested by name, and this placeholder is then replaced with all of the
+    // user's roles. If it were returned by default, every user would carry the INDIGO extension just for this
+    // attribute.
     put_all(&mut out, "authorities", authorities(&[]));
     out
 }

@@ -1,75 +1,75 @@
 //! Attributes and their characteristics (RFC 7643 §2.2, §7).
 
-/// A data type.
+/// The data type of an attribute.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Kind {
-    /// Text.
+    /// A string.
     String,
-    /// True or false.
+    /// A boolean.
     Boolean,
-    /// A whole number.
+    /// An integer.
     Integer,
-    /// A time, RFC 3339.
+    /// An RFC 3339 timestamp.
     DateTime,
-    /// A URI, of these types.
+    /// A URI that refers to one of these types.
     Reference(&'static [&'static str]),
-    /// Sub-attributes.
+    /// An object with these sub-attributes.
     Complex(&'static [Attribute]),
 }
 
-/// Who may write it.
+/// The `mutability` characteristic: whether clients may write an attribute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutability {
-    /// We alone.
+    /// Only the server writes it.
     ReadOnly,
-    /// Clients.
+    /// Clients may read and write it.
     ReadWrite,
-    /// Clients, and nobody reads it.
+    /// Clients may write it, but it is never returned.
     WriteOnly,
-    /// Clients, once.
+    /// Clients may set it once.
     Immutable,
 }
 
-/// When it is in an answer.
+/// The `returned` characteristic: when an attribute appears in a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Returned {
-    /// Whatever is asked for.
+    /// Always, regardless of the requested attributes.
     Always,
     /// Never.
     Never,
-    /// Unless it is excluded, or others are asked for.
+    /// Unless it is excluded, or other attributes are requested.
     Default,
-    /// When it is asked for by name.
+    /// Only when it is requested by name.
     Request,
 }
 
 /// Whether two resources may have the same value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Uniqueness {
-    /// They may.
+    /// Values need not be unique.
     None,
-    /// Not in one realm.
+    /// Values are unique within a realm.
     Server,
 }
 
-/// An attribute.
+/// The definition of an attribute.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Attribute {
-    /// Its name; compared without regard to case.
+    /// The name, compared case-insensitively.
     pub name: &'static str,
-    /// Its data type.
+    /// The data type.
     pub kind: Kind,
-    /// Whether it has several values.
+    /// Whether it is multi-valued.
     pub multi: bool,
-    /// For people.
+    /// A human-readable description.
     pub description: &'static str,
     /// Whether it always has a value.
     pub required: bool,
-    /// Whether values are compared with regard to case.
+    /// Whether values are compared case-sensitively.
     pub case_exact: bool,
-    /// Who may write it.
+    /// Whether clients may write it.
     pub mutability: Mutability,
-    /// When it is in an answer.
+    /// When it appears in a response.
     pub returned: Returned,
     /// Whether two resources may have the same value.
     pub uniqueness: Uniqueness,
@@ -93,27 +93,27 @@ impl Attribute {
         }
     }
 
-    /// Text that clients may write.
+    /// Defines a string attribute that clients may write.
     pub(super) const fn string(name: &'static str, description: &'static str) -> Self {
         Self::new(name, Kind::String, description)
     }
 
-    /// True or false.
+    /// Defines a boolean attribute.
     pub(super) const fn boolean(name: &'static str, description: &'static str) -> Self {
         Self::new(name, Kind::Boolean, description)
     }
 
-    /// A whole number.
+    /// Defines an integer attribute.
     pub(super) const fn integer(name: &'static str, description: &'static str) -> Self {
         Self::new(name, Kind::Integer, description)
     }
 
-    /// A time.
+    /// Defines a timestamp attribute.
     pub(super) const fn date_time(name: &'static str, description: &'static str) -> Self {
         Self::new(name, Kind::DateTime, description)
     }
 
-    /// A URI.
+    /// Defines a URI attribute.
     pub(super) const fn reference(
         name: &'static str,
         types: &'static [&'static str],
@@ -122,62 +122,61 @@ impl Attribute {
         Self { case_exact: true, ..Self::new(name, Kind::Reference(types), description) }
     }
 
-    /// With sub-attributes.
+    /// Defines an attribute with sub-attributes.
     pub(super) const fn complex(name: &'static str, subs: &'static [Self], description: &'static str) -> Self {
         Self::new(name, Kind::Complex(subs), description)
     }
 
-    /// With several values.
     pub(super) const fn many(self) -> Self {
         Self { multi: true, ..self }
     }
 
-    /// That always has a value.
+    /// Marks the attribute as always having a value.
     pub(super) const fn required(self) -> Self {
         Self { required: true, ..self }
     }
 
-    /// Compared with regard to case.
+    /// Makes comparisons case-sensitive.
     pub(super) const fn exact(self) -> Self {
         Self { case_exact: true, ..self }
     }
 
-    /// That we alone write.
+    /// Allows only the server to write the attribute.
     pub(super) const fn read_only(self) -> Self {
         Self { mutability: Mutability::ReadOnly, ..self }
     }
 
-    /// That is written once.
+    /// Allows the attribute to be written only once.
     pub(super) const fn immutable(self) -> Self {
         Self { mutability: Mutability::Immutable, ..self }
     }
 
-    /// That nobody reads.
+    /// Makes the attribute write-only, so that it is never returned.
     pub(super) const fn secret(self) -> Self {
         Self { mutability: Mutability::WriteOnly, returned: Returned::Never, case_exact: true, ..self }
     }
 
-    /// That is in every answer.
+    /// Includes the attribute in every response.
     pub(super) const fn always(self) -> Self {
         Self { returned: Returned::Always, ..self }
     }
 
-    /// That is shown when it is asked for by name.
+    /// Returns the attribute only when it is requested by name.
     pub(super) const fn on_request(self) -> Self {
         Self { returned: Returned::Request, ..self }
     }
 
-    /// That no two resources share.
+    /// Requires values to be unique among resources.
     pub(super) const fn unique(self) -> Self {
         Self { uniqueness: Uniqueness::Server, ..self }
     }
 
-    /// With suggested values.
+    /// Sets the suggested values.
     pub(super) const fn suggests(self, canonical: &'static [&'static str]) -> Self {
         Self { canonical, ..self }
     }
 
-    /// Its sub-attributes.
+    /// Returns the sub-attributes, which only a complex attribute has.
     #[must_use]
     pub const fn subs(&self) -> &'static [Self] {
         match self.kind {
@@ -186,25 +185,25 @@ impl Attribute {
         }
     }
 
-    /// The sub-attribute of this name, in any case.
+    /// Finds a sub-attribute by name, ignoring case.
     #[must_use]
     pub fn sub(&self, name: &str) -> Option<&'static Self> {
         self.subs().iter().find(|sub| sub.name.eq_ignore_ascii_case(name))
     }
 
-    /// Whether it is an object of which any part may be missing.
+    /// Returns whether this is a single-valued complex attribute whose sub-attributes are all optional.
     #[must_use]
     pub fn is_loose(&self) -> bool {
         !self.multi && !self.subs().is_empty() && !self.subs().iter().any(|sub| sub.required)
     }
 
-    /// Whether what a client sends of it is dropped.
+    /// Returns whether the attribute is read-only, so that values sent by clients are dropped.
     #[must_use]
     pub const fn is_read_only(&self) -> bool {
         matches!(self.mutability, Mutability::ReadOnly)
     }
 
-    /// Whether it holds a secret.
+    /// Returns whether the attribute holds a secret.
     #[must_use]
     pub const fn is_secret(&self) -> bool {
         matches!(self.mutability, Mutability::WriteOnly)

@@ -1,4 +1,4 @@
-//! What this provider offers (RFC 7643 §5, RFC 9865 §4).
+//! The service provider configuration (RFC 7643 §5, RFC 9865 §4).
 
 use serde_json::{Value, json};
 
@@ -43,7 +43,7 @@ const SCHEMES: [Attribute; 5] = [
     Attribute::reference("documentationUri", &["external"], "Where it is explained").read_only(),
 ];
 
-/// Its schema.
+/// The schema of the service provider configuration.
 pub static SERVICE_PROVIDER_CONFIG: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:ServiceProviderConfig",
     name: "ServiceProviderConfig",
@@ -63,7 +63,7 @@ pub static SERVICE_PROVIDER_CONFIG: Schema = Schema {
     ],
 };
 
-/// The document at `/ServiceProviderConfig`.
+/// Builds the document served at `/ServiceProviderConfig`.
 #[must_use]
 pub fn service_provider_config(base: &str) -> Value {
     json!({

@@ -1,4 +1,4 @@
-//! What organisations add to a person (RFC 7643 §4.3).
+//! The enterprise user extension (RFC 7643 §4.3).
 
 use super::Schema;
 use super::attribute::Attribute;
@@ -9,7 +9,7 @@ const MANAGER: [Attribute; 3] = [
     Attribute::string("displayName", "The manager's name, as the provisioning client gives it"),
 ];
 
-/// The enterprise extension.
+/// The schema of the enterprise user extension.
 pub static ENTERPRISE_USER: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User",
     name: "EnterpriseUser",

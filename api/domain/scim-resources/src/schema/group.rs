@@ -1,4 +1,4 @@
-//! `Group` (RFC 7643 §4.2), and what INDIGO IAM adds to it.
+//! The `Group` schema (RFC 7643 §4.2) and INDIGO IAM's extension of it.
 
 use super::Schema;
 use super::attribute::Attribute;
@@ -11,7 +11,7 @@ const MEMBERS: [Attribute; 4] = [
     Attribute::string("display", "The user's display name, else the user name").read_only().on_request(),
 ];
 
-/// The core schema.
+/// The core `Group` schema.
 pub static GROUP: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:Group",
     name: "Group",
@@ -40,7 +40,7 @@ const PARENT: [Attribute; 3] = [
     Attribute::string("display", "The parent's full name").read_only().on_request(),
 ];
 
-/// What INDIGO IAM adds.
+/// INDIGO IAM's group extension.
 pub static INDIGO_GROUP: Schema = Schema {
     id: "urn:indigo-dc:scim:schemas:IndigoGroup",
     name: "IndigoGroup",

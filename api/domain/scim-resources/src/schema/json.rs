@@ -1,11 +1,11 @@
-//! Schemas as they stand at `/Schemas` (RFC 7643 §7).
+//! Renders schemas as they are served at `/Schemas` (RFC 7643 §7).
 
 use serde_json::{Map, Value, json};
 
 use super::Schema;
 use super::attribute::{Attribute, Kind, Mutability, Returned, Uniqueness};
 
-/// One schema.
+/// Renders a schema as a SCIM resource.
 #[must_use]
 pub fn schema_json(schema: &Schema, base: &str) -> Value {
     json!({

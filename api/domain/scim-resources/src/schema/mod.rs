@@ -1,4 +1,4 @@
-//! The schemas that are served (RFC 7643 §7): everything that parses, checks, filters or renders reads them here.
+//! The served schemas (RFC 7643 §7): the single source for parsing, validation, filtering and rendering.
 
 mod attribute;
 mod config;
@@ -16,28 +16,28 @@ pub use json::schema_json;
 pub use resource_type::{GROUPS, RESOURCE_TYPE, ResourceType, TYPES, USERS};
 pub use user::{INDIGO_USER, USER};
 
-/// A schema.
+/// A SCIM schema.
 #[derive(Debug)]
 pub struct Schema {
-    /// Its URN.
+    /// The schema's URN.
     pub id: &'static str,
-    /// For people.
+    /// A human-readable name.
     pub name: &'static str,
-    /// For people.
+    /// A human-readable description.
     pub description: &'static str,
-    /// What it declares.
+    /// The attributes that the schema declares.
     pub attributes: &'static [Attribute],
 }
 
 impl Schema {
-    /// The attribute of this name, in any case (RFC 7643 §2.1).
+    /// Finds an attribute by name, ignoring case (RFC 7643 §2.1).
     #[must_use]
     pub fn attribute(&self, name: &str) -> Option<&'static Attribute> {
         self.attributes.iter().find(|attribute| attribute.name.eq_ignore_ascii_case(name))
     }
 }
 
-/// Every schema at `/Schemas`.
+/// Every schema served at `/Schemas`.
 pub const SCHEMAS: [&Schema; 7] =
     [&USER, &ENTERPRISE_USER, &INDIGO_USER, &GROUP, &INDIGO_GROUP, &RESOURCE_TYPE, &SERVICE_PROVIDER_CONFIG];
 
@@ -45,7 +45,7 @@ pub const SCHEMAS: [&Schema; 7] =
 mod tests {
     use super::*;
 
-    /// Depth-first.
+    /// Collects attributes and their sub-attributes depth-first.
     fn all(attributes: &'static [Attribute], out: &mut Vec<&'static Attribute>) {
         for attribute in attributes {
             out.push(attribute);

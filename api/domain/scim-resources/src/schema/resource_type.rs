@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::attribute::Attribute;
 use super::{ENTERPRISE_USER, GROUP, INDIGO_GROUP, INDIGO_USER, Schema, USER};
 
-/// The attributes of every resource (RFC 7643 §3). They belong to no schema.
+/// The attributes common to all resources (RFC 7643 §3). They belong to no schema.
 static COMMON: [Attribute; 4] = [
     Attribute::reference("schemas", &["uri"], "The schemas of the resource").many().required().always(),
     Attribute::string("id", "Its id, made here").read_only().exact().always().unique(),
@@ -21,22 +21,22 @@ const META: [Attribute; 5] = [
     Attribute::string("version", "Its entity tag").read_only().exact(),
 ];
 
-/// A resource type.
+/// A SCIM resource type.
 #[derive(Debug)]
 pub struct ResourceType {
-    /// Its name and id.
+    /// The name, which is also the ID.
     pub name: &'static str,
-    /// Where its resources are.
+    /// The path of its resources, relative to the base URL.
     pub endpoint: &'static str,
-    /// For people.
+    /// A human-readable description.
     pub description: &'static str,
-    /// Its schema.
+    /// The core schema.
     pub core: &'static Schema,
-    /// What is added to it.
+    /// The schema extensions.
     pub extensions: &'static [&'static Schema],
 }
 
-/// People.
+/// The `User` resource type.
 pub static USERS: ResourceType = ResourceType {
     name: "User",
     endpoint: "/Users",
@@ -45,7 +45,7 @@ pub static USERS: ResourceType = ResourceType {
     extensions: &[&ENTERPRISE_USER, &INDIGO_USER],
 };
 
-/// Groups.
+/// The `Group` resource type.
 pub static GROUPS: ResourceType = ResourceType {
     name: "Group",
     endpoint: "/Groups",
@@ -54,29 +54,29 @@ pub static GROUPS: ResourceType = ResourceType {
     extensions: &[&INDIGO_GROUP],
 };
 
-/// All of them.
+/// All resource types.
 pub const TYPES: [&ResourceType; 2] = [&USERS, &GROUPS];
 
 impl ResourceType {
-    /// A common or core attribute, by its name in any case.
+    /// Finds a common or core attribute by name, ignoring case.
     #[must_use]
     pub fn attribute(&self, name: &str) -> Option<&'static Attribute> {
         let common = COMMON.iter().find(|attribute| attribute.name.eq_ignore_ascii_case(name));
         common.or_else(|| self.core.attribute(name))
     }
 
-    /// Its top-level attributes: common and core.
+    /// Returns the top-level attributes, both common and core.
     pub fn attributes(&self) -> impl Iterator<Item = &'static Attribute> {
         COMMON.iter().chain(self.core.attributes)
     }
 
-    /// The extension of this URN, in any case.
+    /// Finds an extension by its URN, ignoring case.
     #[must_use]
     pub fn extension(&self, id: &str) -> Option<&'static Schema> {
         self.extensions.iter().copied().find(|extension| extension.id.eq_ignore_ascii_case(id))
     }
 
-    /// As it stands at `/ResourceTypes`.
+    /// Renders the resource type as it is served at `/ResourceTypes`.
     #[must_use]
     pub fn json(&self, base: &str) -> Value {
         let extension = |extension: &&Schema| json!({ "schema": extension.id, "required": false });

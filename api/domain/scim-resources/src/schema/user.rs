@@ -1,4 +1,4 @@
-//! `User` (RFC 7643 §4.1), and what INDIGO IAM adds to it.
+//! The `User` schema (RFC 7643 §4.1) and INDIGO IAM's extension of it.
 
 use super::Schema;
 use super::attribute::Attribute;
@@ -63,7 +63,7 @@ const USER_GROUPS: [Attribute; 4] = [
         .suggests(&["direct"]),
 ];
 
-/// The core schema.
+/// The core `User` schema.
 pub static USER: Schema = Schema {
     id: "urn:ietf:params:scim:schemas:core:2.0:User",
     name: "User",
@@ -88,7 +88,8 @@ pub static USER: Schema = Schema {
             "active",
             "Whether they may sign in and hold tokens. True if a create does not say; kept if a replacement does not",
         )
-        // A create need not send it. But it always has a value, and clients take what is not required for removable.
+        // A create request may omit it. It is still marked as required because it always has a value, and clients
+        // assume that optional attributes can be removed.
         .required(),
         Attribute::string("password", "Their password; setting it ends their sessions and tokens").secret(),
         Attribute::complex("emails", &EMAILS, "Their e-mail addresses, at most 10").many(),
@@ -138,14 +139,15 @@ const USER_ATTRIBUTES: [Attribute; 2] = [
     Attribute::string("value", "Its value").read_only().exact(),
 ];
 
-/// Labels of people and of groups.
+/// The sub-attributes of user and group labels.
 pub(super) const LABELS: [Attribute; 3] = [
     Attribute::string("prefix", "A domain name, or nothing").read_only().exact(),
     Attribute::string("name", "With the prefix unique in the record").read_only().exact(),
     Attribute::string("value", "Its value, or nothing").read_only().exact(),
 ];
 
-/// What INDIGO IAM adds. All but the affiliation is changed elsewhere.
+/// INDIGO IAM's user extension. All attributes except `affiliation` are read-only here and are changed through other
+/// APIs.
 pub static INDIGO_USER: Schema = Schema {
     id: "urn:indigo-dc:scim:schemas:IndigoUser",
     name: "IndigoUser",

@@ -1,4 +1,4 @@
-//! Roles and policies of applications, receivers of events, reports, reviews and organisations.
+//! Handlers for application roles and policies, event subscriptions, reports, access reviews and organisations.
 
 mod organisations;
 mod policies;

@@ -1,4 +1,4 @@
-//! Organisations.
+//! Handlers for organisations.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -8,7 +8,7 @@ use woad_http::Problem;
 
 use crate::call::{Call, bad};
 
-/// Organisations.
+/// The organisations of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Organisations {
     organisations: Vec<OrganisationView>,

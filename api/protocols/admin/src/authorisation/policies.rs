@@ -1,4 +1,4 @@
-//! The Cedar policies of applications.
+//! Handlers for the Cedar policies of applications.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -11,25 +11,26 @@ use woad_identity::DomainError;
 use super::reports::fill;
 use crate::call::{Call, ClusterCall};
 
-/// Versions of policies, the one in force first.
+/// The versions of an application's policies, starting with the active version.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct PolicyVersions {
     versions: Vec<VersionView>,
 }
 
-/// Policies that were saved.
+/// The result of saving policies.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct SavedPolicies {
-    /// The version that is in force now.
+    /// The version that is now active.
     version: u64,
 }
 
-/// A change of policies that is only tried.
+/// A policy change to evaluate without saving it.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PolicyDryRun {
     change: Change,
-    /// What is asked about everybody. Without any: the test cases' questions, and what the changed policies name.
+    /// The authorization requests to evaluate for every user. If empty, they are taken from the test cases and from
+    /// what the changed policies refer to.
     #[serde(default)]
     questions: Vec<Question>,
 }
@@ -53,7 +54,7 @@ async fn check(call: &ClusterCall, change: &Change) -> Result<Checked, Problem> 
 pub(super) async fn save(call: Call<Change>) -> Result<Json<SavedPolicies>, Problem> {
     let checked = check(&call, &call.body).await?;
     let (realm, services) = (call.realm_id()?, &call.running.services);
-    // Checking may have used up the request's time.
+    // Validation may have used up the request's time limit, so saving gets a new one.
     let request = raft_store_core::Request::new(&*call.request.id);
     let saved = services.transact::<_, Problem>(&request, |tx| {
         Ok(policy::save(tx, &realm, call.parameter(1), &checked, &call.caller)?)

@@ -1,4 +1,4 @@
-//! Receivers of events.
+//! Handlers for event subscriptions.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -8,16 +8,16 @@ use woad_http::Problem;
 
 use crate::call::Call;
 
-/// Receivers of events.
+/// The event subscriptions of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Receivers {
     receivers: Vec<ReceiverView>,
 }
 
-/// A receiver that was set.
+/// The result of creating or updating an event subscription.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct ReceiverKey {
-    /// A webhook's key, if one was made. It is not shown again.
+    /// The webhook's signing key, if one was generated. It is shown only once.
     key: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! Reports, and the dry run of scope policies.
+//! Handlers for reports and for the dry run of a scope policy.
 
 use std::time::Duration;
 
@@ -11,12 +11,12 @@ use woad_identity::policy::PolicyId;
 use crate::call::{Call, ClusterCall, bad};
 use crate::policies::fields;
 
-/// Rows after which a page ends.
+/// The number of rows after which a page ends.
 const MOST_ROWS: usize = 5_000;
-/// The time after which it does. `woadctl` waits for 30 s.
+/// The time after which a page ends. `woadctl` waits for 30 s.
 const LONGEST: Duration = Duration::from_secs(20);
 
-/// The next page of a report.
+/// Computes the next page of a report.
 pub(super) async fn fill(call: &ClusterCall, mut report: Report) -> Result<Json<Table>, Problem> {
     in_steps::<Problem>(&call.running.services.store, &call.request, LONGEST, |view| Ok(report.step(view, MOST_ROWS)?))
         .await?;
@@ -32,7 +32,7 @@ pub(super) async fn show(call: Call) -> Result<Json<Table>, Problem> {
 pub(super) async fn scope_dry_run(call: Call<ScopePolicyTrial>) -> Result<Json<Table>, Problem> {
     let ScopePolicyTrial { without, with } = &call.body;
     if without.is_none() && with.is_none() {
-        return Err(bad("Name a policy in `with`, the id of one in `without`, or both"));
+        return Err(bad("Specify a policy in `with`, a policy ID in `without`, or both"));
     }
     let begun = call.read(|view| {
         let realm = call.realm(view)?.key;

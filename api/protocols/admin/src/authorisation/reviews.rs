@@ -1,4 +1,4 @@
-//! Review campaigns.
+//! Handlers for access reviews.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -11,13 +11,13 @@ use woad_http::Problem;
 use crate::answer::Created;
 use crate::call::{Call, ClusterCall, not_found};
 
-/// Review campaigns, the newest first.
+/// The access reviews of a realm, newest first.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Reviews {
     reviews: Vec<ReviewView>,
 }
 
-/// A campaign that was begun.
+/// The ID of a new access review.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct ReviewId {
     id: u64,
@@ -32,7 +32,7 @@ pub(super) async fn create(call: Call<NewReview>) -> Result<Created<ReviewId>, P
     Ok(Created { location: None, replayed: false, body: ReviewId { id } })
 }
 
-/// The campaign's number in the path.
+/// Parses the access review's ID in the request path.
 fn number(call: &ClusterCall) -> Result<u64, Problem> {
     call.parameter(1).parse().map_err(|_| not_found("campaign", "no-such-review"))
 }

@@ -1,4 +1,4 @@
-//! Roles of applications.
+//! Handlers for application roles.
 
 use axum::Json;
 use raft_store_core::Tx;
@@ -14,19 +14,19 @@ use woad_identity::role::Holder;
 
 use crate::call::Call;
 
-/// Roles of applications.
+/// A list of application roles.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct ApplicationRoles {
     roles: Vec<RoleView>,
 }
 
-/// Roles that wait for a second administrator.
+/// The role assignments that await approval by a second administrator.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct Proposals {
     proposals: Vec<ProposalView>,
 }
 
-/// What became of a grant.
+/// The outcome of granting a role.
 #[derive(Serialize, JsonSchema)]
 pub(super) struct GrantOutcome {
     outcome: Granted,
@@ -49,7 +49,7 @@ pub(super) async fn delete(call: Call) -> Result<(), Problem> {
 
 pub(super) async fn grant(call: Call<Assignment>) -> Result<Json<GrantOutcome>, Problem> {
     let Assignment { role, user, group, starts_ms, ends_ms } = &call.body;
-    // Zero is "never" in the records, and must not be what a time in the past becomes.
+    // Zero means "never" in stored records, so an end time in the past must not become zero.
     let span = Span { starts_ms: starts_ms.unwrap_or_default(), ends_ms: ends_ms.map_or(0, |end| end.max(1)) };
     let outcome = call.change(|tx, realm| {
         let holder = holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;
@@ -58,7 +58,7 @@ pub(super) async fn grant(call: Call<Assignment>) -> Result<Json<GrantOutcome>, 
     Ok(Json(GrantOutcome { outcome: outcome.await? }))
 }
 
-/// Does something about the role and the holder that the query names.
+/// Runs `act` on the role and the holder that the query specifies.
 async fn about(
     call: &Call,
     act: impl Fn(&mut Tx<'_>, &RealmId, (&RoleName, Holder)) -> Done<()> + Send + Sync,

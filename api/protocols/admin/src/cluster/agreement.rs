@@ -1,4 +1,4 @@
-//! Comparing the replicas' states, and the results.
+//! Handlers that start a comparison of the replicas' states and show its result.
 
 use axum::Json;
 use data_encoding::HEXLOWER;
@@ -10,7 +10,7 @@ use woad_http::Problem;
 use super::problem;
 use crate::call::Call;
 
-/// The hash that one replica computed.
+/// The state digest that one replica computed.
 #[derive(Serialize, JsonSchema)]
 struct NodeView {
     node: u64,
@@ -18,11 +18,11 @@ struct NodeView {
     standing: &'static str,
     digest: Option<String>,
     error: Option<String>,
-    /// How long it read.
+    /// The time that the replica spent reading its state.
     milliseconds: u64,
 }
 
-/// One comparison.
+/// One comparison of the replicas.
 #[derive(Serialize, JsonSchema)]
 struct RoundView {
     index: u64,
@@ -32,13 +32,13 @@ struct RoundView {
     nodes: Vec<NodeView>,
 }
 
-/// The last comparison of the replicas, as this node knows it.
+/// The latest comparison of the replicas, as known to this node.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct AgreementView {
     round: Option<RoundView>,
     verified_index: u64,
     verified_ms: Option<u64>,
-    /// Why this node has left service.
+    /// The reason why this node was taken out of service.
     quarantined: Option<String>,
 }
 
@@ -80,7 +80,7 @@ pub(crate) async fn show(call: Call) -> Result<Json<AgreementView>, Problem> {
     Ok(Json(call.running.control.agreement().into()))
 }
 
-/// The state that is compared.
+/// The log index of the state that is being compared.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Compared {
     index: u64,
@@ -88,6 +88,6 @@ pub(crate) struct Compared {
 
 pub(crate) async fn verify(call: Call) -> Result<Json<Compared>, Problem> {
     let index = call.running.control.verify(&call.request).await.map_err(problem)?;
-    tracing::info!(index = index.0, by = call.caller.name(), "a comparison of the replicas was asked for");
+    tracing::info!(index = index.0, by = call.caller.name(), "replica comparison requested");
     Ok(Json(Compared { index: index.0 }))
 }

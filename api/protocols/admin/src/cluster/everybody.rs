@@ -1,12 +1,12 @@
-//! Questions that every member answers.
+//! Sends a query to every cluster member.
 
 use raft_store_core::cluster::ClusterControl;
 use serde::de::DeserializeOwned;
 
 use crate::question::Question;
 
-/// Each member with what it answers to a question; `None`: it does not answer, or its version does not know the question.
-/// Waits a second at most.
+/// Returns each member with its response to a query. The response is `None` if the member does not respond or its
+/// version does not support the query. Waits at most one second.
 pub(crate) async fn everybody<T: DeserializeOwned>(
     control: &dyn ClusterControl,
     question: Question<'_>,

@@ -1,4 +1,4 @@
-//! Some metrics of every node, for a view of the whole cluster.
+//! Selected metrics from every node, for a cluster-wide overview.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,16 @@ use super::everybody::everybody;
 use crate::call::Call;
 use crate::question::Question;
 
-/// Those of a node.
+/// Selected metrics of one node.
 #[derive(Serialize, JsonSchema)]
 struct NodeFigures {
     node: u64,
-    /// By the metric's name, the values of labels that are told apart, and the bound of a histogram's bucket, with spaces
-    /// between them. Null: it did not answer.
+    /// The metric values. Each key consists of the metric name, the values of its distinguishing labels and, for a
+    /// histogram, the bucket bound, separated by spaces. Null if the node did not respond.
     figures: Option<BTreeMap<String, f64>>,
 }
 
-/// Some metrics of every node.
+/// Selected metrics of every node.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ClusterFigures {
     nodes: Vec<NodeFigures>,

@@ -1,4 +1,4 @@
-//! Operations on the cluster itself.
+//! Handlers for cluster membership, key rotation and upgrades.
 
 pub(crate) mod agreement;
 pub(crate) mod everybody;
@@ -25,11 +25,11 @@ use crate::answer::{Bundle, Created, Perhaps};
 use crate::call::{Call, NodeCall, bad, not_found};
 use crate::lifecycle::InitError;
 
-/// Default lifetime of a join token: time to copy it to a host and start a node there.
+/// Default lifetime of a join token: long enough to copy it to a host and start a node there.
 const DEFAULT_SECONDS: u64 = 3600;
-/// Shortest lifetime of a join token: a node needs some seconds to start and ask to join.
+/// Minimum lifetime of a join token: a node needs a few seconds to start and request to join.
 const MIN_SECONDS: u64 = 10;
-/// Longest lifetime of a join token: whoever has the token can read the whole replicated state.
+/// Maximum lifetime of a join token: anyone who holds the token can read the entire replicated state.
 const MAX_SECONDS: u64 = 7 * 24 * 3600;
 
 fn problem(error: ClusterError) -> Problem {
@@ -55,11 +55,11 @@ impl From<InitError> for Problem {
 
 pub(crate) async fn init(admin: Admin, call: NodeCall) -> Result<Bundle<201>, Problem> {
     let bundle = admin.lifecycle.init().await?;
-    tracing::info!(by = call.caller.name(), "cluster made; its recovery bundle was shown");
+    tracing::info!(by = call.caller.name(), "cluster created; its recovery bundle was shown");
     Ok(Bundle(bundle))
 }
 
-/// The node that this one has become.
+/// The ID of this node and of the cluster that it has joined.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Joined {
     node: u64,
@@ -74,7 +74,7 @@ pub(crate) async fn join(admin: Admin, call: NodeCall, body: JoinCluster) -> Res
     Ok(Json(Joined { node: status.node.0, cluster_id: status.cluster_id }))
 }
 
-/// Whether somebody has said that the recovery bundle is in safe custody.
+/// Whether an operator has confirmed that the recovery bundle is stored safely.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Custody {
     custody_confirmed: bool,
@@ -86,7 +86,7 @@ pub(crate) async fn confirm_custody(call: Call) -> Result<Json<Custody>, Problem
     Ok(Json(Custody { custody_confirmed: true }))
 }
 
-/// A token by which one node may join. Shown once.
+/// A token that allows one node to join. It is shown only once.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct JoinTokenView {
     token: String,
@@ -105,12 +105,12 @@ pub(crate) async fn create_join_token(call: Call<JoinToken>) -> Result<Created<J
     Ok(Created { location: None, replayed: false, body })
 }
 
-/// The member that the path names.
+/// Parses the member's node ID in the request path.
 fn member(call: &Call) -> Result<NodeId, Problem> {
     call.parameter(0).parse().map(NodeId).map_err(|_| not_found("member", "no-such-member"))
 }
 
-/// A parameter of the query that is true or false; left out, it is false.
+/// Parses a boolean query parameter, which defaults to false.
 fn flag(call: &Call, name: &str) -> Result<bool, Problem> {
     match call.text(name) {
         None | Some("false") => Ok(false),
@@ -119,8 +119,8 @@ fn flag(call: &Call, name: &str) -> Result<bool, Problem> {
     }
 }
 
-/// Removes a member. Unless the request says that the member was destroyed, the cluster key and the certificate
-/// authority are replaced, and the answer has the new recovery bundle.
+/// Removes a member. Unless the request states that the member was destroyed, the cluster key and the certificate
+/// authority are rotated, and the response contains the new recovery bundle.
 pub(crate) async fn remove(call: Call) -> Result<Perhaps<Bundle<200>>, Problem> {
     let node = member(&call)?;
     let destroyed = flag(&call, "destroyed")?;
@@ -129,21 +129,21 @@ pub(crate) async fn remove(call: Call) -> Result<Perhaps<Bundle<200>>, Problem> 
     Ok(Perhaps(bundle.map(Bundle)))
 }
 
-/// Begins the rotation, which goes on in the background after the answer.
+/// Starts a rotation of the cluster key, which continues in the background after the response.
 pub(crate) async fn rotate_key(call: Call) -> Result<Bundle<202>, Problem> {
     let bundle = call.running.control.rotate_key(&call.request).await.map_err(problem)?;
-    tracing::info!(by = call.caller.name(), "rotation of the cluster key begun; its recovery bundle was shown");
+    tracing::info!(by = call.caller.name(), "cluster key rotation started; its recovery bundle was shown");
     Ok(Bundle(bundle))
 }
 
-/// As [`rotate_key`].
+/// Starts a rotation of the certificate authority. As with [`rotate_key`], it continues in the background.
 pub(crate) async fn rotate_ca(call: Call) -> Result<Bundle<202>, Problem> {
     let bundle = call.running.control.rotate_authority(&call.request).await.map_err(problem)?;
-    tracing::info!(by = call.caller.name(), "rotation of the authority begun; its recovery bundle was shown");
+    tracing::info!(by = call.caller.name(), "certificate authority rotation started; its recovery bundle was shown");
     Ok(Bundle(bundle))
 }
 
-/// The nodes that rotations wait for no longer.
+/// The nodes that rotations no longer wait for.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct LeftBehind {
     left_behind: Vec<u64>,
@@ -152,11 +152,11 @@ pub(crate) struct LeftBehind {
 pub(crate) async fn finish_rotation(call: Call) -> Result<Json<LeftBehind>, Problem> {
     let left = call.running.control.finish_rotation(&call.request).await.map_err(problem)?;
     let left_behind: Vec<u64> = left.into_iter().map(|node| node.0).collect();
-    tracing::warn!(?left_behind, by = call.caller.name(), "rotations wait no longer for nodes that don't answer");
+    tracing::warn!(?left_behind, by = call.caller.name(), "rotations no longer wait for unresponsive nodes");
     Ok(Json(LeftBehind { left_behind }))
 }
 
-/// The member that leads now.
+/// The current leader.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Leader {
     leader: u64,
@@ -169,21 +169,21 @@ pub(crate) async fn transfer(call: Call<Transfer>) -> Result<Json<Leader>, Probl
     Ok(Json(Leader { leader: leader.0 }))
 }
 
-/// A level of the cluster, and what it brings.
+/// A cluster level and the features that it enables.
 #[derive(Serialize, JsonSchema)]
 struct LevelView {
     level: u32,
     brings: &'static str,
 }
 
-/// How far the cluster's level can rise.
+/// The plan for raising the cluster level.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct UpgradePlan {
     level: u32,
-    /// How far it could be raised now.
+    /// The highest level to which the cluster can be raised now.
     possible: u32,
     newest: u32,
-    /// The levels above the present one.
+    /// The levels above the current one.
     next: Vec<LevelView>,
     hindrances: Vec<String>,
 }
@@ -200,7 +200,7 @@ pub(crate) async fn plan_upgrade(call: Call) -> Result<Json<UpgradePlan>, Proble
     }))
 }
 
-/// The cluster's level now.
+/// The current cluster level.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Raised {
     level: u32,
@@ -208,6 +208,6 @@ pub(crate) struct Raised {
 
 pub(crate) async fn finalise_upgrade(call: Call) -> Result<Json<Raised>, Problem> {
     let level = call.running.control.raise_level(&call.request).await.map_err(problem)?;
-    tracing::info!(cluster_level = level, by = call.caller.name(), "the upgrade was finalised");
+    tracing::info!(cluster_level = level, by = call.caller.name(), "upgrade finalised");
     Ok(Json(Raised { level }))
 }

@@ -1,4 +1,4 @@
-//! The restrictions that a restore has reverted.
+//! Handlers for the restrictions that a restore has reverted.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -8,13 +8,13 @@ use woad_identity::restore::{self, RevertedKey};
 
 use crate::call::{Call, bad};
 
-/// Largest page.
+/// Maximum number of restrictions per page.
 const MAX_PAGE: usize = 500;
 
 /// A change after the restore point that narrowed access, and that the restore did not repeat.
 #[derive(Serialize, JsonSchema)]
 struct RevertedRestrictionView {
-    /// Absent: the change was to the cluster.
+    /// Absent if the change was to the cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     realm: Option<String>,
     /// The kind of record that was changed.

@@ -1,4 +1,4 @@
-//! The cluster as this node sees it. Never waits for other nodes.
+//! The cluster status as seen by this node. Never waits for other nodes.
 
 use axum::Json;
 use raft_store_core::cluster::DiskSpace;
@@ -14,35 +14,36 @@ use woad_identity::restore;
 use super::agreement::AgreementView;
 use crate::call::Call;
 
-/// Held end dates that are counted: whoever asks for the status must not wait for a long list.
+/// Maximum number of held end dates or reverted restrictions to count, so that a status request never waits for a long
+/// list.
 const MOST_COUNTED: usize = 1000;
 
-/// A member.
+/// A cluster member.
 #[derive(Serialize, JsonSchema)]
-#[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which operators see by name")]
+#[expect(clippy::struct_excessive_bools, reason = "independent flags, each shown to operators by name")]
 struct MemberView {
     id: u64,
     peer_address: String,
     voter: bool,
-    /// It is a read replica and never to vote.
+    /// Whether the member is a read replica, which never votes.
     reader: bool,
-    /// The member whose place it was let in to take.
+    /// The member that this one was admitted to replace.
     replaces: Option<u64>,
     leader: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     matched: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     last_ack_ms: Option<u64>,
-    /// Calls of the node that tells this, one a second, which it has left unanswered since it last answered one.
+    /// The number of calls from the reporting node, one per second, that the member has missed since it last responded.
     missed_calls: u32,
     disk: Option<&'static str>,
-    /// The highest cluster level that it understands.
+    /// The highest cluster level that the member supports.
     supports: Option<u32>,
     version: Option<String>,
     behind: bool,
 }
 
-/// A rotation of keys that is under way.
+/// A key rotation in progress.
 #[derive(Serialize, JsonSchema)]
 struct RotationView {
     what: String,
@@ -51,21 +52,21 @@ struct RotationView {
     waiting_for: Vec<u64>,
 }
 
-/// Something that needs an operator.
+/// A problem that needs an operator's attention.
 #[derive(Serialize, JsonSchema)]
 struct FindingView {
-    /// Its name, which stays.
+    /// A stable identifier for the kind of finding.
     code: &'static str,
-    /// The member that it is about.
+    /// The affected member.
     node: Option<u64>,
     what: String,
-    /// What to do about it.
+    /// The recommended action.
     remedy: String,
-    /// For how long it has been so, if that is known.
+    /// How long the problem has lasted, if known.
     seconds: Option<u64>,
 }
 
-/// The verdict on the whole cluster, the same at every node that is reached.
+/// The health of the whole cluster. Every reachable node reports the same.
 #[derive(Serialize, JsonSchema)]
 struct HealthView {
     /// `healthy`, `degraded` or `no quorum`.
@@ -84,17 +85,17 @@ impl From<ClusterHealth> for HealthView {
     }
 }
 
-/// A realm in which nobody can sign in by certificate.
+/// A realm in which users cannot sign in with a certificate.
 #[derive(Serialize, JsonSchema)]
 struct WithoutCertificates {
     realm: String,
-    /// The port at which it would have to answer.
+    /// The port at which the realm must be reachable.
     port: u16,
-    /// The command that adds it.
+    /// The command that adds the missing host.
     remedy: String,
 }
 
-/// The cluster.
+/// The status of the cluster.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct StatusView {
     cluster_id: String,
@@ -120,17 +121,18 @@ pub(crate) struct StatusView {
     fault: Option<String>,
     members: Vec<MemberView>,
     health: HealthView,
-    /// End dates of accounts, memberships and roles that don't count since a restore; no more than 1000 are counted.
+    /// The number of end dates of accounts, memberships and roles that are on hold since a restore, counted up to 1000.
     held_end_dates: usize,
-    /// Changes that narrowed access, that a restore has reverted and no operator has acknowledged; no more than 1000 are counted.
+    /// The number of access restrictions that a restore has reverted and no operator has acknowledged, counted up to
+    /// 1000.
     reverted_restrictions: usize,
-    /// Realms that browsers can't reach where this node asks them for a certificate.
+    /// The realms that browsers cannot reach at the port where this node requests a client certificate.
     without_certificates: Vec<WithoutCertificates>,
-    /// The schedule of backups; null: there is none, or nothing is known of it yet.
+    /// The status of scheduled backups; null if there is no schedule or its status is not known yet.
     backups: Option<BackupStatus>,
 }
 
-/// Realms that browsers can't reach where this node asks them for a certificate.
+/// Returns the realms that browsers cannot reach at the port where this node requests a client certificate.
 fn without_certificates(call: &Call, view: &View<'_>) -> Result<Vec<WithoutCertificates>, Abort> {
     let Some(certificates) = &call.running.services.certificates else { return Ok(Vec::new()) };
     let finding = |realm: &Stored<Realms>| {
@@ -145,7 +147,7 @@ fn without_certificates(call: &Call, view: &View<'_>) -> Result<Vec<WithoutCerti
 
 pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
     let status = call.running.control.status();
-    // A node that can't read its state still tells the rest.
+    // A node that cannot read its state still reports the rest of the status.
     let held = call.view(Freshness::Local, |view| Ok(restore::count_held(view, MOST_COUNTED)?)).await;
     let held_end_dates = held.unwrap_or_default();
     let reverted = call.view(Freshness::Local, |view| Ok(restore::count_reverted(view, MOST_COUNTED)?)).await;

@@ -1,4 +1,4 @@
-//! Each node's part of a support bundle.
+//! Collects each node's part of a support bundle.
 
 use std::collections::BTreeMap;
 
@@ -12,52 +12,52 @@ use super::everybody::everybody;
 use crate::call::Call;
 use crate::question::Question;
 
-/// Pieces of a node's metrics that are asked for, each of at most 64 KiB.
+/// Maximum number of metrics chunks to request from a node. Each chunk is at most 64 KiB.
 const PIECES: usize = 8;
 
-/// The machine of a node.
+/// The host on which a node runs.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Machine {
     /// Distribution, kernel and architecture.
     pub system: String,
-    /// Processors that the node may use.
+    /// The number of processors available to the node.
     pub processors: usize,
-    /// The system's load.
+    /// The system load.
     pub load: String,
-    /// Memory that the node may use.
+    /// The memory available to the node.
     pub memory_bytes: u64,
-    /// Memory that it uses.
+    /// The memory that the node uses.
     pub memory_used_bytes: u64,
-    /// Size of the disk that holds its data.
+    /// The size of the disk that holds the node's data.
     pub disk_bytes: u64,
-    /// What is free of it.
+    /// The free space on that disk.
     pub disk_free_bytes: u64,
 }
 
-/// What a node tells of itself.
+/// A node's report for a support bundle.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct NodeReport {
-    /// Its version.
+    /// The node's version.
     pub version: String,
-    /// Where it runs.
+    /// The node's host.
     pub machine: Machine,
-    /// Its configuration with all defaults, in TOML. Secrets are hidden.
+    /// The node's configuration in TOML, including defaults. Secrets are redacted.
     pub configuration: String,
-    /// The last requests that failed, the newest first, with the reasons that the log gives.
+    /// The most recent failed requests, newest first, with the reasons from the log.
     pub failed_requests: Vec<Value>,
 }
 
-/// The same with its metrics.
+/// A node's report and metrics.
 #[derive(Serialize, JsonSchema)]
 struct Told {
     node: u64,
-    /// Null: it did not answer, or is of an older version.
+    /// Null if the node did not respond or runs an older version.
     report: Option<NodeReport>,
-    /// Those that are not zero, as Prometheus reads them.
+    /// The node's non-zero metrics, in Prometheus format.
     metrics: String,
 }
 
-/// What all nodes tell.
+/// The reports and metrics of all nodes.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Support {
     nodes: Vec<Told>,

@@ -1,4 +1,4 @@
-//! Applying items, each in a transaction that also notes it as applied.
+//! Applies configuration items, each in a transaction that also records it as applied.
 
 use http::StatusCode;
 use raft_store_core::{Abort, Tx, TxDecision};
@@ -12,7 +12,7 @@ use super::item::{Asking, Item, Outcome, seen};
 use super::plan::{as_wanted, count, refusal};
 use super::section::{self, Made};
 
-const OUTDATED: &str = "It was changed after the plan was made: plan again";
+const OUTDATED: &str = "The item was changed after the plan was made: plan again";
 
 fn note(tx: &mut Tx<'_>, asking: &Asking, wanted: &Wanted, item: Option<&Item>) -> Result<(), Abort> {
     applied::note(tx, &asking.realm, (wanted.section.name(), &wanted.name), item.map(Item::applied), &asking.caller)
@@ -20,7 +20,7 @@ fn note(tx: &mut Tx<'_>, asking: &Asking, wanted: &Wanted, item: Option<&Item>) 
 
 enum Tried {
     Changed,
-    /// It is as it is wanted already. That is never refused, so that a request can be repeated.
+    /// The item already has the desired state. This is never rejected, so that a request can be repeated.
     Same(Option<Item>),
     Refused(Refusal),
 }
@@ -51,7 +51,7 @@ async fn one(asking: &Asking, wanted: &Wanted) -> Result<Option<Refusal>, Proble
     let request = asking.anew();
     let done = asking.services.store.transact(&request, |tx| match write(tx, asking, wanted, &made) {
         Ok(Tried::Changed) => Ok(TxDecision::Commit(Tried::Changed)),
-        // Writing may have replaced something by its equal, and left audit events.
+        // The write may have replaced a record with an equal one and added audit events, so discard it.
         Ok(other) => Ok(TxDecision::NoWrite(other)),
         Err(Stop::Answer(problem)) => Ok(TxDecision::NoWrite(Tried::Refused(refusal(wanted, &problem)))),
         Err(Stop::Abort(abort)) => Err(abort),
@@ -78,7 +78,7 @@ pub(super) async fn apply(asking: &Asking, items: &Items) -> Result<Applied, Pro
         asking.may(tx, Right::Administer)?;
         let mut same = Vec::new();
         for wanted in &items.items {
-            // An item with a step may differ only after an earlier step has renamed a group.
+            // An item that has a plan step may differ only after an earlier step has renamed a group.
             let item = if wanted.seen.is_some() { None } else { as_wanted(tx, asking, wanted)? };
             same.push(item.map(|item| note(tx, asking, wanted, Some(&item))).transpose()?.is_some());
         }

@@ -1,4 +1,4 @@
-//! Who changed an item last, as the audit chain says.
+//! Finds the author of an item's last change in the audit chain.
 
 use std::time::Duration;
 
@@ -12,23 +12,24 @@ use woad_identity::{GroupId, UserId};
 
 use super::item::{Asking, Outcome};
 
-/// Events that are looked at. Most are sign-ins.
+/// Maximum number of events to scan. Most events are sign-ins.
 const MOST_EVENTS: u64 = 100_000;
 const STEP: usize = 500;
 pub(super) const LONGEST: Duration = Duration::from_secs(10);
 
-/// An item whose last change is searched for.
+/// An item whose last change is being searched for.
 pub(super) struct Sought {
     pub(super) section: Section,
     pub(super) object: String,
-    /// How the stored item differs from the files.
+    /// The differences between the stored item and the files.
     pub(super) changes: Vec<Difference>,
-    /// The event's number, who acted, and when.
+    /// The event number, actor and timestamp of the last change, once found.
     pub(super) found: Option<(u64, String, u64)>,
 }
 
 impl Sought {
-    /// Whether the item is below a renamed group, or has its new name where the files do not. It has no event of its own then.
+    /// Returns whether the item is below a renamed group, or contains the group's new name where the files do not. Such
+    /// an item has no audit event of its own.
     fn is_changed_by_rename(&self, seen: Seen<'_, impl Read>, group: &str) -> Outcome<bool> {
         let is_within =
             |name: &str| name.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
@@ -61,7 +62,7 @@ impl Sought {
     }
 }
 
-/// The current name of the group that an event renamed or moved.
+/// Returns the current name of the group that an event renamed or moved.
 fn renamed_group(seen: Seen<'_, impl Read>, event: &Said<'_>) -> Outcome<Option<String>> {
     let is_rename = event.what == "group.move" || (event.what == "group.update" && event.changes.get("name").is_some());
     Ok(GroupId::parse(&event.object).ok().filter(|_| is_rename).map_or(Ok(None), |id| seen.full_name(id))?)
@@ -73,7 +74,7 @@ fn author(seen: Seen<'_, impl Read>, said: &Said<'_>) -> Outcome<String> {
     Ok(format!("{} {}", said.actor.kind, name.as_deref().unwrap_or(&said.actor.id)).trim_end().to_owned())
 }
 
-/// Searches from the newest event backwards. Says whether it saw all after the position `since`.
+/// Searches backwards from the newest event. Returns whether the search covered all events after the position `since`.
 pub(super) async fn find(asking: &Asking, all: &mut [Sought], since: u64) -> Result<bool, Problem> {
     let (mut before, mut looked_at, mut is_whole) = (None, 0, all.is_empty());
     if is_whole {

@@ -1,4 +1,4 @@
-//! Describes what users lose by a step of a plan.
+//! Describes the access that users lose through a plan step.
 
 use raft_store_core::{Read as _, Tx, View};
 use serde_json::Value;
@@ -11,13 +11,13 @@ use woad_identity::{GroupId, rules};
 use super::item::{Asking, Item, Outcome};
 use super::section::GROUP_NAME;
 
-/// Members of a group that are counted.
+/// Maximum number of group members to count.
 const MAX_COUNTED: usize = 1000;
-/// Holders of a role that are named.
+/// Maximum number of role holders to list by name.
 const MAX_NAMED: usize = 10;
 const DAY_MS: u64 = 86_400_000;
 
-/// The entries of a list, or the words of a string.
+/// Returns the entries of a list, or the words of a string.
 fn entries(value: &Value) -> Vec<&str> {
     let listed = value.as_array().into_iter().flatten().filter_map(Value::as_str);
     listed.chain(value.as_str().unwrap_or_default().split_whitespace()).collect()
@@ -71,7 +71,7 @@ fn describe_deletion(view: &View<'_>, asking: &Asking, step: &Step, old: &Item) 
     Ok(effects)
 }
 
-/// A scope policy that is added or removed.
+/// Describes the effect of adding or removing a scope policy.
 fn describe_scope_policy(view: &View<'_>, asking: &Asking, change: &Difference) -> Outcome<Option<String>> {
     let is_added = change.from.is_null();
     let policy = if is_added { &change.to } else { &change.from };
@@ -161,7 +161,7 @@ fn describe_aup(tx: &Tx<'_>, asking: &Asking) -> Outcome<Option<String>> {
     }))
 }
 
-/// The effects of a step that `tx` has just written. `old` is the item before.
+/// Describes the effects of a step that `tx` has just written. `old` is the item before the step.
 pub(super) fn describe(tx: &Tx<'_>, asking: &Asking, step: &Step, old: Option<&Item>) -> Outcome<Vec<String>> {
     match (step.action, old) {
         _ if step.section == Section::RulesOfUse => Ok(Vec::from_iter(describe_aup(tx, asking)?)),

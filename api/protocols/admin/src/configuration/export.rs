@@ -1,4 +1,4 @@
-//! Reading a section.
+//! Exports a configuration section, one page at a time.
 
 use raft_store_core::{Freshness, View};
 use woad_admin_api::configuration::{Page, Section};

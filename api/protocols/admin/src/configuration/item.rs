@@ -1,4 +1,4 @@
-//! An item of the configuration as it is stored, and who asks about it.
+//! Stored configuration items, and the context of a configuration request.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use http::StatusCode;
@@ -18,7 +18,7 @@ use crate::call::{bad, no_realm};
 
 pub(super) type Outcome<T> = Result<T, Stop<Problem>>;
 
-/// An operator, or a client of the realm.
+/// The context of a configuration request. The caller is an operator or a client of the realm.
 pub(super) struct Asking {
     pub(super) services: Services,
     pub(super) realm: RealmId,
@@ -27,7 +27,7 @@ pub(super) struct Asking {
 }
 
 impl Asking {
-    /// The same request with time of its own, for one of its many views and transactions.
+    /// Returns the same request with a new time limit, for one of its many views and transactions.
     pub(super) fn anew(&self) -> Request {
         Request::new(&*self.request.id)
     }
@@ -40,33 +40,34 @@ impl Asking {
         Ok(access::see(read, &self.realm, &self.caller, Right::ReadRealm)?)
     }
 
-    /// Requires the realm, the right, and a cluster that can note what was applied.
+    /// Checks that the realm exists, that the caller has the permission, and that the cluster level supports recording
+    /// applied items.
     pub(super) fn may(&self, read: &impl Read, right: Right) -> Outcome<()> {
         self.realm(read)?;
         access::may(read, &self.realm, &self.caller, right)?;
         if read.level() < applied::SINCE {
-            let detail = "This is there once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
+            let detail = "This operation is available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
             return Err(Problem::new(StatusCode::CONFLICT, detail).of_kind("upgrade-not-finalised").into());
         }
         Ok(())
     }
 }
 
-/// See the module's documentation.
+/// A configuration item as it is currently stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Item {
     pub(super) fields: Fields,
-    /// What audit events call it.
+    /// The item's identifier in audit events.
     pub(super) object: String,
-    /// When its secrets were set.
+    /// The time at which the item's secrets were set.
     pub(super) secrets_ms: u64,
 }
 
-/// What writing an item did that reading it does not show.
+/// The results of writing an item that reading it back does not show.
 #[derive(Default)]
 pub(super) struct Written {
     pub(super) secrets: Vec<String>,
-    /// What differs and was left, since it is the operators' alone.
+    /// The differences that were not applied, because only operators may change those fields.
     pub(super) compared: Vec<Difference>,
 }
 
@@ -75,12 +76,12 @@ pub(super) fn digest_of(value: &impl Serialize) -> u64 {
     hash.as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes)
 }
 
-/// Stands for an item, or for there being none.
+/// Returns a fingerprint of an item, or of its absence.
 pub(super) fn seen(item: Option<&Item>) -> String {
     format!("{:016x}", digest_of(&item.map(Item::applied).map(|item| (item.fields, item.secrets_ms))))
 }
 
-/// The value that a field has when it is left out.
+/// Returns the value that a field of this JSON type has when it is omitted.
 pub(super) fn zero(like: &Value) -> Value {
     match like {
         Value::Bool(_) => false.into(),
@@ -95,7 +96,7 @@ pub(super) fn all_fields(of: &impl Serialize) -> Fields {
     if let Ok(Value::Object(fields)) = serde_json::to_value(of) { fields } else { Fields::new() }
 }
 
-/// Without those that can be left out.
+/// Serialises a value to fields, without those that can be omitted.
 pub(super) fn fields(of: &impl Serialize) -> Fields {
     let mut fields = all_fields(of);
     fields.retain(|_, value| *value != zero(value));

@@ -1,7 +1,8 @@
 //! Configuration as code: exporting a realm's configuration, planning a change, and applying it.
 //!
-//! A plan is made by doing the change in a transaction that is not committed, and reading the item before and after. So whatever
-//! the domain refuses or rewrites is refused or rewritten in the plan, and a plan after an apply is empty.
+//! A plan is computed by making the change in a transaction that is not committed, and reading the item before and
+//! after. Anything that the domain rejects or normalises is therefore rejected or normalised in the plan too, and a
+//! plan after an apply is empty.
 
 mod apply;
 mod author;

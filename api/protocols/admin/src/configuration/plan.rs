@@ -1,4 +1,4 @@
-//! What applying items would change.
+//! Computes the changes that applying configuration items would make.
 
 use std::collections::BTreeSet;
 
@@ -20,10 +20,10 @@ use super::section::{self, Made};
 use crate::call::bad;
 
 pub(super) fn count(items: &Items) -> Result<(), Problem> {
-    if items.items.len() > MAX_ITEMS { Err(bad(format!("A request has at most {MAX_ITEMS} items"))) } else { Ok(()) }
+    if items.items.len() > MAX_ITEMS { Err(bad(format!("A request can have at most {MAX_ITEMS} items"))) } else { Ok(()) }
 }
 
-/// The stored item, if the files say just what an export would.
+/// Returns the stored item if the files contain exactly what an export would.
 pub(super) fn as_wanted(read: &impl Read, asking: &Asking, wanted: &Wanted) -> Outcome<Option<Item>> {
     match section::read(read, asking, wanted.section, &wanted.name) {
         Ok(item) => Ok(item.filter(|item| wanted.secrets.is_empty() && Some(&item.fields) == wanted.fields.as_ref())),
@@ -33,7 +33,7 @@ pub(super) fn as_wanted(read: &impl Read, asking: &Asking, wanted: &Wanted) -> O
 }
 
 pub(super) fn refusal(wanted: &Wanted, problem: &Problem) -> Refusal {
-    // These name groups, clients or the realm's settings, and are refused as invalid while those are missing.
+    // These sections refer to groups, clients or realm settings, and are rejected as invalid while those are missing.
     let names_others = matches!(
         wanted.section,
         Section::Settings | Section::IdentityManagers | Section::ExchangePolicies | Section::ApplicationPolicies
@@ -65,7 +65,7 @@ fn differences(section: Section, old: Option<&Fields>, new: Option<&Fields>) -> 
     all.filter(|one| one.from != one.to).collect()
 }
 
-/// Whether a step would undo something that came after the last apply.
+/// Returns whether a step would revert a change made after the last apply.
 pub(super) fn undoes(step: &Step, stored: Option<&Item>, applied: &AppliedItem) -> bool {
     let Some(stored) = stored else { return true };
     let differs = |field: &String| stored.fields.get(field).map(digest_of).as_ref() != applied.fields.get(field);
@@ -73,7 +73,8 @@ pub(super) fn undoes(step: &Step, stored: Option<&Item>, applied: &AppliedItem) 
         || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_ms)
 }
 
-/// The step for an item, with what audit events call that; `None`: nothing differs. Only a sandbox may commit the transaction.
+/// Computes the plan step for an item, and the item's identifier in audit events. Returns `None` if nothing differs.
+/// Only a sandbox may commit the transaction.
 pub(super) fn rehearse(
     tx: &mut Tx<'_>,
     asking: &Asking,
@@ -98,7 +99,8 @@ pub(super) fn rehearse(
     };
     let mut changes = differences(*section, old.as_ref().map(|old| &old.fields), new.as_ref());
     if let Some(refusal) = &refusal {
-        // What was refused for good may be a secret in the wrong place. Settings that are not named stay.
+        // A permanently rejected value may be a secret in the wrong field, so it is not shown. Settings that the files
+        // omit stay unchanged.
         let stays = |one: &Difference| matches!(section, Section::Realm | Section::Settings) && one.to.is_null();
         changes.retain(|one| refusal.may_pass && *section != Section::IdentityManagers && !stays(one));
     }
@@ -139,7 +141,8 @@ pub(super) fn rehearse(
     )))
 }
 
-/// Names who made the changes by hand. Of what was never applied it is the audit chain that says whether there was one.
+/// Adds the authors of manual changes to the steps. For an item that was never applied, the audit chain determines
+/// whether there was a manual change.
 pub(super) async fn name_authors(
     asking: &Asking,
     steps: &mut [(Step, String)],

@@ -1,4 +1,5 @@
-//! The configuration routes of the admin API, and the same at a realm's own URL for callers with an access token.
+//! The configuration routes of the admin API, and their equivalents at a realm's own URL for callers with an access
+//! token.
 
 use axum::Json;
 use bytes::Bytes;
@@ -34,7 +35,7 @@ pub(crate) fn operations(operations: Operations) -> Operations {
         .with(APPLY, |call: Call<Items>| async move { apply::apply(&operator(&call)?, &call.body).await.map(Json) })
 }
 
-/// A request with an access token.
+/// A configuration request that is authenticated by an access token.
 struct RealmCall {
     asking: Asking,
     section: String,
@@ -53,17 +54,17 @@ impl Requirement<Services> for RealmCall {
         if !path.next().is_some_and(|named| named.eq_ignore_ascii_case(call.realm.key.as_str())) {
             return Err(Problem::new(
                 StatusCode::FORBIDDEN,
-                format!("This address is that of the realm {}", call.realm.key),
+                format!("This URL belongs to the realm {}", call.realm.key),
             )
             .into());
         }
         let query = pairs(call.incoming.parts.uri.query().unwrap_or_default().as_bytes())
-            .map_err(|_| bad("The query can't be read"))?;
+            .map_err(|_| bad("The query string is malformed"))?;
         let after =
             query.into_iter().find(|(name, value)| name == "after" && !value.is_empty()).map(|(_, value)| value);
         let asking = Asking { services: services.clone(), realm: call.realm.key, caller, request };
         if call.incoming.has_body() {
-            // A simulation's body is too large to accept from every holder of a token.
+            // Authorize before reading the body: a simulation's body is too large to accept from every token holder.
             services.view(&asking.request, Freshness::Linearizable, |view| asking.may(view, Right::Administer)).await?;
         }
         let body = call::body(&mut call.incoming).await?;
@@ -93,7 +94,7 @@ async fn apply_of_realm(_: Services, call: RealmCall) -> Result<Json<Applied>, P
     apply::apply(&call.asking, &call.items()?).await.map(Json)
 }
 
-/// The routes of configuration as code for a node's https listener.
+/// Returns the configuration-as-code routes for a node's HTTPS listener.
 #[must_use]
 pub fn realm_routes() -> Routes<Services> {
     Routes::new(Shape::Problem)

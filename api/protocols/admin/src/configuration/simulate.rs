@@ -1,4 +1,4 @@
-//! Plans a whole change by applying its items in a sandbox, in the order in which `woadctl config apply` does.
+//! Plans a whole change by applying its items in a sandbox, in the same order as `woadctl config apply`.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -17,13 +17,13 @@ use super::item::{Asking, Item, Outcome, seen};
 use super::plan::{as_wanted, name_authors, rehearse, undoes};
 use super::section::{self, Made};
 
-/// One item on its way through the simulation.
+/// The state of one item during the simulation.
 struct SimulatedItem<'a> {
     wanted: &'a Wanted,
     made: &'a Result<Made, Problem>,
-    /// The step, and the item's name in audit events.
+    /// The plan step, and the item's identifier in audit events.
     step: Option<(Step, String)>,
-    /// The item right after its step.
+    /// The item immediately after its step.
     result: Option<Item>,
 }
 
@@ -77,8 +77,8 @@ impl SimulatedItem<'_> {
         Ok(())
     }
 
-    /// Checks that the group which this item meant in the first state has its new name in the last, or is deleted. Renaming its
-    /// parent changes the name by which the item finds it.
+    /// Checks that the group that this item referred to in the initial state has its new name in the final state, or
+    /// has been deleted. Renaming its parent changes the name by which the item finds it.
     fn verify_group(&mut self, [first, last]: [&View<'_>; 2], asking: &Asking, listed: &BTreeSet<&str>) -> Outcome<()> {
         let stored = step::answered(section::read_before(first, asking, self.wanted))?.unwrap_or_default();
         let Some(id) = stored.and_then(|group| GroupId::parse(&group.object).ok()) else { return Ok(()) };
@@ -157,7 +157,7 @@ fn run(
             Some(refusal) => item.refuse(refusal.detail.clone()),
             None => item.verify(&last, asking)?,
         }
-        // A name that an earlier step has changed is no change by hand.
+        // A name that an earlier step changed is not a manual change.
         let (key, stored) = ((item.wanted.section.name(), item.wanted.name.as_str()), item.read(view, asking)?);
         if let Some((step, _)) = item.step.as_mut().filter(|(step, _)| step.by_hand) {
             let applied = applied::get(view, &asking.realm, key, &asking.caller)?;

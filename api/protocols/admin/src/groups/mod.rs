@@ -1,4 +1,4 @@
-//! Groups of a realm. A path names a group by id, or by `name:` and the full name.
+//! Handlers for the groups of a realm. A path identifies a group by its ID, or by `name:` followed by its full name.
 
 pub(crate) mod people;
 
@@ -20,18 +20,18 @@ use crate::answer::Created;
 use crate::call::{Call, ClusterCall, bad, not_found};
 use crate::users::{BY_NAME, part, parts};
 
-/// Largest page, in groups: each may be some KiB.
+/// Maximum number of groups per page. A group can take several KiB.
 const MAX_PAGE: usize = 500;
 
-/// Largest tree, in groups. A larger one is refused; the caller can ask for parts of it with `below`.
+/// Maximum number of groups in a tree. A larger tree is rejected; the caller can request subtrees with `below`.
 const MAX_TREE: usize = 5_000;
 
-/// Members that are counted when a group is shown: whoever looks at it must not wait for a long list.
+/// Maximum number of members to count when a group is shown, so that the request never waits for a long list.
 const MOST_COUNTED: usize = 1000;
-/// Members that are named then.
+/// Maximum number of members to list by name when a group is shown.
 const MOST_NAMED: usize = 10;
 
-/// How a request names a group.
+/// A reference to a group in a request.
 #[derive(Clone, Debug)]
 pub(crate) enum GroupRef {
     Id(GroupId),
@@ -39,7 +39,7 @@ pub(crate) enum GroupRef {
 }
 
 impl GroupRef {
-    /// Parses a path parameter: an id, or `name:` and a full name.
+    /// Parses a path parameter: an ID, or `name:` followed by a full name.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         match text.strip_prefix(BY_NAME) {
             Some(name) => Ok(Self::Name(full_name(name).to_owned())),
@@ -47,12 +47,12 @@ impl GroupRef {
         }
     }
 
-    /// Parses a name in a body or query, where text that is not an id is a full name, with or without `name:`.
+    /// Parses a reference in a body or query, where any text that is not an ID is a full name, with or without `name:`.
     pub(crate) fn lenient(text: &str) -> Self {
         Self::parse(text).unwrap_or_else(|_| Self::Name(full_name(text).to_owned()))
     }
 
-    /// The group, if there is one.
+    /// Returns the group, if it exists.
     fn look(&self, seen: Seen<'_, impl Read>) -> Result<Option<Stored<Groups>>, Abort> {
         match self {
             Self::Id(id) => seen.group(*id),
@@ -60,13 +60,13 @@ impl GroupRef {
         }
     }
 
-    /// The group, or a 404 problem.
+    /// Returns the group, or a 404 problem.
     pub(crate) fn find(&self, seen: Seen<'_, impl Read>) -> Result<Stored<Groups>, Stop<Problem>> {
         Ok(self.look(seen)?.ok_or_else(no_group)?)
     }
 }
 
-/// A group's full name without a leading slash. Tokens write the slash, so callers may send it too.
+/// Removes the leading slash from a group's full name. Tokens include the slash, so callers may send it too.
 fn full_name(text: &str) -> &str {
     text.strip_prefix('/').unwrap_or(text)
 }
@@ -79,21 +79,21 @@ fn no_group() -> Problem {
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupView {
     id: String,
-    /// `a/b/c`.
+    /// The full name, such as `a/b/c`.
     full_name: String,
-    /// The last part of it.
+    /// The last segment of the full name.
     leaf: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     parent: Option<String>,
     description: String,
-    /// Whether tokens carry it only when it is asked for by name.
+    /// Whether tokens include the group only when it is requested by name.
     optional: bool,
     labels: Vec<wire::Label>,
     attributes: Vec<wire::Attribute>,
     external_id: String,
     created_ms: u64,
     modified_ms: u64,
-    /// What `If-Match` of a change may name.
+    /// The group's revision, for `If-Match`.
     revision: u64,
 }
 
@@ -117,18 +117,18 @@ impl GroupView {
     }
 }
 
-/// A group with those who belong to it.
+/// A group with its subgroups, managers and members.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupDetails {
     #[serde(flatten)]
     group: GroupView,
-    /// The last parts of the names of the groups right below it.
+    /// The leaf names of the group's direct subgroups.
     subgroups: Vec<String>,
-    /// The user names of its managers.
+    /// The user names of the group's managers.
     managers: Vec<String>,
-    /// How many members it has; no more than 1000 are counted.
+    /// The number of members, counted up to 1000.
     member_count: usize,
-    /// The user names of some of them.
+    /// The user names of some of the members.
     members: Vec<String>,
 }
 
@@ -157,7 +157,7 @@ impl GroupDetails {
     }
 }
 
-/// Changes the group that the path names, or its members or managers, in one transaction.
+/// Changes the group in the request path, or its members or managers, in one transaction.
 async fn change<T: Send>(
     call: &ClusterCall,
     mut steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, Stop<Problem>> + Send,
@@ -171,7 +171,7 @@ async fn change<T: Send>(
     .await
 }
 
-/// Reads the group that the path names.
+/// Reads the group in the request path.
 async fn read<T: Send>(
     call: &ClusterCall,
     mut look: impl FnMut(Seen<'_, View<'_>>, Stored<Groups>) -> Result<T, Abort> + Send,
@@ -194,7 +194,7 @@ async fn shown(call: &ClusterCall, id: GroupId, fresh: Freshness) -> Result<Grou
     .await
 }
 
-/// Changes the group that the path names, and shows it.
+/// Changes the group in the request path, and returns the updated group.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
     steps: impl FnMut(&mut Tx<'_>, &RealmId, GroupId) -> Result<T, Stop<Problem>> + Send,
@@ -209,7 +209,7 @@ fn labels(labels: &[Object<wire::Label>]) -> Vec<Label> {
 
 pub(crate) async fn create(call: Call<CreateGroup>) -> Result<Created<GroupView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
-    let bad_id = |_| bad("id: a UUID").of_kind("invalid-group");
+    let bad_id = |_| bad("id must be a UUID").of_kind("invalid-group");
     let id = match &body.id {
         Some(text) => GroupId::parse(text).map_err(bad_id)?,
         None => GroupId::from_random(call.random()?),
@@ -257,15 +257,16 @@ pub(crate) async fn create(call: Call<CreateGroup>) -> Result<Created<GroupView>
     Ok(Created { location: Some(SHOW.at(&[realm.as_str(), &id.to_string()])), replayed, body })
 }
 
-/// There is no group of this name or id to put another below.
+/// Returns the problem for a parent group whose name or ID does not exist.
 fn no_parent(name: &str) -> Problem {
     let refused = DomainError::from(CreateGroupError::NoSuchParent);
-    let detail = format!("There is no group {name} for it to be below; woadctl group create makes one");
+    let detail = format!("The parent group {name} does not exist; create it with woadctl group create");
     Problem::new(Problem::from(refused.clone()).status(), detail).of_kind(refused.code)
 }
 
-/// The problem is `exists` only if the requested group itself exists: a group has the requested id and name, or the
-/// request has no id and a group has the name. With the id and another name it is another group, or was renamed.
+/// Converts a creation error to a problem. Its kind is `exists` only if the requested group itself exists: a group has
+/// the requested ID and name, or the request has no ID and a group has the name. A group with the same ID and another
+/// name is a different group, or was renamed.
 fn refused(
     error: &CreateGroupError,
     seen: Seen<'_, impl Read>,
@@ -288,11 +289,11 @@ fn refused(
     .into())
 }
 
-/// Groups of one page.
+/// One page of groups.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupPage {
     groups: Vec<GroupView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
@@ -310,7 +311,7 @@ pub(crate) async fn list(call: Call) -> Result<Json<GroupPage>, Problem> {
     page.await.map(Json)
 }
 
-/// A group with those below it.
+/// A group with its subgroups.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Branch {
     id: String,
@@ -318,7 +319,7 @@ pub(crate) struct Branch {
     groups: Vec<Branch>,
 }
 
-/// Groups as a tree.
+/// A tree of groups.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct GroupTree {
     groups: Vec<Branch>,
@@ -328,7 +329,7 @@ fn branches(seen: Seen<'_, impl Read>, above: Option<GroupId>, room: &mut usize)
     let mut found = seen.subgroups(above)?;
     found.sort_by(|one, other| one.row.name.cmp(&other.row.name));
     *room = room.checked_sub(found.len()).ok_or_else(|| {
-        Problem::new(http::StatusCode::CONFLICT, format!("More than {MAX_TREE} groups: name one that they are below"))
+        Problem::new(http::StatusCode::CONFLICT, format!("More than {MAX_TREE} groups: specify a parent group to list its subtree"))
             .of_kind("too-many-groups")
     })?;
     let branch = |group: Stored<Groups>| {

@@ -1,4 +1,4 @@
-//! The members and the managers of a group.
+//! Handlers for the members and managers of a group.
 
 use axum::Json;
 use raft_store_core::{Abort, Freshness, Read, Stored};
@@ -16,7 +16,7 @@ use super::{change, read};
 use crate::call::{Call, bad};
 use crate::users::UserRef;
 
-/// Largest page, in members.
+/// Maximum number of members per page.
 const MAX_PAGE: usize = 1000;
 
 /// A member of a group.
@@ -24,13 +24,13 @@ const MAX_PAGE: usize = 1000;
 struct MemberView {
     user: String,
     user_name: String,
-    /// Their name for people.
+    /// The user's display name.
     name: String,
     created_ms: u64,
-    /// Absent: from its making.
+    /// The start of the membership; absent if it applies from its creation.
     #[serde(skip_serializing_if = "Option::is_none")]
     starts_ms: Option<u64>,
-    /// Absent: never.
+    /// The end of the membership; absent if it never expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     ends_ms: Option<u64>,
 }
@@ -49,7 +49,7 @@ impl MemberView {
     }
 }
 
-/// The name to show of somebody.
+/// Returns the user's display name, or else the given and family names.
 fn name(user: &User) -> String {
     if !user.display_name.is_empty() {
         return user.display_name.clone();
@@ -57,11 +57,11 @@ fn name(user: &User) -> String {
     user.name.as_ref().map(|name| format!("{} {}", name.given, name.family).trim().to_owned()).unwrap_or_default()
 }
 
-/// Members of one page.
+/// One page of group members.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct MemberPage {
     members: Vec<MemberView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
@@ -82,15 +82,15 @@ pub(crate) async fn members(call: Call) -> Result<Json<MemberPage>, Problem> {
     page.await.map(Json)
 }
 
-/// A membership that was made, or was there.
+/// A membership that was created or already existed.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct AddedMember {
     group: String,
-    /// Its full name.
+    /// The group's full name.
     group_name: String,
     #[serde(flatten)]
     member: MemberView,
-    /// Whether they were not in it before.
+    /// Whether the user was not a member before.
     added: bool,
 }
 
@@ -122,7 +122,7 @@ pub(crate) async fn remove_member(call: Call) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Somebody who manages a group.
+/// A group manager.
 #[derive(Serialize, JsonSchema)]
 struct ManagerView {
     user: String,
@@ -133,7 +133,7 @@ struct ManagerView {
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ManagerList {
     managers: Vec<ManagerView>,
-    /// After one was to be added: whether they were none before.
+    /// Only in the response to adding a manager: whether the user was not a manager before.
     #[serde(skip_serializing_if = "Option::is_none")]
     added: Option<bool>,
 }

@@ -1,4 +1,4 @@
-//! Roles of applications, and who has them.
+//! Imports application roles and their holders.
 
 use woad_authorization::role::{self, RoleFields};
 use woad_identity::group::Span;
@@ -7,7 +7,7 @@ use woad_identity::text::one_line;
 
 use super::{Carried, Halt, Importing, refused};
 
-/// The keys of a person and of a group, of which one is given.
+/// The import keys of a user and of a group, of which one is set.
 type Whose<'a> = (Option<&'a str>, Option<&'a str>);
 
 impl Importing<'_, '_, '_> {
@@ -28,9 +28,9 @@ impl Importing<'_, '_, '_> {
         if !name.application().is_empty() {
             self.client(name.application())?;
         }
-        // Its holders there would get whatever a role of this name means here.
+        // The role's holders at the source would gain whatever a role with this name grants in this realm.
         if self.has_app_role(role, (None, None))? {
-            return Err(refused("the realm has a role of this name already"));
+            return Err(refused("the realm already has a role with this name"));
         }
         let (mut carried, mut fields) =
             (Carried::default(), RoleFields { description: one_line(description, 512), ..RoleFields::default() });
@@ -38,7 +38,7 @@ impl Importing<'_, '_, '_> {
             match self.brought(&format!("role:{other}")) {
                 Ok(_) => fields.includes.push(other.clone()),
                 Err(Halt::Outcome(_)) => {
-                    carried.notes.push(format!("without {other}, which was not carried before it"));
+                    carried.notes.push(format!("imported without {other}, which was not imported before it"));
                 }
                 Err(abort) => return Err(abort),
             }
@@ -49,7 +49,7 @@ impl Importing<'_, '_, '_> {
 
     pub(super) fn app_role_holder(&mut self, role: &str, whose: Whose<'_>) -> Result<Carried, Halt> {
         self.brought(&format!("role:{role}"))?;
-        let holder = self.holder(whose)?.ok_or_else(|| refused("it names neither a person nor a group"))?;
+        let holder = self.holder(whose)?.ok_or_else(|| refused("it specifies neither a user nor a group"))?;
         if self.has_app_role(role, whose)? {
             return Ok(Carried { was_there: true, ..Carried::default() });
         }

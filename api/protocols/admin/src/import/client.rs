@@ -1,4 +1,4 @@
-//! Clients and their owners.
+//! Imports clients and their owners.
 
 use woad_admin_api::import::FormerClient;
 use woad_identity::ClientId;
@@ -11,7 +11,7 @@ use super::{Carried, Difference, Halt, Importing, differing, digest, refused};
 fn read(former: &FormerClient) -> Result<import::FormerClient, Halt> {
     Ok(import::FormerClient {
         id: ClientId::parse(&former.id)
-            .map_err(|_| refused("an id has at most 256 characters of visible ASCII, and is not replaced"))?,
+            .map_err(|_| refused("a client ID must be at most 256 visible ASCII characters, and is not replaced"))?,
         fields: former.fields.clone(),
         secret: match (&former.secret, &former.secret_digest) {
             (Some(secret), _) => FormerSecret::Plain(secret.0.clone()),
@@ -41,7 +41,7 @@ impl Importing<'_, '_, '_> {
             self.ledger.note(self.tx, key, Entry { closed, ..entry })?;
         }
         if closed && !entry.closed {
-            return Ok(Some("was disabled there since, and so is here now".to_owned()));
+            return Ok(Some("was disabled at the source since the last import, and is now disabled here".to_owned()));
         }
         Ok(differing(import::client_differences(self.tx, &self.realm, &former, self.caller)?))
     }

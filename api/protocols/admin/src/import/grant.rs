@@ -1,4 +1,4 @@
-//! What people have granted to clients, and what these call them.
+//! Imports users' consents and refresh tokens, and the pairwise subjects by which clients know them.
 
 use woad_admin_api::import::FormerGrant;
 use woad_identity::UserId;
@@ -12,7 +12,7 @@ fn scopes(grant: &FormerGrant) -> Result<ScopeList, Halt> {
     ScopeList::parse(&grant.scope)
         .ok()
         .filter(|scopes| !scopes.is_empty())
-        .ok_or_else(|| refused("it has no list of scopes"))
+        .ok_or_else(|| refused("it has no valid list of scopes"))
 }
 
 impl Importing<'_, '_, '_> {
@@ -39,13 +39,13 @@ impl Importing<'_, '_, '_> {
 
     pub(super) fn compare_token(&self, grant: &FormerGrant) -> Difference {
         let counts = import::refresh_token_counts(self.tx, &self.realm.key, &digest(&grant.digest)?, self.caller)?;
-        Ok(unless(counts, "has ended here"))
+        Ok(unless(counts, "is no longer valid here"))
     }
 
     pub(super) fn pairwise_subject(&mut self, person: &str, sector: &str, subject: &str) -> Result<Carried, Halt> {
         let person = self.person(person)?;
         let id = UserId::parse(subject).ok().filter(|id| id.to_string() == subject);
-        let subject = id.ok_or_else(|| refused("the subject is no UUID in small letters"))?;
+        let subject = id.ok_or_else(|| refused("the subject is not a lower-case UUID"))?;
         let noted =
             import::pairwise_subject(self.tx, (&self.realm.key, &self.ledger), sector, (person, subject), self.caller);
         Carried::unless_there(noted.step())

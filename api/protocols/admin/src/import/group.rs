@@ -1,4 +1,4 @@
-//! Groups, their members and their managers.
+//! Imports groups, their members and their managers.
 
 use woad_admin_api::import::FormerGroup;
 use woad_identity::GroupId;
@@ -18,12 +18,12 @@ impl Importing<'_, '_, '_> {
             .group_by_full_name(&(above.unwrap_or_default() + &former.name))?
             .filter(|_| !former.name.contains('/'));
         let id = former.id.as_deref().map(GroupId::parse).transpose();
-        let id = id.map_err(|_| refused("the id is no UUID, and is not replaced"))?;
+        let id = id.map_err(|_| refused("the ID is not a UUID, and is not replaced"))?;
         if let Some(same) = same.filter(|same| id.is_none_or(|id| id == same.key.1)) {
-            // Labels say what a group is, as that it is a VOMS role.
+            // Labels define what a group is, for example a VOMS role.
             let has = |name: &String| same.row.labels.iter().any(|label| label.name == *name);
             if let Some(missing) = former.labels.iter().find(|label| !has(&label.0.name)) {
-                return Err(refused(format!("the group of this name here lacks the label {}", missing.0.name)));
+                return Err(refused(format!("the existing group with this name lacks the label {}", missing.0.name)));
             }
             return Ok(Carried { was_there: true, id: same.key.1.0, ..Carried::default() });
         }

@@ -1,6 +1,7 @@
-//! Taking over the records of another server, several in one transaction.
+//! Imports records from another server, several per transaction.
 //!
-//! Each kind has one step that can be refused, and takes it before it writes: so a refusal leaves the others of its request alone.
+//! Each kind of record has one step that can be rejected, and runs it before writing anything. A rejection therefore
+//! does not affect the other records in the request.
 
 mod app_role;
 mod client;
@@ -27,11 +28,11 @@ use crate::call::{Call, ClusterCall, bad};
 use crate::groups::GroupRef;
 use crate::users::{UserRef, realm_of};
 
-/// Why a record ends.
+/// The reason why the import of a record stops.
 enum Halt {
-    /// The whole transaction does.
+    /// The whole transaction is aborted.
     Abort(Abort),
-    /// This record alone.
+    /// Only this record is skipped, with the given outcome.
     Outcome(Outcome),
 }
 
@@ -69,20 +70,20 @@ fn refused(why: impl std::fmt::Display) -> Halt {
     Halt::Outcome(Outcome { state: State::Refused, notes: vec![why.to_string()] })
 }
 
-/// A record that the realm has now.
+/// A record that now exists in the realm.
 #[derive(Default)]
 struct Carried {
-    /// Whether the realm had it before.
+    /// Whether the realm already had the record.
     was_there: bool,
-    /// Its id, if it is a person or a group.
+    /// The record's ID, if it is a user or a group.
     id: [u8; 16],
-    /// Whether the source has it suspended.
+    /// Whether the record is suspended at the source.
     closed: bool,
     notes: Vec<String>,
 }
 
 impl Carried {
-    /// After a step that is refused with `exists` if the realm has the same.
+    /// Converts the result of a step that is rejected with `exists` if the realm already has the same record.
     fn unless_there<T>(step: Result<T, NoStep>) -> Result<Self, Halt> {
         match step {
             Err(NoStep::Refused(DomainError { code: "exists", .. })) => Ok(Self { was_there: true, ..Self::default() }),
@@ -91,46 +92,49 @@ impl Carried {
     }
 }
 
-/// What is said of a record that came before: nothing, or how the realm's differs.
+/// The result of comparing a previously imported record: `None` if it is unchanged, or a note on how the realm's copy
+/// differs.
 type Difference = Result<Option<String>, Halt>;
 
 fn unless(is_there: bool, otherwise: &str) -> Option<String> {
     (!is_there).then(|| otherwise.to_owned())
 }
 
-/// The same for a person or a client; `None`: deleted.
+/// Builds the comparison note for a record from the names of its differing fields. `None` means that the record was
+/// deleted.
 fn differing(fields: Option<Vec<&str>>) -> Option<String> {
     let Some(fields) = fields else { return Some("was deleted here".to_owned()) };
     (!fields.is_empty()).then(|| format!("differs here in: {}", fields.join(", ")))
 }
 
 fn bytes(base64: &str) -> Result<Vec<u8>, Halt> {
-    BASE64_STANDARD.decode(base64).map_err(|_| refused("a value is not in base64"))
+    BASE64_STANDARD.decode(base64).map_err(|_| refused("a value is not valid base64"))
 }
 
 fn digest(base64: &str) -> Result<[u8; 32], Halt> {
-    bytes(base64)?.try_into().map_err(|_| refused("a hash is no SHA-256"))
+    bytes(base64)?.try_into().map_err(|_| refused("a hash is not a SHA-256 digest"))
 }
 
-/// A transaction of an import.
+/// The state of one import transaction.
 struct Importing<'a, 't, 'v> {
     tx: &'t mut Tx<'v>,
     call: &'a ClusterCall,
     caller: &'a Caller,
     realm: Stored<Realms>,
     ledger: Ledger,
-    /// Fresh for each record.
+    /// Random bytes, replaced for each record.
     random: [u8; 32],
 }
 
 impl Importing<'_, '_, '_> {
-    /// Random bytes for the first or the second id that a record needs.
+    /// Returns random bytes for the first or the second ID that a record needs.
     fn fresh(&self, second: bool) -> [u8; 16] {
         let half = if second { self.random.last_chunk() } else { self.random.first_chunk() };
         half.copied().unwrap_or_default()
     }
 
-    /// What an import has brought under this key. So nothing lands on an account that merely has the same id or name.
+    /// Returns the ledger entry that an import recorded under this key. This ensures that nothing is attached to an
+    /// account that merely has the same ID or name.
     fn brought(&self, key: &str) -> Result<Entry, Halt> {
         let lacks = || Halt::Outcome(Outcome { state: State::Lacks, notes: vec![key.to_owned()] });
         self.ledger.get(self.tx, key)?.ok_or_else(lacks)
@@ -190,7 +194,8 @@ impl Importing<'_, '_, '_> {
         }
     }
 
-    /// For a record that came before. Only a suspension at the source still changes it.
+    /// Compares a previously imported record with the realm's copy. Only a suspension at the source still changes the
+    /// copy.
     fn compare(&mut self, record: &Record, entry: Entry, password: &person::Password) -> Difference {
         match &record.thing {
             Thing::Person(former) => self.compare_person(former, password, (&record.key, entry)),
@@ -207,7 +212,7 @@ impl Importing<'_, '_, '_> {
 
     fn take(&mut self, record: &Record, password: &person::Password) -> Result<Outcome, Halt> {
         if record.key.is_empty() || record.key.starts_with('\0') {
-            return Err(refused("it has no key"));
+            return Err(refused("the record has no key"));
         }
         if let Some(entry) = self.ledger.get(self.tx, &record.key)? {
             let notes: Vec<String> = self.compare(record, entry, password)?.into_iter().collect();
@@ -223,7 +228,7 @@ impl Importing<'_, '_, '_> {
 pub(crate) async fn records(call: Call<ImportRecords>) -> Result<Json<ImportOutcomes>, Problem> {
     let records = &call.body.records;
     if !(1..=MOST_AT_ONCE).contains(&records.len()) {
-        return Err(bad(format!("records: between 1 and {MOST_AT_ONCE}, not {}", records.len())));
+        return Err(bad(format!("records: must have between 1 and {MOST_AT_ONCE}, not {}", records.len())));
     }
     let (_, realm) = realm_of(&call).await?;
     let mut prepared = Vec::with_capacity(records.len());
@@ -232,7 +237,7 @@ pub(crate) async fn records(call: Call<ImportRecords>) -> Result<Json<ImportOutc
     }
     let all = |tx: &mut Tx<'_>| -> Result<Vec<Outcome>, Stop<Problem>> {
         let realm = call.realm(tx)?;
-        let too_early = "There can be imports once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
+        let too_early = "Imports are available once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
         let too_early = || Problem::new(http::StatusCode::CONFLICT, too_early).of_kind("upgrade-not-finalised");
         let ledger = import::ledger(tx, &realm.key, &call.caller)?.ok_or_else(too_early)?;
         let mut importing = Importing { tx, call: &call, caller: &call.caller, realm, ledger, random: [0; 32] };

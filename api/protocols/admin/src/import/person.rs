@@ -1,4 +1,4 @@
-//! People, and what they are known by.
+//! Imports users and their identities.
 
 use std::collections::BTreeSet;
 
@@ -20,11 +20,11 @@ use crate::users::{self, UserRef, identity};
 
 const BY: Provenance = Provenance::Import;
 
-/// What a person's password comes to. It is found out before the transaction, since that may take a hash.
+/// The password to import for a user. It is prepared before the transaction, because that may require hashing.
 #[derive(Default)]
 pub(super) struct Password {
     hash: Option<PasswordHash>,
-    /// Why they get none, although they have one.
+    /// The reason why the user is imported without a password despite having one.
     note: Option<String>,
 }
 
@@ -51,20 +51,21 @@ impl Password {
         if let Some(known) = &former.known_password {
             let verified = call.running.services.passwords.verify(hash.clone(), known.0.clone()).await;
             if verified.map_err(Unavailable::from)?.ok {
-                return none(&"it is still the first one, which everybody knows");
+                return none(&"it is still the publicly known default password");
             }
         }
         Ok(Self { hash: Some(hash), note: None })
     }
 }
 
-/// Why one field, or one entry of a list, is refused.
+/// Returns the reason why one field, or one list entry, is invalid.
 fn fault(name: &str, value: Value) -> Option<String> {
     let alone = serde_json::from_value::<UserFields>(Map::from_iter([(name.to_owned(), value)]).into());
     alone.ok().and_then(|alone| users::fields::patch(&alone).check().err()).map(|invalid| invalid.to_string())
 }
 
-/// The fields without those that are refused here, each of which gets a note: an odd telephone number costs nobody their account.
+/// Builds a patch without the invalid fields and adds a note for each, so that a malformed phone number does not
+/// prevent the import of an account.
 fn fitted(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
     let whole = users::fields::patch(fields);
     let (Err(_), Ok(Value::Object(mut all))) = (whole.check(), serde_json::to_value(fields)) else { return whole };
@@ -73,7 +74,7 @@ fn fitted(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
     all.retain(|name, value| match value {
         _ if name == "user_name" => true,
         Value::Array(entries) => {
-            // With those before it, since two may not go together.
+            // Validate each entry together with the earlier ones, because two entries may conflict.
             for entry in std::mem::take(entries) {
                 entries.push(entry);
                 if !fits(name, entries.clone().into()) {
@@ -87,7 +88,8 @@ fn fitted(fields: &UserFields, notes: &mut Vec<String>) -> UserPatch {
     serde_json::from_value(all.into()).map_or(whole, |fields| users::fields::patch(&fields))
 }
 
-/// Where text and names don't agree, the names count, as they did at the source. Old rows have a text and no issuer.
+/// Parses a certificate. If the PEM text and the names disagree, the names win, as they did at the source. Old rows
+/// have PEM text and no issuer.
 fn read_certificate(given: &Certificate) -> Result<user::NewCertificate, Problem> {
     let by_names = || identity::certificate(&Certificate { pem: String::new(), ..given.clone() });
     let by_text =
@@ -124,12 +126,12 @@ impl Importing<'_, '_, '_> {
         notes: &mut Vec<String>,
     ) -> Result<import::FormerPerson, Halt> {
         let id = match &former.fields.id {
-            // In another spelling it would be another `sub`.
+            // Any other spelling of the ID would change the user's `sub`.
             Some(text) => UserId::parse(text).ok().filter(|id| id.to_string() == *text),
             None => Some(UserId::from_random(self.fresh(false))),
         };
         Ok(import::FormerPerson {
-            id: id.ok_or_else(|| refused("the id is no UUID in small letters, and is not replaced"))?,
+            id: id.ok_or_else(|| refused("the ID is not a lower-case UUID, and is not replaced"))?,
             fields: fitted(&former.fields, notes),
             created_ms: former.created_ms,
             end_time_ms: former.fields.end_time_ms.unwrap_or_default(),
@@ -141,7 +143,7 @@ impl Importing<'_, '_, '_> {
         })
     }
 
-    /// The account that is this person's already.
+    /// Finds the existing account that belongs to this user.
     fn same_person(&self, former: &FormerPerson) -> Result<Option<UserId>, Halt> {
         let seen = self.call.see(self.tx, &self.realm.key)?;
         let mut found = Vec::new();
@@ -156,7 +158,7 @@ impl Importing<'_, '_, '_> {
         if found.iter().map(|one| one.key.1).collect::<BTreeSet<_>>().len() > 1 {
             let names: BTreeSet<_> = found.iter().map(|one| one.row.user_name.as_str()).collect();
             return Err(refused(format!(
-                "several accounts here have their certificates: {}",
+                "several existing accounts have this user's certificates: {}",
                 Vec::from_iter(names).join(", ")
             )));
         }
@@ -164,7 +166,7 @@ impl Importing<'_, '_, '_> {
         let has_ended = former.fields.end_time_ms.is_some_and(|end| end <= raft_store_core::Read::now(self.tx).0);
         if (former.fields.active == Some(false) || has_ended) && same.row.status()? == user::Status::Active {
             return Err(refused(format!(
-                "is suspended or has ended there, but is {} here, who may work",
+                "is suspended or expired at the source, but matches the active user {} here",
                 same.row.user_name
             )));
         }
@@ -184,7 +186,7 @@ impl Importing<'_, '_, '_> {
             let to = manager.as_ref().map(|manager| (manager, external_id.as_str()));
             let moved =
                 woad_identity_sources::move_person(self.tx, &self.realm.key, person.id, to, self.caller)?.into_inner();
-            notes.extend(moved.err().map(|why| format!("belongs to no directory here: {why}")));
+            notes.extend(moved.err().map(|why| format!("is not linked to an identity source here: {why}")));
         }
         Ok(Carried { was_there: false, id: person.id.0, closed, notes })
     }
@@ -203,7 +205,7 @@ impl Importing<'_, '_, '_> {
             self.ledger.note(self.tx, key, Entry { closed, ..entry })?;
         }
         if closed && !entry.closed {
-            return Ok(Some("was suspended there since, and so is here now".to_owned()));
+            return Ok(Some("was suspended at the source since the last import, and is now suspended here".to_owned()));
         }
         let person = self.read_person(former, password, &mut Vec::new())?;
         Ok(differing(import::differences(self.tx, &realm, (&person, entry), self.caller)?))
@@ -240,7 +242,7 @@ impl Importing<'_, '_, '_> {
             .is_some_and(|holder| holder.key.1 == id))
     }
 
-    /// Whether a person still has something that they were given. Of other things it is not looked up.
+    /// Returns whether a user still has an item that was imported for them. Other kinds of record are not looked up.
     pub(super) fn is_still_there(&self, thing: &Thing) -> Result<bool, Halt> {
         let seen = self.call.see(self.tx, &self.realm.key)?;
         let row =

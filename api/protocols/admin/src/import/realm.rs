@@ -1,4 +1,4 @@
-//! What holds for a whole realm: keys, scopes, rules of use, identity managers and policies.
+//! Imports realm-wide records: keys, scopes, the acceptable use policy, identity sources and policies.
 
 use woad_admin_api::Secret;
 use woad_admin_api::exchange::ExchangePolicy;
@@ -17,7 +17,7 @@ use zeroize::Zeroizing;
 
 use super::{Carried, Halt, Importing, bytes, refused};
 
-/// Characters of a scope's description.
+/// Maximum length of a scope's description, in characters.
 const MAX_DESCRIPTION: usize = 256;
 
 impl Importing<'_, '_, '_> {
@@ -37,16 +37,16 @@ impl Importing<'_, '_, '_> {
         self.keys(&[keys::read_private_key(kid, &Zeroizing::new(bytes(&der.0)?)).map_err(refused)?], signs)
     }
 
-    /// The site's values win, but what gives power stays restricted.
+    /// Imports a scope. The source's values take precedence, but a privileged scope stays restricted.
     pub(super) fn scope(&mut self, scope: &RealmScope) -> Result<Carried, Halt> {
         let usual = SYSTEM_SCOPES.iter().find(|usual| usual.value == scope.scope);
         if usual.is_some_and(|usual| usual.restricted) || Power::of(&scope.scope) != Power::None {
-            let notes = Vec::from_iter((!scope.restricted).then(|| "stays restricted: it gives power".to_owned()));
+            let notes = Vec::from_iter((!scope.restricted).then(|| "stays restricted: it grants privileges".to_owned()));
             return Ok(Carried { was_there: true, notes, ..Carried::default() });
         }
         let new = NewRealmScope {
             value: scope.scope.clone(),
-            // The pages have their own words for these, in each language.
+            // The web pages have their own translated descriptions for system scopes.
             description: if usual.is_some() {
                 String::new()
             } else {
@@ -57,7 +57,7 @@ impl Importing<'_, '_, '_> {
             path: scope.path,
         };
         match realm_scope::describe(self.tx, &self.realm.key, &new, self.caller)?.into_inner() {
-            // Group scopes are known to every realm.
+            // Group scopes are built into every realm.
             Err(_) if scope.scope.starts_with("wlcg.groups") && !scope.restricted => {
                 Ok(Carried { was_there: true, ..Carried::default() })
             }
@@ -67,7 +67,7 @@ impl Importing<'_, '_, '_> {
 
     pub(super) fn rules(&mut self, given: &SetRules, since_ms: u64) -> Result<Carried, Halt> {
         if rules::get(self.tx, &self.realm.key)?.is_some() {
-            return Err(refused("the realm has rules of use already"));
+            return Err(refused("the realm already has an acceptable use policy"));
         }
         let patch = crate::rules::patch(given)?;
         Carried::unless_there(import::rules(self.tx, &self.realm.key, (&patch, since_ms), self.caller).step())

@@ -1,4 +1,4 @@
-//! Applications and requests to join groups that wait for a decision.
+//! Imports pending registration requests and group requests.
 
 use woad_admin_api::import::FormerApplication;
 use woad_enrolment::{group_request, registration};
@@ -15,7 +15,7 @@ impl Importing<'_, '_, '_> {
         let account = former.account.as_deref().map(UserId::parse).transpose().map_err(refused)?;
         let account = account.unwrap_or_else(|| UserId::from_random(self.fresh(true)));
         if self.call.see(self.tx, &self.realm.key)?.user(account)?.is_some() {
-            return Err(refused("somebody here has the id of its account"));
+            return Err(refused("an existing user already has the ID of the requested account"));
         }
         let certificate = former.certificate.as_ref().map(identity::certificate).transpose()?.map(|new| {
             let names = new.identity.usual();

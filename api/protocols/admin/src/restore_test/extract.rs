@@ -1,4 +1,4 @@
-//! The later restrictions about which an extract warns.
+//! Tests for the later restrictions that an extract warns about.
 
 use raft_store_core::View;
 use woad_identity::restore::{self, LaterRestriction, RestorePlan};
@@ -17,7 +17,7 @@ fn later_restrictions(past: &World, last: &World, left_out: Option<&str>) -> Vec
     past.store.look(|past| Ok(last.store.look(|last| list(past, last)))).unwrap().unwrap()
 }
 
-/// The restrictions that are not repeated, as `group: change`. Each must concern a membership.
+/// Returns the restrictions that are not repeated, as `group: change`. Each must concern a membership.
 async fn membership_warnings(past: &World, last: &World, left_out: Option<&str>) -> Vec<String> {
     let mut lines = Vec::new();
     for entry in later_restrictions(past, last, left_out).into_iter().filter(|entry| !entry.repeated) {

@@ -1,4 +1,5 @@
-//! After any changes and a restore, nobody has access that they lacked in the last state, unless the restore has listed it.
+//! Tests that, after any changes and a restore, no user has access that they lacked in the last state, unless the
+//! restore lists it.
 
 mod extract;
 mod superseded_dates;
@@ -12,7 +13,7 @@ use woad_identity::restore::{self, RestorePlan, Restored, ShippedEvent};
 
 use crate::testing::World;
 
-/// Requests that build the state at the restore point. Paths are below the realm.
+/// Requests that build the state at the restore point. Paths are relative to the realm.
 const SETUP: &str = r#"
 PATCH . {"settings":{"registration":"approval"}}
 POST /users {"user_name":"ann","emails":[{"value":"ann@example.org","primary":true}]}
@@ -70,10 +71,11 @@ POST /vos {"name":"staff","host":"voms.example.org","port":15000}
 POST /vos {"name":"desk","host":"voms.example.org","port":15001}
 "#;
 
-/// One change that narrows access on each line: its audit event | the request | the probe | what the restore lists.
+/// Each line has one change that narrows access: its audit event | the request | the probe | the text that the restore
+/// lists.
 ///
-/// A probe is a path and a text that its answer contains while the access exists, or lacks if it begins with `!`. A change with
-/// nothing to list must be repeated.
+/// A probe is a path and a text. While the access exists, the response contains the text, or lacks it if the text
+/// begins with `!`. A change with nothing to list must be repeated by the restore.
 const CHANGES: &str = r#"
 app_role.delete | DELETE /application-roles?role=wiki/admin | /reports/access?user=ann wiki/admin |
 app_role.define | PUT /application-roles?role=wiki/reader {} | /reports/access?user=bob wiki/owner |
@@ -127,8 +129,8 @@ vo.update | PATCH /vos/staff {"settings":{"max_lifetime_seconds":777}} | /vos/st
 vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
 "#;
 
-/// Events that need a browser, a client, a job or a second state of the same record. The tests in `woad_identity::restore` have
-/// the effects of these on the stored records.
+/// Events that need a browser, a client, a job or a second state of the same record. The tests in
+/// `woad_identity::restore` cover their effects on the stored records.
 const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.turn_down
     audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
     code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
@@ -237,7 +239,8 @@ async fn each_change_that_narrows_access_is_repeated_or_listed() {
 #[tokio::test]
 async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
     let (past, all) = (restore_point().await, changes());
-    // No stride divides the number of changes, so it visits all changes in another order. Some then fail, which is a sequence too.
+    // No stride divides the number of changes, so each visits all changes in a different order. Some changes then fail,
+    // which is a valid sequence too.
     for (stride, length, has_events) in
         [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
     {
@@ -432,7 +435,7 @@ DELETE /groups/name:gone
 
 #[tokio::test]
 async fn a_restriction_that_a_left_out_author_undid_is_listed() {
-    // The events, the line of the set-up that undoes each, and what is listed.
+    // Each case has the event, the setup line that undoes it, and the text that the restore lists.
     let cases = [
         ("group.remove_member", "PUT /groups/name:desk/members/name:ann", "removed from desk"),
         ("user.unlink_identity", "POST /users/name:ann/linked", "certificates, SSH keys or linked accounts changed"),

@@ -1,4 +1,4 @@
-//! Creating several users in one transaction, for imports: each transaction costs a round to a quorum's disks.
+//! Creates several users in one transaction, for imports. Each transaction costs a round trip to the disks of a quorum.
 
 use axum::Json;
 use raft_store_core::Tx;
@@ -13,15 +13,15 @@ use super::create::Plan;
 use super::realm_of;
 use crate::call::{Call, bad};
 
-/// The result for each user of a batch.
+/// The outcome for each user in a batch.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct BatchView {
-    /// In the order of the request: `created`, `exists`, or `refused`. The body of a single request says why one is
-    /// refused.
+    /// `created`, `exists` or `refused` for each user, in request order. To learn why a user was rejected, create that
+    /// user in a separate request.
     outcomes: Vec<&'static str>,
 }
 
-/// The outcomes, as the record of the `Idempotency-Key` keeps them.
+/// Encodes the outcomes for the `Idempotency-Key` record, one character each.
 fn letters(outcomes: &[&'static str]) -> String {
     outcomes.iter().filter_map(|outcome| outcome.chars().next()).collect()
 }
@@ -38,18 +38,18 @@ fn of_letters(letters: &str) -> Vec<&'static str> {
 pub(crate) async fn create(call: Call<CreateUsers>) -> Result<Json<BatchView>, Problem> {
     let users = &call.body.users;
     if !(1..=MOST_AT_ONCE).contains(&users.len()) {
-        return Err(bad(format!("users: between 1 and {MOST_AT_ONCE}, not {}", users.len())));
+        return Err(bad(format!("users: must have between 1 and {MOST_AT_ONCE}, not {}", users.len())));
     }
     if users.iter().any(|user| user.password.is_some()) {
         return Err(bad(
-            "a user with a password can't be made in a batch: hashing takes longer than a transaction may",
+            "a user with a password can't be created in a batch: hashing takes longer than a transaction may",
         ));
     }
     let (realm_id, realm) = realm_of(&call).await?;
     let key = call.idempotency_key(realm_id.as_str())?;
     let mut plans = Vec::with_capacity(users.len());
     for user in users {
-        // A malformed record is refused alone.
+        // A malformed record is rejected without affecting the others.
         plans.push(Plan::of(&call, &realm, user).await.ok().map(|plan| (plan, user.id.is_some())));
     }
     let make = |tx: &mut Tx<'_>| -> Result<Vec<&'static str>, Stop<Problem>> {

@@ -1,4 +1,4 @@
-//! Creating users: with all the data that an import may have of them, or as administrators of the realm.
+//! Handlers that create users, either with all the data that an import may supply or as realm administrators.
 
 use raft_store_core::{Freshness, Stored, Tx};
 use schemars::JsonSchema;
@@ -23,7 +23,7 @@ use super::{BY, NOT_ZERO, UserView, fields, no_user, realm_of, shown};
 use crate::answer::Created;
 use crate::call::{Call, ClusterCall, bad};
 
-/// A user to be created, and what is added to them in the same transaction.
+/// A user to create, and the data to add to the user in the same transaction.
 pub(super) struct Plan {
     new: NewUser,
     authorities: Vec<Authority>,
@@ -36,7 +36,7 @@ fn invalid(detail: &str) -> Problem {
     bad(detail).of_kind("invalid-user")
 }
 
-/// The user's names and e-mail addresses, with which the password policy compares the password.
+/// Builds a user with the names and email addresses that the password policy compares a password against.
 pub(crate) fn person(fields: &UserPatch) -> User {
     User {
         user_name: fields.user_name.clone().unwrap_or_default(),
@@ -48,8 +48,8 @@ pub(crate) fn person(fields: &UserPatch) -> User {
     }
 }
 
-/// The body without the password, for the idempotency key. A request that is repeated with another password counts as
-/// the same request.
+/// Returns the body without the password, for the idempotency key. A request that is repeated with another password is
+/// treated as the same request.
 fn without_password(body: &[u8]) -> Vec<u8> {
     let mut fields: Map<String, Value> = serde_json::from_slice(body).unwrap_or_default();
     fields.shift_remove("password");
@@ -59,7 +59,7 @@ fn without_password(body: &[u8]) -> Vec<u8> {
 impl Plan {
     pub(super) async fn of(call: &ClusterCall, realm: &Stored<Realms>, body: &UserFields) -> Result<Self, Problem> {
         let id = match &body.id {
-            Some(text) => UserId::parse(text).map_err(|_| invalid("id: a UUID"))?,
+            Some(text) => UserId::parse(text).map_err(|_| invalid("id must be a UUID"))?,
             None => UserId::from_random(call.random()?),
         };
         let provenance = match body.provenance.as_deref() {
@@ -89,7 +89,7 @@ impl Plan {
         })
     }
 
-    /// Creates the user. The inner error comes before anything is written; what fails later fails the transaction.
+    /// Creates the user. The inner error occurs before anything is written; any later failure fails the transaction.
     fn make(&self, tx: &mut Tx<'_>, call: &ClusterCall) -> Result<Result<(), CreateUserError>, Stop<Problem>> {
         let realm = call.realm(tx)?;
         match user::create(tx, &realm, &self.new, self.password.as_ref(), &call.caller)?.into_inner() {
@@ -105,7 +105,7 @@ impl Plan {
         }
     }
 
-    /// The outcome as one of several: a user who can't be created is passed over.
+    /// Creates the user as part of a batch and returns the outcome. A user who cannot be created is skipped.
     pub(super) fn try_out(
         &self,
         tx: &mut Tx<'_>,
@@ -119,7 +119,7 @@ impl Plan {
         })
     }
 
-    /// Adds everything but the user's own record.
+    /// Adds the authorities, end time and identities to the new user.
     fn complete(&self, tx: &mut Tx<'_>, call: &ClusterCall, realm: &Stored<Realms>) -> Result<(), Stop<Problem>> {
         let (id, caller) = (self.new.id, &call.caller);
         for authority in &self.authorities {
@@ -131,7 +131,8 @@ impl Plan {
         self.identities.add(tx, call, &realm.key, id, self.new.provenance)
     }
 
-    /// The problem is `exists` only if the requested user exists: see [`Self::exists`].
+    /// Converts a creation error to a problem. Its kind is `exists` only if the requested user exists: see
+    /// [`Self::exists`].
     fn refused(
         &self,
         tx: &Tx<'_>,
@@ -153,8 +154,8 @@ impl Plan {
         Ok(Unique::Fields(&self.new.fields).told(refused, seen, self.new.id)?)
     }
 
-    /// Whether the requested user is there: one has the requested id and name, or the request has no id and one has the
-    /// name. With the id and another name it is somebody else, or was renamed.
+    /// Returns whether the requested user exists: a user has the requested ID and name, or the request has no ID and a
+    /// user has the name. A user with the same ID and another name is a different user, or was renamed.
     fn exists(
         &self,
         tx: &Tx<'_>,
@@ -192,13 +193,13 @@ pub(crate) async fn create(call: Call<UserFields>) -> Result<Created<UserView>, 
     Ok(Created { location: Some(SHOW.at(&[realm_id.as_str(), &id.to_string()])), replayed, body })
 }
 
-/// A new administrator.
+/// A newly created administrator.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct CreatedAdministrator {
     user: UserView,
     #[serde(flatten)]
     link: Option<LinkView>,
-    /// Why there is no link, when the request was answered before.
+    /// Explains why the link is omitted when the request is a replay.
     #[serde(skip_serializing_if = "Option::is_none")]
     note: Option<&'static str>,
 }
@@ -213,7 +214,7 @@ fn administrator(body: &CreateAdministrator) -> UserPatch {
     }
 }
 
-/// Refused if the realm has an active administrator, unless the request sets `another`.
+/// Creates an administrator. Fails if the realm has an active administrator, unless the request sets `another`.
 fn make_administrator(
     tx: &mut Tx<'_>,
     call: &Call<CreateAdministrator>,
@@ -222,7 +223,7 @@ fn make_administrator(
 ) -> Result<LinkView, Stop<Problem>> {
     let (realm, caller) = (call.realm(tx)?, &call.caller);
     if !call.body.another && !call.see(tx, &realm.key)?.administrators()?.is_empty() {
-        let detail = "The realm has an active administrator; one more is made only where another is asked for";
+        let detail = "The realm has an active administrator; set `another` to create one more";
         return Err(Problem::new(http::StatusCode::CONFLICT, detail).of_kind("has-administrator").into());
     }
     let new = NewUser { id, fields: administrator(&call.body), provenance: BY };
@@ -249,7 +250,7 @@ pub(crate) async fn create_administrator(
     let user = call.view(fresh, |view| Ok(UserView::of(&call.see(view, &realm)?.user(id)?.ok_or_else(no_user)?)?));
     let user = user.await?;
     let replayed = link.is_none();
-    let note = replayed.then_some("made by an earlier request; its link was shown then: make a new one if it was lost");
+    let note = replayed.then_some("created by an earlier request, which showed its link: create a new link if it was lost");
     let location = Some(SHOW.at(&[realm.as_str(), &id.to_string()]));
     Ok(Created { location, replayed, body: CreatedAdministrator { user, link, note } })
 }

@@ -1,4 +1,4 @@
-//! Erasing people, what became of it, and what is held of somebody.
+//! Handlers for erasing users, tracking erasures and exporting a user's data.
 
 use axum::Json;
 use raft_store_core::{Freshness, Stored};
@@ -15,25 +15,25 @@ use woad_identity::step::Step;
 use super::{UserRef, no_user};
 use crate::call::{Call, ClusterCall, bad, not_found};
 
-/// Largest page, in erasures.
+/// Maximum number of erasures per page.
 const MAX_PAGE: usize = 500;
 
-/// Records of one kind that went.
+/// The number of removed records of one kind.
 #[derive(Serialize, JsonSchema)]
 struct RemovedView {
     what: String,
     count: u64,
 }
 
-/// An erasure. Holds nothing that tells who it was.
+/// An erasure. Contains nothing that identifies the user.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct ErasureView {
-    /// What the audit log calls the person since.
+    /// The pseudonym that identifies the user in the audit log since the erasure.
     id: String,
     erased_ms: u64,
-    /// When nothing was left; null: there is still something.
+    /// The time at which the erasure was completed; null while data remains.
     done_ms: Option<u64>,
-    /// When they were allowed to return; null: they were not.
+    /// The time at which the user was readmitted; null if they were not.
     readmitted_ms: Option<u64>,
     removed: Vec<RemovedView>,
 }
@@ -51,7 +51,7 @@ impl From<Stored<ErasedPeople>> for ErasureView {
     }
 }
 
-/// Whether a deletion is to be an erasure.
+/// Returns whether a delete request asks for erasure.
 pub(super) fn is_wanted(call: &ClusterCall) -> Result<bool, Problem> {
     match call.text("erase") {
         None | Some("false") => Ok(false),
@@ -60,7 +60,7 @@ pub(super) fn is_wanted(call: &ClusterCall) -> Result<bool, Problem> {
     }
 }
 
-/// Erases the person whom the path names. Somebody who was deleted before is named by id.
+/// Erases the user in the request path. A user who was already deleted must be specified by ID.
 pub(super) async fn erase(call: &ClusterCall) -> Result<Json<ErasureView>, Problem> {
     let (named, called) = (UserRef::parse(call.parameter(1))?, UserId::from_random(call.random()?));
     let done = call.transact(|tx| {
@@ -90,18 +90,18 @@ pub(crate) async fn show(call: Call) -> Result<Json<ErasureView>, Problem> {
     found(&call, id, Freshness::Linearizable).await
 }
 
-/// Some erasures.
+/// One page of erasures.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Erasures {
     erasures: Vec<ErasureView>,
-    /// What the next page needs as `after`; null: there is no more.
+    /// The value of `after` for the next page; null on the last page.
     next: Option<String>,
 }
 
 pub(crate) async fn list(call: Call) -> Result<Json<Erasures>, Problem> {
     let limit = call.page_size(MAX_PAGE)?;
     let after =
-        call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: what the page before said"))?;
+        call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after must be the value of next in an earlier page"))?;
     let page = call.read(|view| {
         let realm = call.realm(view)?.key;
         Ok(erasure::list(view, &realm, after, limit, &call.caller)?)
@@ -111,7 +111,7 @@ pub(crate) async fn list(call: Call) -> Result<Json<Erasures>, Problem> {
     Ok(Json(Erasures { erasures, next }))
 }
 
-/// Who may return, as the audit log calls them.
+/// The readmitted users, by their pseudonyms in the audit log.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Readmitted {
     erasures: Vec<String>,

@@ -1,4 +1,4 @@
-//! The second factors of a user.
+//! Handlers for a user's second factors.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -15,24 +15,24 @@ use crate::call::Call;
 struct FactorView {
     /// `app` or `passkey`.
     kind: &'static str,
-    /// What the person calls a passkey.
+    /// The name that the user gave to a passkey.
     #[serde(skip_serializing_if = "String::is_empty")]
     name: String,
-    /// Whether it signs them in without a password.
+    /// Whether the factor can sign the user in without a password.
     signs_in_alone: bool,
-    /// Whether it is an app whose codes are refused after too many wrong ones.
+    /// Whether this is an authenticator app that is locked after too many wrong codes.
     blocked: bool,
     created_ms: u64,
-    /// Absent: it was never used.
+    /// The time of last use; absent if the factor was never used.
     #[serde(skip_serializing_if = "Option::is_none")]
     used_ms: Option<u64>,
 }
 
-/// A person's second factors.
+/// A user's second factors.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct FactorList {
     factors: Vec<FactorView>,
-    /// How many recovery codes they have left.
+    /// The number of unused recovery codes.
     recovery_codes: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Converts the fields of a user's record from requests and to answers.
+//! Converts user fields between API requests and responses and the stored record.
 
 use raft_store_core::{Abort, Read, Stored};
 use schemars::JsonSchema;
@@ -10,7 +10,7 @@ use woad_identity::user::{self, Status, User, UserPatch, Users};
 
 use super::parts::{Part, part, parts};
 
-/// The domain's patch, which changes only the fields that the body has.
+/// Builds a domain patch that changes only the fields present in the body.
 pub(crate) fn patch(fields: &UserFields) -> UserPatch {
     let fields = fields.clone();
     UserPatch {
@@ -44,7 +44,7 @@ pub(crate) fn patch(fields: &UserFields) -> UserPatch {
     }
 }
 
-/// The first field in the body that can be set only when a user is created.
+/// Returns the first field in the body that can be set only when a user is created.
 pub(super) fn of_a_new_person(fields: &UserFields) -> Option<&'static str> {
     let alone = [
         ("id", fields.id.is_some()),
@@ -64,8 +64,8 @@ fn shown<P: Part>(records: &[P::Record]) -> Vec<Object<P>> {
     records.iter().map(|record| Object(part(record))).collect()
 }
 
-/// All fields of a record, except the password, the provenance, and the SSH keys, which `UserView` shows with their
-/// fingerprints.
+/// Returns all fields of a record except the password, the provenance and the SSH keys. `UserView` shows the SSH keys
+/// with their fingerprints.
 fn fields(user: &Stored<Users>) -> Result<UserFields, Abort> {
     let row = user.row.clone();
     Ok(UserFields {
@@ -132,13 +132,13 @@ fn linked(row: &User) -> Vec<Object<LinkedAccount>> {
 #[derive(Serialize, JsonSchema)]
 struct SshKeyView {
     value: String,
-    /// Its digest in base64.
+    /// The key's digest in base64.
     fingerprint: String,
     label: String,
     primary: bool,
 }
 
-/// A group that somebody is in.
+/// A group of which the user is a member.
 #[derive(Serialize, JsonSchema)]
 struct GroupOfView {
     id: String,
@@ -146,36 +146,37 @@ struct GroupOfView {
     optional: bool,
 }
 
-/// A person. Never holds a password.
+/// A user. Never contains a password.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct UserView {
     status: &'static str,
     #[serde(flatten)]
     fields: UserFields,
     ssh_keys: Vec<SshKeyView>,
-    /// The identity manager that they belong to; left out for the realm's own people.
+    /// The user's identity source; absent for local users.
     #[serde(skip_serializing_if = "Option::is_none")]
     identity_manager: Option<String>,
-    /// The fields that come from there, as SCIM names them.
+    /// The fields that the identity source manages, by their SCIM names.
     #[serde(skip_serializing_if = "Option::is_none")]
     managed_fields: Option<Vec<String>>,
-    /// True while the user is blocked because their identity source no longer lists them; otherwise left out.
+    /// True while the user is blocked because their identity source no longer lists them; otherwise absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     missing_at_source: Option<bool>,
-    /// When the first of the certificates ends, as far as their texts are known; only where one person is shown.
+    /// The earliest expiry among the user's certificates whose PEM text is known. Included only when a single user is
+    /// shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     certificate_ends_ms: Option<u64>,
     created_ms: u64,
     modified_ms: u64,
     /// The record's revision, for `If-Match`.
     revision: u64,
-    /// The groups that count now; only where one person is shown.
+    /// The groups of which the user is currently a member. Included only when a single user is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     groups: Option<Vec<GroupOfView>>,
 }
 
 impl UserView {
-    /// Without groups.
+    /// Builds the view without groups.
     pub(crate) fn of(user: &Stored<Users>) -> Result<Self, Abort> {
         let row = &user.row;
         let ssh_keys = row.ssh_keys.iter().map(|one| SshKeyView {
@@ -203,7 +204,7 @@ impl UserView {
         })
     }
 
-    /// With the groups in which the user is a member now.
+    /// Builds the view with the groups of which the user is currently a member.
     pub(crate) fn with_groups(seen: Seen<'_, impl Read>, user: &Stored<Users>) -> Result<Self, Abort> {
         let groups = seen.groups_of(user.key.1)?.into_iter().map(|group| GroupOfView {
             id: group.id.to_string(),

@@ -1,4 +1,4 @@
-//! End dates of accounts, memberships and roles that don't count since a restore.
+//! Handlers for the end dates of accounts, memberships and roles that are on hold since a restore.
 
 use axum::Json;
 use data_encoding::HEXLOWER;
@@ -16,10 +16,10 @@ use woad_identity::{Caller, GroupId, RealmId, UserId};
 use super::UserRef;
 use crate::call::{Call, ClusterCall, bad};
 
-/// Largest page. Each date that is put back is a transaction.
+/// Maximum number of dates per page. Each date is reapplied in its own transaction.
 const MAX_PAGE: usize = 100;
 
-/// The prefix of a cursor among the roles. They come after all accounts and memberships.
+/// The prefix of a cursor that points to a role. Roles are listed after all accounts and memberships.
 const ROLE_CURSOR: &str = "role-";
 
 /// The key of a held date in either table.
@@ -56,31 +56,33 @@ impl Cursor {
     }
 }
 
-/// A held date.
+/// An end date that is on hold.
 #[derive(Serialize, JsonSchema)]
 struct HeldView {
-    /// Empty for a role that a group has.
+    /// The user's ID; empty for a role that a group holds.
     user: String,
-    /// Absent: they are gone.
+    /// Absent if the user no longer exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     user_name: Option<String>,
-    /// The group whose membership ends, or that has the role. Without a group and a role, the account ends.
+    /// The group whose membership expires, or that holds the role. If there is neither a group nor a role, the date is
+    /// the account's end time.
     #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<String>,
-    /// Its full name.
+    /// The group's full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     group_name: Option<String>,
-    /// The role that ends.
+    /// The role that expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The end date that applies meanwhile: an extension from after the restore point, or one that was set since.
-    /// Absent: none applies.
+    /// The end date that applies in the meantime: an extension from after the restore point, or a date set since the
+    /// restore. Absent if none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
     end_ms: u64,
-    /// Since when it does not count.
+    /// The time at which the date was put on hold.
     held_ms: u64,
-    /// The account, membership or role was removed or given another end date since the restore, so `apply` drops this date.
+    /// Whether the account, membership or role was removed or given another end date since the restore, so that `apply`
+    /// drops this date.
     superseded: bool,
 }
 
@@ -122,16 +124,16 @@ impl HeldView {
     }
 }
 
-/// Held dates of one page.
+/// One page of held end dates.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct HeldPage {
     held: Vec<HeldView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// A date that stays held.
+/// An end date that stays on hold.
 #[derive(Serialize, JsonSchema)]
 struct KeptView {
     #[serde(flatten)]
@@ -139,28 +141,28 @@ struct KeptView {
     why: String,
 }
 
-/// The result for each held date of one page.
+/// The result of applying or dropping one page of held end dates.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Settled {
-    /// How many count again.
+    /// The number of dates that apply again.
     applied: usize,
-    /// How many were taken off the list: all, when they are dropped; otherwise those of accounts and memberships that
-    /// are gone or got another end since.
+    /// The number of dates that were discarded. For `drop` this is all of them; for `apply`, those whose account or
+    /// membership was removed or given another end date since the restore.
     dropped: usize,
-    /// Those dates, as they were listed before this request.
+    /// The discarded dates, as they were listed before this request.
     dropped_dates: Vec<HeldView>,
-    /// Those that can't be put back, and why.
+    /// The dates that cannot be reapplied, with the reasons.
     kept: Vec<KeptView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// The dates of the page that is asked for, each as it is shown, and where the next one begins.
+/// Loads the requested page of dates, each with its key, and returns it with the cursor for the next page.
 async fn page(call: &ClusterCall) -> Result<(Vec<(Key, HeldView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after =
-        call.text("after").map(|text| Cursor::parse(text).ok_or_else(|| bad("after: no page of this list ended so")));
+        call.text("after").map(|text| Cursor::parse(text).ok_or_else(|| bad("after must be the value of next in an earlier page")));
     let after = after.transpose()?;
     let named = call.text("user").map(UserRef::lenient);
     call.read(|view| {
@@ -203,7 +205,7 @@ pub(crate) async fn drop_held(call: Call) -> Result<Json<Settled>, Problem> {
     .await
 }
 
-/// Takes the dates of a page off the list, one by one. `act` says whether one counts again.
+/// Removes the dates of one page from the list, one at a time. `act` returns whether a date applies again.
 async fn settle(
     call: &ClusterCall,
     act: impl Fn(&mut Tx<'_>, &Key, &Caller) -> Result<bool, NoStep> + Send + Sync,

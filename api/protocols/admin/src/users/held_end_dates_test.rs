@@ -1,4 +1,4 @@
-//! Held end dates over the wire.
+//! HTTP tests for held end dates.
 
 use raft_store_core::TxDecision;
 use serde_json::json;
@@ -10,7 +10,7 @@ const USERS: &str = "/v1/realms/vo/users";
 const HELD: &str = "/v1/realms/vo/held-end-dates";
 const END: u64 = 1_800_000_000_001;
 
-/// People whose accounts ended at [`END`], which is held. Anna administers the realm.
+/// Creates users whose accounts have the held end date [`END`]. Anna is the realm's administrator.
 async fn world() -> World {
     let world = World::with_realm().await;
     for name in ["anna", "ben", "carol"] {

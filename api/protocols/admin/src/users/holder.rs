@@ -1,4 +1,4 @@
-//! Whose it is, what somebody can't have because it is taken. Operators may see everybody, so a refusal tells them.
+//! Finds the user who already has a unique value. Operators may see all users, so the error names that user.
 
 use raft_store_core::{Abort, Tx};
 use woad_http::Problem;
@@ -7,16 +7,16 @@ use woad_identity::step::{NoStep, Stop};
 use woad_identity::user::UserPatch;
 use woad_identity::{Class, DomainError, UserId};
 
-/// What a request gives to a person that only one may have.
+/// A value that a request assigns to a user and that only one user may have.
 pub(super) enum Unique<'a> {
-    /// The names and addresses among these.
+    /// The user name and email addresses in this patch.
     Fields(&'a UserPatch),
-    /// A certificate, an SSH key, or an account elsewhere.
+    /// A certificate, an SSH key or a linked account.
     Identity((u8, String, String)),
 }
 
 impl Unique<'_> {
-    /// The name of somebody else who has it.
+    /// Returns the name of another user who has the value.
     fn holder(&self, seen: Seen<'_, Tx<'_>>, id: UserId) -> Result<Option<String>, Abort> {
         let mut holders = Vec::new();
         match self {
@@ -32,7 +32,7 @@ impl Unique<'_> {
         Ok(holders.into_iter().find(|other| other.key.1 != id).map(|other| other.row.user_name))
     }
 
-    /// The refusal; of what is taken it tells who has it.
+    /// Converts an error to a problem. If the value is taken, the problem names the user who has it.
     pub(super) fn told(&self, refused: DomainError, seen: Seen<'_, Tx<'_>>, id: UserId) -> Result<Problem, Abort> {
         let holder = if refused.class == Class::Taken { self.holder(seen, id)? } else { None };
         Ok(match holder {
@@ -42,7 +42,8 @@ impl Unique<'_> {
         .into())
     }
 
-    /// The same of a step.
+    /// Converts the error of a domain operation to a handler error. If the value is taken, it names the user who has
+    /// it.
     pub(super) fn stop(&self, refused: NoStep, seen: Seen<'_, Tx<'_>>, id: UserId) -> Stop<Problem> {
         match refused {
             NoStep::Abort(abort) => Stop::Abort(abort),

@@ -1,6 +1,6 @@
-//! Identities by which a user is known elsewhere: certificates, SSH keys, accounts at other providers. Adding a
-//! certificate or key that the user already has is no error: it gets the label in the body, and becomes primary if the
-//! body says so.
+//! Handlers for a user's external identities: certificates, SSH keys and accounts at other providers. Adding a
+//! certificate or key that the user already has is not an error: it gets the label in the body, and becomes primary if
+//! the body says so.
 
 use axum::Json;
 use raft_store_core::Tx;
@@ -18,7 +18,7 @@ use super::holder::Unique;
 use super::{BY, UserView, change_and_show};
 use crate::call::{Call, ClusterCall};
 
-/// What OpenSSH writes before a fingerprint.
+/// The prefix that OpenSSH writes before a fingerprint.
 const SHA256: &str = "SHA256:";
 
 pub(crate) fn certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
@@ -87,7 +87,7 @@ impl Identities {
     }
 }
 
-/// Gives a user identities.
+/// Adds identities to a user.
 struct Adding<'a, 't, 'v> {
     tx: &'t mut Tx<'v>,
     call: &'a ClusterCall,

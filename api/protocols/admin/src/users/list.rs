@@ -1,4 +1,4 @@
-//! Lists of people: all of them by id, those who have a name or an address, or a search in an order.
+//! Lists users: all users by ID, the users with a given name or email address, or a sorted search.
 
 use axum::Json;
 use raft_store_core::{Abort, Read};
@@ -15,14 +15,14 @@ use woad_identity::user::Authority;
 use super::{MAX_PAGE, UserView};
 use crate::call::{Call, ClusterCall, bad};
 
-/// People of one page.
+/// One page of users.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct UserPage {
     users: Vec<UserView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
-    /// How many there are on all pages; absent where a search finds more than a thousand.
+    /// The number of users on all pages; absent if a search matches more than 1000.
     #[serde(skip_serializing_if = "Option::is_none")]
     total: Option<usize>,
 }
@@ -30,9 +30,9 @@ pub(crate) struct UserPage {
 pub(crate) async fn list(call: Call) -> Result<Json<UserPage>, Problem> {
     let is_ordered = ["search", "status", "authority", "sort", "reverse"].iter().any(|name| call.text(name).is_some());
     match (call.text("name"), call.text("email")) {
-        (Some(_), Some(_)) => Err(bad("Only one of name and email")),
+        (Some(_), Some(_)) => Err(bad("Specify only one of name and email")),
         (Some(_), None) | (None, Some(_)) if is_ordered => {
-            Err(bad("name and email find few people, and go with none of search, status, authority, sort and reverse"))
+            Err(bad("name and email can't be combined with search, status, authority, sort or reverse"))
         }
         _ if is_ordered => ordered(&call).await,
         (name, email) => by_id(&call, name, email).await,
@@ -57,7 +57,7 @@ async fn by_id(call: &ClusterCall, name: Option<&str>, email: Option<&str>) -> R
     .await
 }
 
-/// A page from the lists in memory.
+/// Builds a page from the in-memory listings.
 async fn ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     let query = query(call)?;
     let realm = call.read(|view| call.realm(view)).await?.key;
@@ -69,7 +69,7 @@ async fn ordered(call: &ClusterCall) -> Result<UserPage, Problem> {
     Ok(page.answer)
 }
 
-/// What is asked for.
+/// Parses the search, filter, sort and paging parameters.
 fn query(call: &ClusterCall) -> Result<Query, Problem> {
     let known = |name: &str, all: String| bad(format!("{name} must be one of {all}"));
     let by = match call.text("sort").map(UserOrder::by_name) {
@@ -94,7 +94,7 @@ fn query(call: &ClusterCall) -> Result<Query, Problem> {
         Some("true") => true,
         Some(_) => return Err(bad("reverse must be true or false")),
     };
-    let place = |text| Place::parse(by, is_reverse, text).ok_or_else(|| bad("after: no page of this order ended so"));
+    let place = |text| Place::parse(by, is_reverse, text).ok_or_else(|| bad("after must be the value of next in an earlier page with the same sort order"));
     let after = call.text("after").map(place);
     Ok(Query {
         words: Query::words(call.text("search").unwrap_or_default()),

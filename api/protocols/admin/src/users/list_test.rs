@@ -1,10 +1,10 @@
-//! Lists of people in an order: every page follows the one before, whatever is asked for.
+//! Tests for sorted user lists: each page continues the previous one, for any query.
 
 use serde_json::{Value, json};
 
 use crate::testing::World;
 
-/// More than are looked at together.
+/// More users than a search examines in one batch.
 const MANY: usize = 130;
 
 async fn world() -> World {
@@ -34,7 +34,7 @@ async fn page(world: &World, query: &str) -> Value {
     answer.json()
 }
 
-/// Everybody on all pages of two.
+/// Returns the user names from all pages, with two users per page.
 async fn all(world: &World, query: &str) -> Vec<String> {
     let (mut out, mut after) = (Vec::new(), String::new());
     loop {
@@ -61,10 +61,11 @@ async fn people_are_ordered_searched_and_paged() {
     ] {
         assert_eq!(all(&world, query).await, expected, "{query}");
     }
-    // Two have the same family name, one has none and comes last.
+    // Two users have the same family name; one has none and comes last.
     let by_family = all(&world, "sort=family-name").await;
     assert_eq!((by_family[0].as_str(), by_family[3].as_str()), ("Zoe", "carol"));
-    // All were made in one moment. Still each is on one page, and the other way round they are turned round.
+    // All users were created at the same time. Each still appears on exactly one page, and `reverse` reverses their
+    // order.
     for order in ["created", "modified", "family-name"] {
         let mut people = all(&world, &format!("sort={order}")).await;
         let turned: Vec<String> = all(&world, &format!("sort={order}&reverse=true")).await.into_iter().rev().collect();

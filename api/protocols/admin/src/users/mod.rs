@@ -1,4 +1,4 @@
-//! Users of a realm. A path names a user by id, or by `name:` and the user name.
+//! Handlers for the users of a realm. A path identifies a user by ID, or by `name:` followed by the user name.
 
 pub(crate) mod batch;
 pub(crate) mod create;
@@ -37,15 +37,15 @@ pub(crate) use fields::UserView;
 pub(crate) use list::list;
 pub(crate) use parts::{part, parts};
 
-/// Prefix of a path parameter that names a user or group by name instead of id.
+/// Prefix of a path parameter that identifies a user or group by name instead of ID.
 pub(crate) const BY_NAME: &str = "name:";
-/// Largest page, in users: each may be some ten KiB.
+/// Maximum number of users per page. A user can take tens of KiB.
 const MAX_PAGE: usize = 500;
 const BY: Provenance = Provenance::Administrator;
-/// In a record zero means "never". In a request it could also be meant as a time, so it is refused.
-const NOT_ZERO: &str = "end_time_ms must be above zero; without an end time the account never ends";
+/// In a stored record zero means "never". In a request it could also be meant as a time, so it is rejected.
+const NOT_ZERO: &str = "end_time_ms must be above zero; an account without an end time never expires";
 
-/// How a request names a user.
+/// A reference to a user in a request.
 #[derive(Clone, Debug)]
 pub(crate) enum UserRef {
     Id(UserId),
@@ -53,7 +53,7 @@ pub(crate) enum UserRef {
 }
 
 impl UserRef {
-    /// Parses a path parameter: an id, or `name:` and a user name.
+    /// Parses a path parameter: an ID, or `name:` followed by a user name.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         match text.strip_prefix(BY_NAME) {
             Some(name) => Ok(Self::Name(name.to_owned())),
@@ -61,12 +61,12 @@ impl UserRef {
         }
     }
 
-    /// Parses a name in a body, where text that is not an id is a user name, with or without `name:`.
+    /// Parses a reference in a body, where any text that is not an ID is a user name, with or without `name:`.
     pub(crate) fn lenient(text: &str) -> Self {
         Self::parse(text).unwrap_or_else(|_| Self::Name(text.to_owned()))
     }
 
-    /// The user, or a 404 problem.
+    /// Returns the user, or a 404 problem.
     pub(crate) fn find(&self, seen: Seen<'_, impl Read>) -> Result<Stored<Users>, Stop<Problem>> {
         let found = match self {
             Self::Id(id) => seen.user(*id)?,
@@ -80,7 +80,7 @@ fn no_user() -> Problem {
     not_found("user", "no-such-user")
 }
 
-/// Changes the user that the path names, in one transaction.
+/// Changes the user in the request path, in one transaction.
 async fn change<T: Send>(
     call: &ClusterCall,
     mut steps: impl FnMut(&mut Tx<'_>, &Stored<Realms>, UserId) -> Result<T, Stop<Problem>> + Send,
@@ -94,7 +94,7 @@ async fn change<T: Send>(
     .await
 }
 
-/// Reads the user that the path names.
+/// Reads the user in the request path.
 async fn read<T: Send>(
     call: &ClusterCall,
     mut look: impl FnMut(Seen<'_, View<'_>>, Stored<Users>) -> Result<T, Abort> + Send,
@@ -108,7 +108,7 @@ async fn read<T: Send>(
     .await
 }
 
-/// Changes the user that the path names, and answers with the changed user.
+/// Changes the user in the request path, and returns the updated user.
 async fn change_and_show<T: Send>(
     call: &ClusterCall,
     steps: impl FnMut(&mut Tx<'_>, &Stored<Realms>, UserId) -> Result<T, Stop<Problem>> + Send,
@@ -117,7 +117,7 @@ async fn change_and_show<T: Send>(
     shown(call, done.answer.0, Freshness::AtLeast(done.revision)).await.map(Json)
 }
 
-/// The answer that shows a user, with their groups.
+/// Loads a user and their groups for a response.
 async fn shown(call: &ClusterCall, id: UserId, fresh: Freshness) -> Result<UserView, Problem> {
     let realm = call.realm_id()?;
     call.view(fresh, |view| {
@@ -133,7 +133,7 @@ pub(crate) async fn show(call: Call) -> Result<Json<UserView>, Problem> {
 
 pub(crate) async fn update(call: Call<UserFields>) -> Result<Json<UserView>, Problem> {
     if let Some(field) = fields::of_a_new_person(&call.body) {
-        return Err(bad(format!("{field} can't be changed here: it has an operation of its own, or is for ever")));
+        return Err(bad(format!("{field} can't be changed here: it has its own operation, or is immutable")));
     }
     let (patch, if_revision) = (fields::patch(&call.body), call.if_match()?);
     let changed = change_and_show(&call, |tx, realm, id| {
@@ -195,7 +195,7 @@ async fn set_authority(call: &ClusterCall, granted: bool) -> Result<Json<UserVie
     let authority = match call.parameter(2) {
         "administrator" => Authority::Administrator,
         "reader" => Authority::Reader,
-        _ => return Err(not_found("authority: there are administrator and reader", "no-such-authority")),
+        _ => return Err(not_found("authority: expected administrator or reader", "no-such-authority")),
     };
     let changed = change_and_show(call, |tx, realm, id| {
         Ok(user::set_authority(tx, &realm.key, id, authority, granted, &call.caller).step()?)
@@ -219,7 +219,7 @@ pub(crate) async fn remove_attribute(call: Call) -> Result<Json<UserView>, Probl
     changed.await
 }
 
-/// Prefix and name of the label in the path. The prefix may be empty.
+/// Returns the prefix and name of the label in the request path. The prefix may be empty.
 fn label(call: &ClusterCall) -> (&str, &str) {
     let text = call.parameter(2);
     text.rsplit_once('/').unwrap_or(("", text))
@@ -241,7 +241,7 @@ pub(crate) async fn remove_label(call: Call) -> Result<Json<UserView>, Problem> 
     changed.await
 }
 
-/// The realm that the path names, for operations that need it before their transaction.
+/// Reads the realm in the request path, for operations that need it before their transaction.
 pub(crate) async fn realm_of(call: &ClusterCall) -> Result<(RealmId, Stored<Realms>), Problem> {
     let realm = call.read(|view| call.realm(view)).await?;
     Ok((realm.key.clone(), realm))

@@ -1,9 +1,9 @@
-//! Converts the parts of a user's record, such as names and addresses, between the API's types and the domain's.
+//! Converts the parts of a user record, such as names and addresses, between API types and domain types.
 
 use woad_admin_api::{Object, user as wire};
 use woad_identity::user;
 
-/// A type of the API that has a counterpart in the domain's records.
+/// An API type that has a counterpart in the domain's records.
 pub(crate) trait Part: Sized {
     type Record;
 
@@ -11,8 +11,8 @@ pub(crate) trait Part: Sized {
     fn record(&self) -> Self::Record;
 }
 
-/// Declares the fields that a type of the API and its counterpart in the record have in common. A field after `;`
-/// exists only in the record; it gets its default here, and the domain fills it in.
+/// Declares the fields that an API type and its counterpart in the record have in common. A field after `;` exists only
+/// in the record; it gets its default here, and the domain fills it in.
 macro_rules! common {
     ($($part:ident: $record:ident { $($field:ident)* $(; $beside:ident)? })*) => {$(
         impl Part for wire::$part {
@@ -41,12 +41,12 @@ common! {
     Label: Label { prefix name value }
 }
 
-/// Converts a part of a record to the API's type.
+/// Converts a part of a record to its API type.
 pub(crate) fn part<P: Part>(record: &P::Record) -> P {
     P::of(record)
 }
 
-/// Converts parts of a body to the record's type.
+/// Converts the parts in a request body to their record type.
 pub(crate) fn parts<P: Part>(parts: &[Object<P>]) -> Vec<P::Record> {
     parts.iter().map(|Object(part)| part.record()).collect()
 }

@@ -1,4 +1,4 @@
-//! Setting passwords, and making links to pages where users set their own.
+//! Handlers that set a password, or create a link at which users set their own.
 
 use std::time::Duration;
 
@@ -44,7 +44,7 @@ pub(crate) async fn set(call: Call<SetPassword>) -> Result<(), Problem> {
     Ok(())
 }
 
-/// A page, good once, where somebody sets their password. Its URL is a secret: whoever has it sets the password.
+/// A single-use link at which a user sets their password. The URL is a secret: anyone who has it can set the password.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct LinkView {
     url: String,
@@ -52,7 +52,7 @@ pub(crate) struct LinkView {
 }
 
 impl LinkView {
-    /// Makes a one-time link to a page of this realm. `token` must be fresh.
+    /// Creates a single-use link to a page of this realm. `token` must be newly generated.
     pub(super) fn make(
         tx: &mut Tx<'_>,
         realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Who signed the rules of use.
+//! Handlers for users' signatures of the acceptable use policy.
 
 use axum::Json;
 use raft_store_core::{Freshness, Read as _, Stored, Timestamp};
@@ -15,23 +15,24 @@ use super::{MAX_PAGE, change};
 use crate::call::{Call, ClusterCall, bad};
 use crate::rules::no_rules;
 
-/// People that are looked through for one page.
+/// Maximum number of users to scan for one page.
 const MAX_LOOKED_AT: usize = 10_000;
 
-/// Somebody's signature.
+/// A user's signature of the acceptable use policy.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SignatureView {
     user: String,
     user_name: String,
-    /// Absent: they have not signed, or were asked to sign again.
+    /// The time of signing; absent if the user has not signed or was asked to sign again.
     #[serde(skip_serializing_if = "Option::is_none")]
     signed_ms: Option<u64>,
-    /// Whether they signed the present version.
+    /// Whether the user has signed the current version.
     is_present: bool,
-    /// From when they have to sign to go on; absent: not before there is a new version.
+    /// The time from which the user is blocked unless they sign; absent if no signature is needed until there is a new
+    /// version.
     #[serde(skip_serializing_if = "Option::is_none")]
     stop_ms: Option<u64>,
-    /// Whether that is now.
+    /// Whether the user is blocked now.
     stopped: bool,
 }
 
@@ -50,16 +51,16 @@ impl SignatureView {
     }
 }
 
-/// Signatures of one page.
+/// One page of signatures.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SignaturePage {
     signatures: Vec<SignatureView>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// Without service accounts, and people who may not act anyway.
+/// Lists signatures. Service accounts and inactive users are excluded.
 pub(crate) async fn list(call: Call) -> Result<Json<SignaturePage>, Problem> {
     let count = call.page_size(MAX_PAGE)?;
     let after = call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))?;

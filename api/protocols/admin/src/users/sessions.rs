@@ -1,4 +1,4 @@
-//! The sessions of a user.
+//! Handlers for a user's sessions.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -10,23 +10,23 @@ use woad_identity::step::Step;
 use super::{change, read};
 use crate::call::{Call, not_found};
 
-/// A session of a person.
+/// A user session.
 #[derive(Serialize, JsonSchema)]
 struct SessionView {
-    /// Its name, with which nobody can sign in.
+    /// The session's public ID, which cannot be used to sign in.
     id: String,
     created_ms: u64,
     last_seen_ms: u64,
-    /// When it ends unless it is used.
+    /// The time at which the session expires unless it is used.
     ends_ms: u64,
     address: String,
     user_agent: String,
-    /// The same in few words, such as "Firefox, Linux"; absent where the browser said nothing.
+    /// A summary of the user agent, such as "Firefox, Linux"; absent if the browser sent none.
     #[serde(skip_serializing_if = "Option::is_none")]
     device: Option<String>,
 }
 
-/// A person's sessions.
+/// A user's sessions.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SessionList {
     sessions: Vec<SessionView>,
@@ -48,7 +48,7 @@ pub(crate) async fn list(call: Call) -> Result<Json<SessionList>, Problem> {
     Ok(Json(SessionList { sessions: sessions.await? }))
 }
 
-/// How many sessions were ended.
+/// The number of sessions that were terminated.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Ended {
     ended: usize,

@@ -1,4 +1,4 @@
-//! Virtual organisations of a realm, for clients and sites that speak VOMS.
+//! Handlers for the virtual organisations (VOs) of a realm, which serve clients and sites that use VOMS.
 
 pub(crate) mod people;
 pub(crate) mod signer;
@@ -26,7 +26,8 @@ fn no_vo() -> Problem {
     not_found("VO", "no-such-vo")
 }
 
-/// The VO's name in the path, its second parameter. Names have small letters only, so that case can't matter.
+/// Parses the VO name, which is the second path parameter. VO names are lower case, so the parameter is
+/// case-insensitive.
 fn vo_name(call: &ClusterCall) -> Result<VoName, Problem> {
     VoName::parse(&call.parameter(1).to_ascii_lowercase()).map_err(|_| no_vo())
 }
@@ -43,7 +44,7 @@ async fn shown(call: &ClusterCall, name: &VoName, fresh: Freshness) -> Result<Vo
     .await
 }
 
-/// Sets what a request names.
+/// Sets the settings that a request specifies.
 fn edit(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSettings) {
     fn set<T: Clone>(to: &mut T, from: Option<&T>) {
         if let Some(from) = from {
@@ -60,11 +61,11 @@ fn edit(settings: &mut VoSettings, new: &woad_admin_api::voms::VoSettings) {
 
 pub(crate) async fn create(call: Call<CreateVo>) -> Result<Created<VoView>, Problem> {
     let (realm, body) = (call.realm_id()?, &call.body);
-    let rule = "name: labels of lower-case letters, digits and hyphens between dots, each beginning with a letter";
+    let rule = "name must be dot-separated labels of lower-case letters, digits and hyphens, each beginning with a letter";
     let name = VoName::parse(&body.name).map_err(|_| bad(rule).of_kind("invalid-vo"))?;
     let mut settings = VoSettings::at(&body.host, body.port);
     edit(&mut settings, &body.settings.0);
-    // A key must not go into the fast hash that tells a repeated request.
+    // The private key must not go into the fast hash that identifies a repeated request.
     let without_key = serde_json::to_vec(&CreateVo { key: None, ..body.clone() }).unwrap_or_default();
     let key = call.idempotency_key_over(realm.as_str(), &without_key)?;
     let (imported, subject) = (files(&body.certificate, body.key.as_ref())?, subject(&body.subject)?);
@@ -92,7 +93,7 @@ pub(crate) async fn create(call: Call<CreateVo>) -> Result<Created<VoView>, Prob
     Ok(Created { location, replayed, body: view })
 }
 
-/// A realm's VOs.
+/// The VOs of a realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct VoList {
     vos: Vec<VoView>,

@@ -1,4 +1,4 @@
-//! Who is in a VO, and what certificates tell of a person.
+//! Handlers that list the members of a VO and explain a user's VOMS attributes.
 
 use axum::Json;
 use raft_store_core::Abort;
@@ -15,29 +15,29 @@ use super::{found, vo_name};
 use crate::call::{Call, ClusterCall, bad, not_found};
 use crate::users::UserRef;
 
-/// Largest page of members, who are looked at one by one.
+/// Maximum number of members per page. Each member is examined individually.
 const MAX_PAGE: usize = 1_000;
-/// People who are looked at for one page of moved certificates.
+/// Maximum number of users to scan for one page of an issuer move.
 const MAX_MOVED: usize = 500;
 
 fn after(call: &ClusterCall) -> Result<Option<UserId>, Problem> {
     call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))
 }
 
-/// Somebody in a VO.
+/// A member of a VO.
 #[derive(Serialize, JsonSchema)]
 struct VoMember {
     user: String,
     user_name: String,
-    /// The subjects of their certificates, as grid-maps have them.
+    /// The subjects of the member's certificates, in grid-mapfile format.
     subjects: Vec<String>,
 }
 
-/// Members of one page.
+/// One page of VO members.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct VoMemberPage {
     members: Vec<VoMember>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
@@ -59,40 +59,40 @@ pub(crate) async fn members(call: Call) -> Result<Json<VoMemberPage>, Problem> {
     Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
 }
 
-/// What a group means for certificates and tokens.
+/// The representation of a group in attribute certificates and tokens.
 #[derive(Serialize, JsonSchema)]
 struct FqanView {
     group: String,
-    /// Absent: it has none.
+    /// Absent if the group has no FQAN.
     #[serde(skip_serializing_if = "Option::is_none")]
     fqan: Option<String>,
-    /// When a certificate tells it, or why it has no FQAN.
+    /// The condition under which an attribute certificate includes the FQAN, or the reason why the group has none.
     told: String,
-    /// The scope by which a WLCG token names it.
+    /// The scope that requests the group in a WLCG token.
     scope: String,
 }
 
-/// What a VO's certificates tell of a person.
+/// A user's attributes in the attribute certificates of one VO.
 #[derive(Serialize, JsonSchema)]
 struct OfVo {
     vo: String,
     /// `issued` or `refused`.
     verdict: &'static str,
-    /// Why it is refused.
+    /// The reason why no attribute certificate would be issued.
     #[serde(skip_serializing_if = "Option::is_none")]
     why: Option<String>,
-    /// The FQANs of a certificate for which nothing special is asked, in its order.
+    /// The FQANs of an attribute certificate for a default request, in the certificate's order.
     fqans: Vec<String>,
-    /// The person's groups in the VO.
+    /// The user's groups in the VO.
     groups: Vec<FqanView>,
 }
 
-/// What certificates of all VOs of the realm tell of a person.
+/// A user's VOMS attributes in all VOs of the realm.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct VomsExplained {
     user: String,
     user_name: String,
-    /// The subjects of their certificates.
+    /// The subjects of the user's certificates.
     subjects: Vec<String>,
     vos: Vec<OfVo>,
 }
@@ -100,8 +100,8 @@ pub(crate) struct VomsExplained {
 fn fqan_view(explained: GroupExplained) -> FqanView {
     let (fqan, told) = match explained.fqan {
         Ok((fqan, Kind::Compulsory)) => (Some(fqan), "always".to_owned()),
-        Ok((fqan, Kind::Optional)) => (Some(fqan), "when asked for, as an optional group".to_owned()),
-        Ok((fqan, Kind::Role)) => (Some(fqan), "when asked for, as a role".to_owned()),
+        Ok((fqan, Kind::Optional)) => (Some(fqan), "on request, as an optional group".to_owned()),
+        Ok((fqan, Kind::Role)) => (Some(fqan), "on request, as a role".to_owned()),
         Err(why) => (None, format!("never: {why}")),
     };
     FqanView { group: explained.group, fqan: fqan.map(|fqan| fqan.to_string()), told, scope: explained.scope }
@@ -136,7 +136,7 @@ pub(crate) async fn explain(call: Call) -> Result<Json<VomsExplained>, Problem> 
     explained.await.map(Json)
 }
 
-/// A link that stays as it was.
+/// A user whose linked certificates were not moved.
 #[derive(Serialize, JsonSchema)]
 struct KeptLink {
     user: String,
@@ -144,14 +144,14 @@ struct KeptLink {
     why: String,
 }
 
-/// What became of the links of one page of people.
+/// The result of moving linked certificates to a new issuer, for one page of users.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct LinkPage {
-    /// How many certificates have the new issuer.
+    /// The number of certificates that were moved to the new issuer.
     moved: usize,
-    /// Those that can't have it, and why.
+    /// The users whose certificates could not be moved, with the reasons.
     kept: Vec<KeptLink>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }

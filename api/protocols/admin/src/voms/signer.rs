@@ -1,4 +1,4 @@
-//! Keys and certificates of a VO.
+//! Handlers for the signing keys and certificates of a VO.
 
 use axum::Json;
 use raft_store_core::{Done, Freshness};
@@ -21,7 +21,7 @@ fn unusable(fault: SignerFault) -> Problem {
     DomainError::from(VoError::from(fault)).into()
 }
 
-/// Reads a certificate and its key; `None`: neither was given.
+/// Parses a certificate and its key. Returns `None` if neither was given.
 pub(super) fn files(certificate: &str, key: Option<&Secret>) -> Result<Option<SignerFiles>, Problem> {
     if certificate.is_empty() && key.is_none() {
         return Ok(None);
@@ -29,19 +29,19 @@ pub(super) fn files(certificate: &str, key: Option<&Secret>) -> Result<Option<Si
     SignerFiles::read(certificate, key.map(|key| key.0.as_str())).map(Some).map_err(unusable)
 }
 
-/// Reads the subject of a request; `None`: the domain chooses one.
+/// Parses the subject of a certificate request. Returns `None` if it is empty, in which case the domain chooses one.
 pub(super) fn subject(text: &str) -> Result<Option<Name>, Problem> {
     let name = (!text.is_empty()).then(|| Name::parse(text));
     name.transpose().map_err(|fault| bad(format!("subject: {fault}")).of_kind("invalid-vo"))
 }
 
-/// Makes a key on a blocking thread, as that takes some hundred ms.
+/// Generates a key on a blocking thread, because that takes a few hundred milliseconds.
 pub(super) async fn new_key() -> Result<NewKey, Problem> {
     let made = tokio::task::spawn_blocking(NewKey::generate).await.ok().and_then(Result::ok);
     made.ok_or_else(|| Unavailable::from(NoRandomness).into())
 }
 
-/// A certificate request in PEM.
+/// Creates a certificate signing request and returns it in PEM.
 pub(super) async fn requested(
     call: &ClusterCall,
     name: &VoName,
@@ -55,10 +55,10 @@ pub(super) async fn requested(
     .await
 }
 
-/// A request for a certificate.
+/// A certificate signing request.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct CertificateRequest {
-    /// PKCS #10 in PEM.
+    /// The PKCS #10 request in PEM.
     certificate_request: String,
 }
 
@@ -80,8 +80,8 @@ pub(crate) async fn import(call: Call<ImportCertificate>) -> Result<Json<VoView>
     let done = done.await?;
     let mut view = shown(&call, &name, Freshness::AtLeast(done.revision)).await?;
     if done.answer.place == voms::Place::Next {
-        let waits = "the certificate has another name or issuer than the present one, so it waits: give the sites its new \
-                     .lsc file first, then switch";
+        let waits = "the certificate has a different subject or issuer from the current one, so it is not active \
+            yet: give the sites its new .lsc file first, then switch";
         view.warnings.push(waits.to_owned());
     }
     view.warn(&done.answer.warnings);

@@ -1,4 +1,4 @@
-//! A VO as operators see it, with the lines that clients and sites need.
+//! The admin API's view of a VO, including the configuration lines that clients and sites need.
 
 use raft_store_core::{Abort, Read, Stored};
 use schemars::JsonSchema;
@@ -8,19 +8,19 @@ use woad_attribute_certificates::{SignerWarning, lsc, vomses_line};
 use woad_identity::access::Seen;
 use woad_identity::voms::{self, Place, Vos};
 
-/// From when on an operator is told that a certificate ends, ms.
+/// How long before a certificate expires the operator is warned, in milliseconds.
 const SOON_MS: u64 = 30 * 24 * 3600 * 1000;
 
-/// A certificate with its key.
+/// A VO's signing certificate.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct SignerView {
     subject: String,
     issuer: String,
-    /// When the certificate ends.
+    /// The certificate's expiry time.
     ends_ms: u64,
     /// The content of the file `vomsdir/VO/HOST.lsc` at sites.
     lsc: String,
-    /// When another signer took its place; absent: it signs, or never did.
+    /// The time at which another signer replaced this one; absent if it is active or never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     replaced_ms: Option<u64>,
 }
@@ -36,13 +36,13 @@ pub(crate) struct VoView {
     modified_ms: u64,
     /// The record's revision, for `If-Match`.
     revision: u64,
-    /// What signs now; absent: nothing, because no certificate has come yet.
+    /// The active signer; absent if no certificate has been imported yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     signer: Option<SignerView>,
-    /// Another signer, which the VO can be switched to.
+    /// The standby signer, to which the VO can be switched.
     #[serde(skip_serializing_if = "Option::is_none")]
     other_signer: Option<SignerView>,
-    /// Since when a key waits for its certificate; absent: none does.
+    /// The time since which a key has been waiting for its certificate; absent if no key is waiting.
     #[serde(skip_serializing_if = "Option::is_none")]
     requested_ms: Option<u64>,
     /// The line for clients' `vomses` files.
@@ -50,15 +50,15 @@ pub(crate) struct VoView {
     vomses: Option<String>,
     /// The path of the `.lsc` file at sites, below `/etc/grid-security/vomsdir`.
     lsc_path: String,
-    /// A certificate request, for an authority. Only where one was asked for.
+    /// A certificate signing request for a certificate authority. Included only if one was requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) certificate_request: Option<String>,
-    /// What the operator should look at.
+    /// Problems that need the operator's attention.
     pub(super) warnings: Vec<String>,
 }
 
 impl VoView {
-    /// Adds what an import warned of, unless it stands there already.
+    /// Adds the warnings from an import, skipping duplicates.
     pub(super) fn warn(&mut self, warnings: &[SignerWarning]) {
         for warning in warnings.iter().map(ToString::to_string) {
             if !self.warnings.contains(&warning) {
@@ -72,10 +72,10 @@ impl VoView {
         let (mut warnings, now) = (Vec::new(), read.now().0);
         let group = seen.group_by_full_name(name)?.map(|group| group.row.name);
         match group {
-            None => warnings.push(format!("the realm has no top group {name}, so nobody is in this VO: make it")),
+            None => warnings.push(format!("the realm has no top-level group {name}, so this VO has no members: create the group")),
             Some(found) if found != name => {
                 warnings
-                    .push(format!("nobody is in this VO, because its group is called {found}: rename it to {name}"));
+                    .push(format!("this VO has no members, because its group is called {found}: rename it to {name}"));
             }
             Some(_) => {}
         }
@@ -86,10 +86,10 @@ impl VoView {
             if place == Place::Current {
                 vomses = Some(vomses_line(name, &settings.host, settings.port, &names.subject));
                 match names.ends_ms.checked_sub(now) {
-                    None | Some(0) => warnings.push("the signer's certificate has ended: renew it".to_owned()),
+                    None | Some(0) => warnings.push("the signer's certificate has expired: renew it".to_owned()),
                     Some(left) if left < SOON_MS => {
                         let days = left / (24 * 3600 * 1000);
-                        warnings.push(format!("the signer's certificate ends in {days} days: renew it"));
+                        warnings.push(format!("the signer's certificate expires in {days} days: renew it"));
                     }
                     Some(_) => {}
                 }

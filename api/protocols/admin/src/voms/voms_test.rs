@@ -1,4 +1,4 @@
-//! Virtual organisations over the wire, from the first request to what a site needs.
+//! HTTP tests for virtual organisations, from the first certificate request to the site configuration.
 
 use serde_json::{Value, json};
 
@@ -14,7 +14,7 @@ async fn post(world: &World, path: &str, body: Value) -> Answer {
     world.post(path, &body.to_string()).await
 }
 
-/// A realm with the VO `test.vo`, which signs as an older server did, and Alice in it.
+/// Creates a realm with the user Alice and the VO `test.vo`, which signs with the certificate of a previous server.
 async fn moved() -> World {
     let world = World::with_realm().await;
     let vo = json!({"name": "test.vo", "host": HOST, "port": 15000, "certificate": CERTIFICATE, "key": KEY});

@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/attributes`: names with values, which tokens and attribute certificates may carry.
+//! `/iam/account/{id}/attributes`: name and value pairs that tokens and attribute certificates may carry.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,9 +14,9 @@ use crate::operation::{Call, Empty, Operation, Operations};
 const PATH: &str = "/iam/account/{id}/attributes";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "An account's attributes"), list)
-        .with(&Operation::put(PATH, "Sets an account's attribute"), set)
-        .with(&Operation::delete(PATH, "Removes an account's attribute").query(&["name"]), remove)
+    all.with(&Operation::get(PATH, "List an account's attributes"), list)
+        .with(&Operation::put(PATH, "Set an account attribute"), set)
+        .with(&Operation::delete(PATH, "Remove an account attribute").query(&["name"]), remove)
 }
 
 async fn list(call: Call) -> Result<Json<Vec<AttributeObject>>, IamError> {

@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/authorities`: who is an administrator, a reader, or the manager of a group.
+//! `/iam/account/{id}/authorities`: the administrator, reader and group manager roles of a user.
 
 use axum::Json;
 use raft_store_core::{Abort, Read, Stored};
@@ -15,22 +15,22 @@ use crate::fields::account;
 use crate::objects;
 use crate::operation::{Call, Empty, Operation, Operations};
 
-/// Characters that are looked at: the size of INDIGO IAM's database column.
+/// Maximum length of an authority in characters: the size of INDIGO IAM's database column.
 const MAX_AUTHORITY: usize = 128;
 
 const PATH: &str = "/iam/account/{id}/authorities";
 
 pub(super) fn operations(all: Operations) -> Operations {
     let named = |operation: Operation| operation.query(&["authority"]);
-    all.with(&Operation::get(PATH, "An account's authorities"), list)
-        .with(&named(Operation::post(PATH, "Gives an account an authority")), add)
-        .with(&named(Operation::delete(PATH, "Takes an authority from an account")), remove)
+    all.with(&Operation::get(PATH, "List an account's authorities"), list)
+        .with(&named(Operation::post(PATH, "Grant an authority to an account")), add)
+        .with(&named(Operation::delete(PATH, "Revoke an authority from an account")), remove)
 }
 
-/// What somebody may do.
+/// The authorities of a user.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct Authorities {
-    /// `ROLE_USER`, `ROLE_ADMIN`, `ROLE_READER`, and `ROLE_GM:` with the id of a group.
+    /// `ROLE_USER`, `ROLE_ADMIN`, `ROLE_READER`, and `ROLE_GM:` followed by a group ID.
     authorities: Vec<String>,
 }
 
@@ -44,7 +44,7 @@ async fn list(call: Call) -> Result<Json<Authorities>, IamError> {
     call.read(|view| Ok(Json(of(call.see(view, right)?, &existing(&call, view, right, id)?)?))).await
 }
 
-/// The role that a request names, and its text; `None`: `ROLE_USER`, which everybody has.
+/// Returns the role in the request and its original text. The role is `None` for `ROLE_USER`, which every user has.
 fn named(call: &Call) -> Result<(Option<Role>, &str), IamError> {
     let text = call.text("authority").unwrap_or_default();
     let unknown = || IamError::bad(format!("Invalid authority: '{text}'"));
@@ -75,7 +75,7 @@ async fn change(call: &Call, given: bool) -> Result<Empty<200>, IamError> {
             IamError::bad(format!("Authority '{text}' is already bound to user '{name}' ({id})"))
         };
         let Some(role) = role else {
-            // It goes with the account.
+            // `ROLE_USER` is implied by the account, and cannot be granted or revoked.
             return if given { Err(held().into()) } else { Ok(()) };
         };
         let change = if given { role::give } else { role::take_back };

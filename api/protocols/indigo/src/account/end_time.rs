@@ -12,11 +12,11 @@ use crate::fields::account;
 use crate::objects::Moment;
 use crate::operation::{Call, Empty};
 
-/// When an account ends.
+/// An account's new end time.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct EndTime {
-    /// Without it, the account never ends.
+    /// If omitted, the account never expires.
     #[serde(default)]
     end_time: Moment,
 }

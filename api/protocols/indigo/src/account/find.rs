@@ -1,4 +1,4 @@
-//! `GET /iam/account/find/…`: people by one exact value, as a list of SCIM.
+//! `GET /iam/account/find/…`: finds users by one exact value, and returns a SCIM list.
 
 use axum::Json;
 use raft_store_core::{Abort, Stored, View};
@@ -14,7 +14,7 @@ use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, Sc
 
 const FAULT: &str = "Invalid find account request";
 const PAGE: &[&str] = &["filter", "count", "startIndex"];
-/// People that a page of people with a label holds, if it names no number.
+/// Default page size when finding users by label.
 const USUAL_LABELLED: i64 = 100;
 
 type Answer = Result<Scim<Json<ListOf<PersonObject>>>, IamError>;
@@ -23,20 +23,20 @@ pub(super) fn operations(all: Operations) -> Operations {
     let find = |path, summary, query| Operation::get(path, summary).query(query).scim();
     let label = &["name", "value", "count", "startIndex"];
     let authority = &["authority", "count", "startIndex"];
-    all.with(&find("/iam/account/find/bylabel", "People with a label", label), by_label)
-        .with(&find("/iam/account/find/byemail", "The person with an e-mail address", &["email"]), by_email)
-        .with(&find("/iam/account/find/byusername", "The person with a user name", &["username"]), by_user_name)
+    all.with(&find("/iam/account/find/bylabel", "Find users by label", label), by_label)
+        .with(&find("/iam/account/find/byemail", "Find a user by email address", &["email"]), by_email)
+        .with(&find("/iam/account/find/byusername", "Find a user by user name", &["username"]), by_user_name)
         .with(
-            &find("/iam/account/find/bycertsubject", "The holder of a certificate", &["certificateSubject"]),
+            &find("/iam/account/find/bycertsubject", "Find a user by certificate subject", &["certificateSubject"]),
             by_subject,
         )
-        .with(&find("/iam/account/find/byuuid/{id}", "The person with an id", &[]), by_id)
-        .with(&find("/iam/account/find/byauthority", "People with an authority", authority), by_authority)
-        .with(&find("/iam/account/find/bygroup/{group}", "People in a group", PAGE), by_group)
-        .with(&find("/iam/account/find/notingroup/{group}", "People who are not in a group", PAGE), not_in_group)
+        .with(&find("/iam/account/find/byuuid/{id}", "Find a user by ID", &[]), by_id)
+        .with(&find("/iam/account/find/byauthority", "Find users by authority", authority), by_authority)
+        .with(&find("/iam/account/find/bygroup/{group}", "Find the users in a group", PAGE), by_group)
+        .with(&find("/iam/account/find/notingroup/{group}", "Find the users who are not in a group", PAGE), not_in_group)
 }
 
-/// The one person that `find` finds; people who share an e-mail address are all found.
+/// Returns the user that `find` finds. If several users share an email address, all of them are returned.
 async fn exactly(
     call: &MemberCall,
     mut find: impl FnMut(Seen<'_, View<'_>>) -> Result<Vec<Stored<Users>>, Abort> + Send,
@@ -77,7 +77,7 @@ async fn by_subject(call: Call) -> Answer {
     .await
 }
 
-/// A page of the people that the lists in memory find.
+/// Returns a page of the users that `find` selects from the in-memory listings.
 async fn listed(
     call: &MemberCall,
     page: Page,
@@ -113,7 +113,7 @@ async fn by_authority(call: Call) -> Answer {
     .await
 }
 
-/// The ids of a group's members.
+/// Returns the IDs of the members of the group in the path.
 fn members(call: &MemberCall, seen: Seen<'_, View<'_>>) -> Result<Vec<[u8; 16]>, Stop<IamError>> {
     let text = call.parameter(0);
     let unknown = || IamError::bad(format!("Group does not exist: {text}"));

@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/groups`: the groups that somebody is in, and joining and leaving them.
+//! `/iam/account/{id}/groups`: lists, adds and removes a user's group memberships.
 
 use axum::Json;
 use raft_store_core::{Abort, Read};
@@ -20,27 +20,27 @@ const ONE: &str = "/iam/account/{id}/groups/{group}";
 const PAGE: &[&str] = &["count", "startIndex"];
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/account/me/groups", "The groups that one is in").query(PAGE), mine)
-        .with(&Operation::get(PATH, "The groups that somebody is in").query(PAGE), list)
-        .with(&Operation::post(ONE, "Adds somebody to a group, and to those above it"), join)
-        .with(&Operation::delete(ONE, "Takes somebody out of a group, and of those below it"), leave)
+    all.with(&Operation::get("/iam/account/me/groups", "List your own groups").query(PAGE), mine)
+        .with(&Operation::get(PATH, "List a user's groups").query(PAGE), list)
+        .with(&Operation::post(ONE, "Add a user to a group and its parent groups"), join)
+        .with(&Operation::delete(ONE, "Remove a user from a group and its subgroups"), leave)
 }
 
-/// A group that somebody is in.
+/// A group that a user is a member of.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct JoinedGroup {
     uuid: String,
-    /// Its full name, `a/b/c`.
+    /// The group's full name, `a/b/c`.
     name: String,
     description: Option<String>,
     parent_group: Option<ParentGroup>,
     labels: Vec<LabelObject>,
-    /// Since when they are in it.
+    /// The time at which the user joined the group.
     joining_date: String,
 }
 
-/// The group above.
+/// The parent group.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ParentGroup {
     uuid: String,
@@ -69,7 +69,7 @@ async fn page(call: &MemberCall, id: UserId) -> Result<Json<ListOf<JoinedGroup>>
         let seen = call.see(view, right)?;
         let (total, groups) = page.of_all(seen.groups_of(id)?);
         let groups = groups.into_iter().filter_map(|one| joined(seen, id, one.id, one.full_name).transpose());
-        // The answer counts from 0, although the request counts from 1: INDIGO IAM has it so.
+        // The response counts from 0 although the request counts from 1, as in INDIGO IAM.
         Ok(Json(page.list(total, groups.collect::<Result<_, _>>()?).counted_from_zero()))
     })
     .await
@@ -83,7 +83,7 @@ async fn list(call: Call) -> Result<Json<ListOf<JoinedGroup>>, IamError> {
     page(&call, account(&call, 0)?).await
 }
 
-/// Unknown ids are a bad request here.
+/// Parses the user and group IDs in the path. Unknown IDs are a bad request here.
 fn both(call: &MemberCall) -> Result<(UserId, GroupId), IamError> {
     let group = named_group(call, 1).map_err(as_bad)?;
     Ok((account(call, 0).map_err(as_bad)?, group))
@@ -116,7 +116,7 @@ async fn leave(call: Call) -> Result<(), IamError> {
     done.await.map(drop)
 }
 
-/// The person and the group, if both are there; callers who may not manage the group don't learn that.
+/// Returns the user and the group, if both exist. Callers who may not manage the group do not learn whether they exist.
 fn told(
     call: &MemberCall,
     read: &impl Read,

@@ -14,9 +14,9 @@ use crate::operation::{Call, Empty, Operation, Operations};
 const PATH: &str = "/iam/account/{id}/labels";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "An account's labels"), list)
-        .with(&Operation::put(PATH, "Sets an account's label"), set)
-        .with(&Operation::delete(PATH, "Removes an account's label").query(&["prefix", "name"]), remove)
+    all.with(&Operation::get(PATH, "List an account's labels"), list)
+        .with(&Operation::put(PATH, "Set an account label"), set)
+        .with(&Operation::delete(PATH, "Remove an account label").query(&["prefix", "name"]), remove)
 }
 
 async fn list(call: Call) -> Result<Json<Vec<LabelView>>, IamError> {

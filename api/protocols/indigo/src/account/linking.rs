@@ -1,4 +1,4 @@
-//! `DELETE /iam/account-linking/X509`: unlinks one's own certificate.
+//! `DELETE /iam/account-linking/X509`: unlinks the caller's own certificate.
 
 use woad_http::IamError;
 use woad_identity::DomainError;
@@ -11,11 +11,12 @@ use crate::operation::{Call, Operation, Operations};
 const QUERY: &[&str] = &["certificateSubject", "certificateIssuer"];
 
 pub(super) fn operations(all: Operations) -> Operations {
-    let unlink = Operation::delete("/iam/account-linking/X509", "Unlinks one's own certificate");
+    let unlink = Operation::delete("/iam/account-linking/X509", "Unlink your own certificate");
     all.with(&unlink.query(QUERY), unlink_certificate)
 }
 
-/// Without an issuer, all with that subject. What one does not have is unlinked already.
+/// Unlinks the certificate or, without an issuer, all certificates with that subject. Unlinking a certificate that the
+/// user does not have succeeds.
 async fn unlink_certificate(call: Call) -> Result<(), IamError> {
     let id = call.person()?;
     let subject = call.required("certificateSubject")?;

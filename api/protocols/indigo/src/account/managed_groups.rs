@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/managed-groups`: the groups that somebody manages.
+//! `/iam/account/{id}/managed-groups`: the groups that a user manages.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -16,25 +16,25 @@ const PATH: &str = "/iam/account/{id}/managed-groups";
 const ONE: &str = "/iam/account/{id}/managed-groups/{group}";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "The groups that somebody manages, and the others"), list)
-        .with(&Operation::post(ONE, "Makes somebody the manager of a group"), add)
-        .with(&Operation::delete(ONE, "Takes the management of a group from somebody"), remove)
+    all.with(&Operation::get(PATH, "List the groups that a user does and does not manage"), list)
+        .with(&Operation::post(ONE, "Make a user a group manager"), add)
+        .with(&Operation::delete(ONE, "Remove a user as group manager"), remove)
 }
 
-/// A group's name and id.
+/// A group's name and ID.
 #[derive(Debug, Serialize, JsonSchema)]
 struct NamedGroup {
     name: String,
     id: String,
-    /// Null, as `parent` is.
+    /// Always null, like `parent`.
     description: Option<String>,
     parent: Option<String>,
 }
 
-/// All groups, by who manages them.
+/// All groups, split by whether the user manages them.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[expect(clippy::struct_field_names, reason = "INDIGO IAM names them so")]
+#[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
 struct ManagedGroups {
     id: String,
     username: String,

@@ -1,4 +1,4 @@
-//! People's accounts: one path a file.
+//! User account endpoints, one path per file.
 
 mod attributes;
 mod authorities;
@@ -26,11 +26,11 @@ pub(crate) fn operations(all: Operations) -> Operations {
         .into_iter()
         .chain([managed_groups::operations, search::operations, find::operations, linking::operations])
         .fold(all, |all, more| more(all))
-        .with(&Operation::get("/iam/me/authorities", "One's own authorities"), me::authorities)
-        .with(&Operation::put("/iam/account/{id}/endTime", "Sets when an account ends"), end_time::set)
+        .with(&Operation::get("/iam/me/authorities", "List your own authorities"), me::authorities)
+        .with(&Operation::put("/iam/account/{id}/endTime", "Set an account's end time"), end_time::set)
 }
 
-/// Somebody's record, for callers with this right.
+/// Loads a user, if the caller has this permission.
 fn existing(call: &MemberCall, read: &impl Read, right: Right, id: UserId) -> Result<Stored<Users>, Stop<IamError>> {
     Ok(call.see(read, right)?.user(id)?.ok_or_else(|| no_account(&id.to_string()))?)
 }

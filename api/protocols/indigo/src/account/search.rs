@@ -1,4 +1,4 @@
-//! `GET /iam/account/search`: people by a part of what names them.
+//! `GET /iam/account/search`: searches users by a substring of their name or identifiers.
 
 use axum::Json;
 use woad_http::IamError;
@@ -11,7 +11,7 @@ use crate::operation::{Call, ListOf, Operation, Operations, Page};
 
 pub(super) fn operations(all: Operations) -> Operations {
     let search =
-        Operation::get("/iam/account/search", "People whose name, user name, address, id or certificate holds a text");
+        Operation::get("/iam/account/search", "Search users by name, user name, email address, ID or certificate");
     all.with(&search.query(&["filter", "sortBy", "sortDirection", "count", "startIndex"]), search_people)
 }
 

@@ -1,4 +1,4 @@
-//! `/iam/aup…`: the rules of use, and who signed them.
+//! `/iam/aup…`: the acceptable use policy (AUP) and its signatures.
 
 mod object;
 mod rules;
@@ -18,19 +18,19 @@ const OWN: &str = "/iam/aup/signature";
 const SIGNATURE: &str = "/iam/aup/signature/{id}";
 
 pub(crate) fn operations(all: Operations) -> Operations {
-    all.public(&Operation::get(RULES, "The rules of use"), rules::show)
-        .with(&Operation::post(RULES, "Gives the realm rules of use, if it has none"), rules::create)
-        .with(&Operation::patch(RULES, "Changes the rules of use; signatures stay"), rules::update)
-        .with(&Operation::delete(RULES, "Takes the rules of use away"), rules::remove)
-        .with(&Operation::post("/iam/aup/touch", "Has everybody sign again, at once"), rules::touch)
-        .with(&Operation::post(OWN, "Signs the rules of use"), signature::sign)
-        .with(&Operation::get(OWN, "One's own signature"), signature::own)
-        .with(&Operation::get(SIGNATURE, "Somebody's signature"), signature::show)
-        .with(&Operation::patch(SIGNATURE, "Notes that somebody signed"), signature::sign_for)
-        .with(&Operation::delete(SIGNATURE, "Asks somebody to sign again"), signature::ask)
+    all.public(&Operation::get(RULES, "Get the AUP"), rules::show)
+        .with(&Operation::post(RULES, "Create the AUP, if the realm has none"), rules::create)
+        .with(&Operation::patch(RULES, "Update the AUP, keeping existing signatures"), rules::update)
+        .with(&Operation::delete(RULES, "Delete the AUP"), rules::remove)
+        .with(&Operation::post("/iam/aup/touch", "Require all users to sign the AUP again immediately"), rules::touch)
+        .with(&Operation::post(OWN, "Sign the AUP"), signature::sign)
+        .with(&Operation::get(OWN, "Get your own AUP signature"), signature::own)
+        .with(&Operation::get(SIGNATURE, "Get a user's AUP signature"), signature::show)
+        .with(&Operation::patch(SIGNATURE, "Record an AUP signature on a user's behalf"), signature::sign_for)
+        .with(&Operation::delete(SIGNATURE, "Ask a user to sign the AUP again"), signature::ask)
 }
 
-/// 404: the realm has no rules.
+/// Returns the 404 error for a realm without an AUP.
 fn not_defined() -> IamError {
     IamError::not_found("AUP is not defined for this organization")
 }
@@ -43,7 +43,7 @@ fn of_rules(error: RulesError) -> IamError {
     }
 }
 
-/// 404: nobody has this id. INDIGO IAM's words here are others than elsewhere.
+/// Returns the 404 error for an unknown user ID. INDIGO IAM words it differently here than elsewhere.
 fn no_account(id: &str) -> IamError {
     IamError::not_found(format!("Account not found for id: {id}"))
 }

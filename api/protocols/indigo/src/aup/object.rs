@@ -1,4 +1,4 @@
-//! Rules of use as INDIGO IAM's clients know them.
+//! The AUP in the representation that INDIGO IAM's clients use.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,25 +10,25 @@ use woad_identity::user::is_web_address;
 
 use crate::objects::text_of;
 
-/// The rules of use.
+/// The acceptable use policy (AUP).
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Aup {
-    /// Where they stand.
+    /// The URL of the AUP.
     url: String,
     text: Option<String>,
     description: Option<String>,
-    /// 0: a signature counts until everybody is asked to sign again.
+    /// How many days a signature is valid. With 0, it is valid until all users are asked to sign again.
     signature_validity_in_days: u32,
     creation_time: String,
-    /// Signatures from before don't count any more.
+    /// Signatures made before this time are no longer valid.
     last_update_time: String,
-    /// Days, between commas.
+    /// A comma-separated list of days.
     #[serde(rename = "aupRemindersInDays")]
     reminders: String,
 }
 
-/// Our own page, which shows the rules.
+/// Returns the URL of our own page that shows the AUP.
 fn own_page(realm: &Realm) -> String {
     endpoint(&realm.issuer, "/rules")
 }
@@ -38,7 +38,7 @@ impl Aup {
         let Rules { row, terms } = rules;
         let days: Vec<String> = row.reminder_days.iter().map(u32::to_string).collect();
         Self {
-            // Where there is only a text, our own page shows it.
+            // An AUP that has only text is shown on our own page.
             url: if row.url.is_empty() { own_page(realm) } else { row.url },
             text: Some(row.text).filter(|text| !text.is_empty()),
             description: Some(row.description).filter(|text| !text.is_empty()),
@@ -50,7 +50,8 @@ impl Aup {
     }
 }
 
-/// Rules to be, or what changes of them. Other members are ignored, as those that the rules are shown with.
+/// A new AUP, or the changes to an existing one. Other members, such as those that appear only in responses, are
+/// ignored.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct NewAup {
@@ -66,7 +67,7 @@ fn invalid(why: &str) -> IamError {
 }
 
 impl NewAup {
-    /// What has to be there of new rules.
+    /// Checks that the fields required for a new AUP are present.
     pub(super) fn whole(&self) -> Result<(), IamError> {
         if self.url.as_ref().is_none_or(|url| url.trim().is_empty()) {
             return Err(invalid("the AUP URL cannot be blank"));
@@ -80,10 +81,10 @@ impl NewAup {
         }
     }
 
-    /// The change, if INDIGO IAM would take it.
+    /// Validates the request as INDIGO IAM does, and converts it to a patch.
     pub(super) fn patch(&self, realm: &Realm) -> Result<RulesPatch, IamError> {
         let url = match &self.url {
-            // A form sends back what it was shown: the rules go on having no other address.
+            // A form sends back the URL that it was shown. The AUP then still has no external URL.
             Some(url) if url.trim() == own_page(realm) => Some(String::new()),
             Some(url) if !is_web_address(url.trim()) => return Err(invalid("the AUP URL is not valid")),
             Some(url) if url.contains('?') => return Err(invalid("query string not allowed in the AUP URL")),
@@ -112,7 +113,7 @@ impl NewAup {
     }
 }
 
-/// The days in a text such as `30,15,1`. `validity`: that of the same change.
+/// Parses a list of days such as `30,15,1`. `validity` is the signature validity in the same request.
 fn reminders(text: &str, validity: Option<i64>) -> Result<Vec<u32>, IamError> {
     if text.trim().is_empty() && validity.is_none_or(|days| days == 0) {
         return Ok(Vec::new());

@@ -16,7 +16,7 @@ pub(super) async fn show(services: Services, call: PublicCall) -> Result<Json<Au
     Ok(Json(Aup::new(&realm.row, found.answer.ok_or_else(not_defined)?)))
 }
 
-/// Changes the rules that there are, or (`new`) makes the first ones.
+/// Updates the existing AUP or, if `new` is true, creates it.
 async fn set<B>(call: &Call<B>, patch: &RulesPatch, new: bool) -> Result<Rules, IamError> {
     let done = call.transact(|tx| {
         call.may(tx, Right::Administer)?;

@@ -1,4 +1,4 @@
-//! `/iam/aup/signature`: who signed the rules of use, and when.
+//! `/iam/aup/signature`: users' AUP signatures.
 
 use axum::Json;
 use raft_store_core::Read;
@@ -15,7 +15,7 @@ use super::{no_account, not_defined, of_signature};
 use crate::objects::{Moment, Shown, text_of};
 use crate::operation::{Call, Empty, Made, MemberCall};
 
-/// Who signed.
+/// The user who signed.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Account {
     uuid: String,
@@ -23,7 +23,7 @@ struct Account {
     name: String,
 }
 
-/// Somebody's signature.
+/// A user's AUP signature.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct Signature {
     aup: Aup,
@@ -32,15 +32,15 @@ pub(super) struct Signature {
     signed: String,
 }
 
-/// When somebody signed.
+/// The time at which a user signed the AUP.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct SignedAt {
-    /// Without it, now.
+    /// Defaults to the current time.
     signature_time: Moment,
 }
 
-/// Whom the path names.
+/// Parses the user ID in the path.
 fn account(call: &MemberCall) -> Result<UserId, IamError> {
     let id = call.parameter(0);
     UserId::parse(id).map_err(|_| no_account(id))
@@ -87,7 +87,7 @@ pub(super) async fn sign_for(call: Call<SignedAt>) -> Result<Made<Signature>, Ia
         call.may(tx, Right::Administer)?;
         let (id, at) = (id.clone()?, at.signature_time.0);
         match signature(&call, tx, Right::Administer, id) {
-            // INDIGO IAM's importer says the same every night.
+            // Nothing to change: INDIGO IAM's importer sends the same signature every night.
             Ok(known) if at.is_some_and(|at| text_of(at) == known.signed) => return Ok(known),
             Err(abort @ Stop::Abort(_)) => return Err(abort),
             Ok(_) | Err(Stop::Answer(_)) => {}

@@ -1,4 +1,4 @@
-//! `/iam/aup…` as INDIGO IAM's clients use it.
+//! Tests of `/iam/aup…`, as INDIGO IAM's clients use it.
 
 use serde_json::{Value, json};
 use woad_identity::rules::{self, RulesPatch};
@@ -46,7 +46,7 @@ async fn rules_are_made_changed_touched_and_deleted() {
     assert_eq!(read(&world, By::Nobody, AUP).await, undefined);
 }
 
-/// The dashboard's form sends back the address that it was shown.
+/// The dashboard's form sends back the URL that it was shown.
 #[tokio::test]
 async fn rules_that_stand_at_our_own_page_stay_there() {
     let world = World::new();
@@ -95,7 +95,7 @@ async fn people_sign_and_administrators_sign_for_them() {
     let own = "/iam/aup/signature";
     let none = json!({ "error": "AUP signature not found for user 'mira'" });
     assert_eq!(read(&world, By::Session(MIRA), own).await, (404, none));
-    // The dashboard sends a time, which does not count.
+    // The dashboard sends a time, which is ignored.
     let body = r#"{"signatureTime":"2020-01-01T00:00:00Z"}"#;
     assert_eq!(world.send(By::Person(MIRA, "openid iam:self.write"), "POST", own, &[], body).await.status, 201);
     let (status, signature) = read(&world, By::Session(MIRA), own).await;

@@ -1,4 +1,4 @@
-//! `/iam/api/clients`, and `/api/clients` as old programs read it.
+//! `/iam/api/clients`, and `/api/clients` for legacy programs.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,9 +14,9 @@ use crate::operation::{Call, ListOf, Made, Operation, Operations, Page, USUAL};
 const PATH: &str = "/iam/api/clients";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "All clients").query(&["count", "startIndex", "drOnly"]), list)
-        .with(&Operation::post(PATH, "Makes a client, and shows its secret once"), create)
-        .with(&Operation::get("/api/clients", "All clients, as old programs read them"), old)
+    all.with(&Operation::get(PATH, "List clients").query(&["count", "startIndex", "drOnly"]), list)
+        .with(&Operation::post(PATH, "Create a client, and return its secret once"), create)
+        .with(&Operation::get("/api/clients", "List clients in the legacy format"), old)
 }
 
 async fn list(call: Call) -> Result<Json<ListOf<ClientView>>, IamError> {

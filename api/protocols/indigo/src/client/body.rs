@@ -1,4 +1,4 @@
-//! A client as programs send it.
+//! The request body for creating or replacing a client.
 
 use schemars::JsonSchema;
 use serde::de::{Deserializer, Error};
@@ -9,20 +9,20 @@ use woad_identity::realm::Realm;
 use super::view::Lifetimes;
 use crate::fields::Text;
 
-/// The scope that brings a refresh token, and the grant that it needs.
+/// The scope that requests a refresh token, and the grant type that it needs.
 const OFFLINE: (&str, &str) = ("offline_access", "refresh_token");
 
-/// Null is the same as an empty value.
+/// Deserializes null as the empty value.
 fn or_empty<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
     Ok(Option::deserialize(from)?.unwrap_or_default())
 }
 
-/// The same, where it matters whether there is a value.
+/// Deserializes null as the empty value, for fields where it matters whether they were sent at all.
 fn given<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<Option<T>, D::Error> {
     or_empty(from).map(Some)
 }
 
-/// Entries without those that a form left blank.
+/// A list of strings. Entries that a form left blank are dropped.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 struct List(Vec<String>);
 
@@ -33,7 +33,7 @@ impl<'de> Deserialize<'de> for List {
     }
 }
 
-/// A lifetime, also as text: forms send what stands in a field.
+/// A lifetime in seconds. A string is accepted too, because forms send a field's content as text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, JsonSchema)]
 struct Seconds(u32);
 
@@ -46,18 +46,18 @@ impl<'de> Deserialize<'de> for Seconds {
     }
 }
 
-/// A client. Null and what is empty unset a field. What only INDIGO IAM or Woad itself decides is ignored, as are unknown
-/// members.
+/// A client. A null or empty value unsets a field. Fields that only INDIGO IAM or Woad itself sets are ignored, as are
+/// unknown members.
 ///
-/// Of a client that exists, what is left out is unset in the first part and stays in the second: not every program that
-/// sends back what it has read knows those.
+/// When a client is replaced, omitted basic fields (up to `code_challenge_method`) are unset, while omitted fields from
+/// `client_name` onwards keep their values, because not every program that sends back what it has read knows them.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(super) struct ClientBody {
-    /// Of a new client; without one it gets a random one.
+    /// The ID of a new client. If omitted, a random one is generated.
     #[serde(deserialize_with = "or_empty")]
     pub(super) client_id: String,
-    /// Of a new client; without one it gets a random one, which is better.
+    /// The secret of a new client. If omitted, a random one is generated, which is recommended.
     #[serde(deserialize_with = "or_empty")]
     pub(super) client_secret: String,
 
@@ -68,7 +68,7 @@ pub(super) struct ClientBody {
     client_uri: String,
     contacts: List,
     grant_types: List,
-    /// Separated by spaces.
+    /// The scopes, separated by spaces.
     #[serde(deserialize_with = "or_empty")]
     scope: String,
     access_token_validity_seconds: Seconds,
@@ -79,7 +79,7 @@ pub(super) struct ClientBody {
     reuse_refresh_token: bool,
     #[serde(deserialize_with = "or_empty")]
     require_auth_time: bool,
-    /// `optional` is the same as none.
+    /// The PKCE method. `optional` is the same as none.
     #[serde(deserialize_with = "or_empty")]
     code_challenge_method: String,
 
@@ -89,7 +89,7 @@ pub(super) struct ClientBody {
     token_endpoint_auth_method: Option<String>,
     #[serde(deserialize_with = "given")]
     jwks_uri: Option<String>,
-    /// A key set as text. One in `jwks_uri` goes before it.
+    /// A key set as text. `jwks_uri` takes precedence over it.
     #[serde(deserialize_with = "given")]
     jwk: Option<String>,
     #[serde(deserialize_with = "given")]
@@ -106,7 +106,7 @@ pub(super) struct ClientBody {
     allow_introspection: Option<bool>,
     #[serde(deserialize_with = "given")]
     clear_access_tokens_on_refresh: Option<bool>,
-    /// True for a new client that does not say.
+    /// Defaults to true for a new client.
     #[serde(deserialize_with = "given")]
     up_scoping_enabled: Option<bool>,
     #[serde(deserialize_with = "given")]
@@ -148,7 +148,7 @@ pub(super) struct ClientBody {
 }
 
 impl ClientBody {
-    /// The fields of a new client. One that names no scopes gets the realm's default ones.
+    /// Returns the fields of a new client. Without scopes, it gets the realm's default scopes.
     pub(super) fn of_new(self, realm: &Realm) -> ClientPatch {
         let patch = self.replacing(&Client::default(), realm);
         ClientPatch {
@@ -158,11 +158,11 @@ impl ClientBody {
         }
     }
 
-    /// The fields to set in a client that exists.
+    /// Returns the fields to set on an existing client.
     pub(super) fn replacing(self, old: &Client, realm: &Realm) -> ClientPatch {
         let usual = Lifetimes::usual(realm);
-        // A client without a lifetime of its own is shown with the usual one, which must not become its own when it is sent
-        // back.
+        // A client without its own lifetime is shown with the realm's default, which must not become its own when it is
+        // sent back.
         let lifetime = |new: Seconds, old: u32, usual| Some(if old == 0 && new.0 == usual { 0 } else { new.0 });
         let has = |scopes: &str| scopes.split_whitespace().any(|scope| scope == OFFLINE.0);
         let mut grants = self.grant_types.0;
@@ -218,7 +218,8 @@ impl ClientBody {
             approved_for_everybody: self.approved_for_everybody,
             require_second_factor: self.require_second_factor,
             backchannel_logout_uri: self.backchannel_logout_uri,
-            // Not for owners: with another client's sector, theirs would learn the ids that that client has for people.
+            // Owners must not set this: with another client's sector, their client would learn the user IDs that the
+            // other client sees.
             pairwise_sector: None,
             owner_scope: None,
             locked_fields: None,

@@ -1,4 +1,4 @@
-//! Clients: one path a file.
+//! Client endpoints, one path per file.
 
 mod all;
 mod body;
@@ -33,7 +33,7 @@ pub(crate) fn operations(all: Operations) -> Operations {
         .fold(all, |all, more| more(all))
 }
 
-/// The client that the path names, for callers with this right.
+/// Loads the client in the path, if the caller has this permission.
 fn named(call: &MemberCall, read: &impl Read, right: Right) -> Result<Stored<Clients>, Stop<IamError>> {
     let (seen, text) = (call.see(read, right)?, call.parameter(0));
     let unknown = || IamError::not_found(format!("Client not found for clientId: {text}"));

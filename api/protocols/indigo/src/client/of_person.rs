@@ -1,4 +1,4 @@
-//! `/iam/account/{id}/clients`: the clients that somebody owns.
+//! `/iam/account/{id}/clients`: the clients that a user owns.
 
 use axum::Json;
 use raft_store_core::Abort;
@@ -14,8 +14,8 @@ use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, US
 const PAGE: &[&str] = &["count", "startIndex"];
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/account/me/clients", "The clients that one owns").query(PAGE), mine)
-        .with(&Operation::get("/iam/account/{id}/clients", "The clients that somebody owns").query(PAGE), list)
+    all.with(&Operation::get("/iam/account/me/clients", "List the clients that you own").query(PAGE), mine)
+        .with(&Operation::get("/iam/account/{id}/clients", "List the clients that a user owns").query(PAGE), list)
 }
 
 async fn page(call: &MemberCall, owner: UserId) -> Result<Json<ListOf<OwnClientView>>, IamError> {

@@ -12,9 +12,9 @@ use super::{ONE, named};
 use crate::operation::{Call, Operation, Operations};
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(ONE, "A client, without its secret"), show)
-        .with(&Operation::put(ONE, "Replaces what a client is, but not its secret"), replace)
-        .with(&Operation::delete(ONE, "Deletes a client, and ends its tokens"), delete)
+    all.with(&Operation::get(ONE, "Get a client, without its secret"), show)
+        .with(&Operation::put(ONE, "Replace a client, keeping its secret"), replace)
+        .with(&Operation::delete(ONE, "Delete a client and revoke its tokens"), delete)
 }
 
 async fn show(call: Call) -> Result<Json<ClientView>, IamError> {

@@ -1,4 +1,4 @@
-//! `/iam/api/clients/{client}/owners`: the people who own a client.
+//! `/iam/api/clients/{client}/owners`: the users who own a client.
 
 use axum::Json;
 use raft_store_core::{Abort, Read};
@@ -17,12 +17,13 @@ const PATH: &str = "/iam/api/clients/{client}/owners";
 const ONE: &str = "/iam/api/clients/{client}/owners/{account}";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "The people who own a client").query(&["count", "startIndex"]), list)
-        .with(&Operation::post(ONE, "Makes somebody an owner of a client"), add)
-        .with(&Operation::delete(ONE, "Takes a client from an owner"), remove)
+    all.with(&Operation::get(PATH, "List a client's owners").query(&["count", "startIndex"]), list)
+        .with(&Operation::post(ONE, "Add an owner to a client"), add)
+        .with(&Operation::delete(ONE, "Remove an owner from a client"), remove)
 }
 
-/// Whether the caller sees people. Clients' administrators don't, and could make anybody an owner to see all of them.
+/// Returns whether the caller may read users. Client administrators may not, and could otherwise read any user by
+/// making them an owner.
 fn sees_people(call: &MemberCall, read: &impl Read) -> Result<bool, Abort> {
     match call.may(read, Right::ReadPeople) {
         Ok(_) => Ok(true),
@@ -33,7 +34,7 @@ fn sees_people(call: &MemberCall, read: &impl Read) -> Result<bool, Abort> {
 
 async fn list(call: Call) -> Result<Json<ListOf<PersonObject>>, IamError> {
     let page = Page::lenient(&call, USUAL)?;
-    // A client that does not exist has an empty list of owners, as at INDIGO IAM.
+    // A client that does not exist has an empty list of owners, as in INDIGO IAM.
     let client = ClientId::parse(call.parameter(0)).ok();
     let owners = call.read(|view| {
         let seen = call.see(view, Right::ReadClients)?;

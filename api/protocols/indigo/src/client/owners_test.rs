@@ -1,18 +1,19 @@
-//! Who owns a client.
+//! Tests of client ownership.
 
 use serde_json::{Value, json};
 
 use crate::testing::{By, CLIENT_ADMIN, MANAGER, MIRA, PERSON, World};
 
 impl World {
-    /// The ids of the clients that somebody owns.
+    /// Returns the IDs of the clients that a user owns.
     async fn owned(&self, who: woad_identity::UserId) -> Vec<Value> {
         let page = self.get(&format!("/iam/account/{who}/clients")).await;
         page["Resources"].as_array().unwrap().iter().map(|client| client["client_id"].clone()).collect()
     }
 }
 
-/// `oidc-agent` registers while nobody is signed in. An owner may change the client, so that later approvers are none.
+/// `oidc-agent` registers without a signed-in user. An owner may change the client, so later approvers must not become
+/// owners.
 #[tokio::test]
 async fn a_program_that_registered_itself_belongs_to_whom_first_approves_it() {
     let world = World::new();
@@ -51,7 +52,7 @@ async fn administrators_add_and_remove_owners() {
     assert_eq!(world.get("/iam/api/clients/nothing/owners").await["totalResults"], 0);
 }
 
-/// They may make anybody an owner, and would see everybody's record by it.
+/// They can make any user an owner, which would otherwise expose every user's record.
 #[tokio::test]
 async fn clients_administrators_see_of_an_owner_who_it_is() {
     let world = World::with_roles();

@@ -1,4 +1,4 @@
-//! `GET /iam/api/search/clients`, and what all lists of clients share.
+//! `GET /iam/api/search/clients`, and helpers shared by all client lists.
 
 use axum::Json;
 use raft_store_core::{Abort, Stored, View};
@@ -11,19 +11,19 @@ use super::view::ClientView;
 use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, each};
 
 const TOO_MANY: &str = "clients, too many to list: name one at /iam/api/clients/<client_id>";
-/// Characters of a text to search for.
+/// Maximum length of the search text in characters.
 const MAX_TEXT: usize = 256;
 const FAULT: &str = "Invalid find client request";
 
 pub(super) fn operations(all: Operations) -> Operations {
     let search =
-        Operation::get("/iam/api/search/clients", "Clients that have a text in their name, id or another field");
+        Operation::get("/iam/api/search/clients", "Search clients by name, ID or another field");
     let query =
         &["search", "searchType", "accountId", "drOnly", "sortProperties", "sortDirection", "count", "startIndex"];
     all.with(&search.query(query), find)
 }
 
-/// Applies `keep` to every client of the realm, in the order of their ids, and returns the results.
+/// Applies `keep` to every client of the realm, in ID order, and returns the results.
 pub(super) async fn every<K: Send>(
     call: &MemberCall,
     keep: impl Fn(Seen<'_, View<'_>>, Stored<Clients>) -> Result<Option<K>, Abort> + Send + Sync,
@@ -33,7 +33,7 @@ pub(super) async fn every<K: Send>(
     call.every::<Clients, K>(Right::ReadClients, TOO_MANY, page, keep).await
 }
 
-/// All clients or, if the request says so, those that were registered.
+/// Returns a search for all clients or, if the request sets `drOnly`, only for dynamically registered ones.
 pub(super) fn registered(call: &MemberCall) -> ClientSearch {
     let registered = call.text("drOnly").is_some_and(|only| only.eq_ignore_ascii_case("true"));
     ClientSearch { registered, ..ClientSearch::default() }
@@ -57,7 +57,7 @@ fn asked(call: &MemberCall) -> Result<ClientSearch, IamError> {
             return Err(IamError::bad(format!("{FAULT}: searchType: one of {known}")));
         }
     };
-    // INDIGO IAM orders by any column of its table. By all others than these, clients are ordered by their id here.
+    // INDIGO IAM can sort by any column of its table. For columns other than these, clients are sorted by ID.
     let order = match named("sortProperties") {
         "clientName" => ClientOrder::Name,
         "clientDescription" => ClientOrder::Description,
@@ -69,7 +69,7 @@ fn asked(call: &MemberCall) -> Result<ClientSearch, IamError> {
     Ok(ClientSearch { text, field, order, descending, ..registered(call) })
 }
 
-/// A page of the clients that a search finds.
+/// Returns a page of the clients that match a search.
 pub(super) async fn page_of(
     call: &MemberCall,
     page: Page,

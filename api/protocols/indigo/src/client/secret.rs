@@ -1,4 +1,4 @@
-//! New secrets for a client. Each is shown once.
+//! Rotation of a client's credentials. Each new credential is shown only once.
 
 use axum::Json;
 use woad_http::IamError;
@@ -12,10 +12,11 @@ use super::view::ClientView;
 use crate::operation::{Call, Made, Operation, Operations};
 
 pub(super) fn operations(all: Operations) -> Operations {
-    let token = Operation::post("/iam/api/clients/{client}/rat", "Gives a client a new registration access token");
+    let token = Operation::post("/iam/api/clients/{client}/rat", "Issue a new registration access token for a client");
     let reset =
-        "Ends a client's secret, registration access token and all tokens, enables it, and answers its new secret";
-    all.with(&Operation::post("/iam/api/clients/{client}/secret", "Gives a client a new secret"), renew)
+        "Reset a client: revoke its secret, registration access token and all tokens, enable it, and return \
+         its new secret";
+    all.with(&Operation::post("/iam/api/clients/{client}/secret", "Generate a new secret for a client"), renew)
         .with(&token, renew_token)
         .with(&Operation::patch("/iam/api/clients/{client}/reset-client", reset), start_afresh)
 }
@@ -41,7 +42,7 @@ async fn renew_token(call: Call) -> Result<Made<ClientView>, IamError> {
     done.await.map(|done| Made(done.answer))
 }
 
-/// The answer is empty for a client that uses no secret.
+/// Resets a client's credentials and returns the new secret, or an empty string for a client that uses no secret.
 async fn start_afresh(call: Call) -> Result<Json<String>, IamError> {
     let secret = ClientSecret::from_random(&call.services.random()?);
     let done = call.transact(|tx| {

@@ -1,4 +1,4 @@
-//! What clients look like, and that saving what was read changes nothing.
+//! Tests of the client representation, and that saving an unchanged client changes nothing.
 
 use serde_json::{Value, json};
 use woad_identity::client::{AuthMethod, Presented, Proof, authenticate};
@@ -25,7 +25,7 @@ fn text(of: &Value) -> &str {
     of.as_str().unwrap()
 }
 
-/// What INDIGO IAM's dashboard sends for a new client.
+/// Returns the body that INDIGO IAM's dashboard sends for a new client.
 fn from_dashboard() -> Value {
     json!({
         "client_name": "Change me please!",
@@ -86,7 +86,7 @@ async fn a_client_is_made_shown_and_deleted() {
     assert_eq!(world.change("PATCH", &format!("{path}/enable"), json!(null)).await, gone);
 }
 
-/// A form that is saved sends back all that it had read, so that an old secret could replace the new one.
+/// A saved form sends back everything that it read, so an old secret could otherwise replace the new one.
 #[tokio::test]
 async fn saving_what_was_read_changes_nothing_and_never_the_secret() {
     let world = World::new();
@@ -99,7 +99,7 @@ async fn saving_what_was_read_changes_nothing_and_never_the_secret() {
         let read = world.get(&path).await;
         let before = world.revision();
         assert_eq!(world.change("PUT", &path, read.clone()).await, (200, read.clone()));
-        // As programs send it that don't know all of it, or write null for what is not set.
+        // The body as sent by programs that do not know all fields, or that send null for unset ones.
         let mut partly = read.clone();
         for name in ["jwk", "id_token_signed_response_alg", "allow_introspection", "up_scoping_enabled"] {
             partly.as_object_mut().unwrap().remove(name);
@@ -179,7 +179,7 @@ async fn tokens_and_secrets_of_a_client_are_ended() {
             assert!(!works(token.clone()).await, "{call}");
         }
     }
-    // The refresh tokens that people gave it stay without the access tokens, and not the other way round.
+    // Revoking access tokens keeps users' refresh tokens, but revoking refresh tokens also revokes access tokens.
     let agent = world.registers_itself("oidc-agent:laptop");
     world.approves(ADMIN, &agent);
     for (end, left) in [("revoke-access-tokens", 1), ("revoke-refresh-tokens", 0)] {

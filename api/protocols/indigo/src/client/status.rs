@@ -1,4 +1,4 @@
-//! Enabling and disabling a client, and ending its tokens.
+//! Enables and disables a client, and revokes its tokens.
 
 use raft_store_core::Read;
 use woad_http::IamError;
@@ -11,11 +11,11 @@ use crate::operation::{Call, Empty, Operation, Operations};
 
 pub(super) fn operations(all: Operations) -> Operations {
     let patch = Operation::patch;
-    all.with(&patch("/iam/api/clients/{client}/enable", "Enables a client"), enable)
-        .with(&patch("/iam/api/clients/{client}/disable", "Disables a client"), disable)
-        .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Ends all tokens of a client"), end_tokens)
+    all.with(&patch("/iam/api/clients/{client}/enable", "Enable a client"), enable)
+        .with(&patch("/iam/api/clients/{client}/disable", "Disable a client"), disable)
+        .with(&patch("/iam/api/clients/{client}/revoke-refresh-tokens", "Revoke all tokens of a client"), end_tokens)
         .with(
-            &patch("/iam/api/clients/{client}/revoke-access-tokens", "Ends the access tokens of a client"),
+            &patch("/iam/api/clients/{client}/revoke-access-tokens", "Revoke the access tokens of a client"),
             end_access_tokens,
         )
 }
@@ -37,7 +37,7 @@ async fn disable(call: Call) -> Result<Empty<200>, IamError> {
     set_active(&call, false).await
 }
 
-/// An access token would otherwise outlive the refresh token that it came with.
+/// Revokes access tokens as well, which would otherwise outlive the refresh token that they were issued with.
 async fn end_tokens(call: Call) -> Result<Empty<200>, IamError> {
     let done = call.transact(|tx| {
         let id = named(&call, tx, Right::ManageClients)?.key.1;
@@ -47,7 +47,7 @@ async fn end_tokens(call: Call) -> Result<Empty<200>, IamError> {
 }
 
 async fn end_access_tokens(call: Call) -> Result<Empty<200>, IamError> {
-    // Every token that was issued before this request is of this state or an earlier one.
+    // Every token issued before this request has this revision or an earlier one.
     let until = call.read(|view| Ok(view.revision())).await?;
     let done = call.transact(|tx| {
         let id = named(&call, tx, Right::ManageClients)?.key.1;

@@ -1,4 +1,4 @@
-//! Clients as INDIGO IAM shows them.
+//! Clients in INDIGO IAM's representation.
 
 use raft_store_core::Abort;
 use schemars::JsonSchema;
@@ -9,7 +9,7 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::realm::Realm;
 use woad_identity::{ClientId, device};
 
-/// How long what a client is given lasts, s.
+/// The lifetimes of a client's tokens and device codes, in seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Lifetimes {
     pub(super) access_token: u32,
@@ -19,7 +19,7 @@ pub(super) struct Lifetimes {
 }
 
 impl Lifetimes {
-    /// The defaults of the realm, for clients without values of their own.
+    /// Returns the realm's defaults, which apply to clients without their own values.
     pub(super) const fn usual(realm: &Realm) -> Self {
         Self {
             access_token: realm.access_token_seconds,
@@ -30,26 +30,26 @@ impl Lifetimes {
     }
 }
 
-/// A client. What is not set is left out.
+/// A client. Unset fields are omitted.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub(super) struct ClientView {
     #[serde(flatten)]
     client: ClientObject,
-    /// Zero: never.
+    /// Always 0: the secret never expires.
     client_secret_expires_at: u64,
-    /// Where a client that registered itself is managed.
+    /// The URL at which a dynamically registered client is managed.
     #[serde(skip_serializing_if = "Option::is_none")]
     registration_client_uri: Option<String>,
-    /// Only when it is new.
+    /// The client secret. Present only when it is new.
     #[serde(skip_serializing_if = "Option::is_none")]
     client_secret: Option<String>,
-    /// Only when it is new.
+    /// The registration access token. Present only when it is new.
     #[serde(skip_serializing_if = "Option::is_none")]
     registration_access_token: Option<String>,
 }
 
 impl ClientView {
-    /// A client with the lifetimes that count for it, without its secrets.
+    /// Builds the view of a client, with its effective lifetimes and without its secrets.
     pub(super) fn of(realm: &Realm, id: &ClientId, row: &Client) -> Result<Self, Abort> {
         let mut client = object(id, row)?;
         let usual = Lifetimes::usual(realm);
@@ -76,7 +76,7 @@ impl ClientView {
     }
 }
 
-/// What people see of the clients that they own. What is not set is left out.
+/// A client as shown to its owner. Unset fields are omitted.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct OwnClientView {
     client_id: String,
@@ -89,14 +89,14 @@ pub(super) struct OwnClientView {
     post_logout_redirect_uris: Vec<String>,
     #[serde(skip_serializing_if = "String::is_empty")]
     scope: String,
-    /// ms.
+    /// The creation time, in ms since 1970.
     created_at: u64,
-    /// The day on which it was last given a token.
+    /// The day on which the client was last issued a token.
     #[serde(skip_serializing_if = "Option::is_none")]
     last_used: Option<String>,
     active: bool,
     up_scoping_enabled: bool,
-    /// ms.
+    /// The time of the last status change, in ms since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]
     status_changed_on: Option<u64>,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -122,7 +122,7 @@ impl From<ClientObject> for OwnClientView {
     }
 }
 
-/// A client as old programs read it.
+/// A client in the legacy format.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct OldClientView {

@@ -14,9 +14,9 @@ use crate::operation::{Call, Empty, Operation, Operations};
 const PATH: &str = "/iam/group/{id}/attributes";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "A group's attributes"), list)
-        .with(&Operation::put(PATH, "Sets a group's attribute"), set)
-        .with(&Operation::delete(PATH, "Removes a group's attribute").query(&["name"]), remove)
+    all.with(&Operation::get(PATH, "List a group's attributes"), list)
+        .with(&Operation::put(PATH, "Set a group attribute"), set)
+        .with(&Operation::delete(PATH, "Remove a group attribute").query(&["name"]), remove)
 }
 
 async fn list(call: Call) -> Result<Json<Vec<AttributeObject>>, IamError> {

@@ -14,18 +14,18 @@ use super::existing;
 use crate::fields::{NAME, group as named_group, is_name};
 use crate::operation::{Call, Made, MemberCall, Operation, Operations};
 
-/// Characters of a description: the size of INDIGO IAM's database column.
+/// Maximum length of a description in characters: the size of INDIGO IAM's database column.
 const MAX_DESCRIPTION: usize = 512;
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::post("/iam/group", "Makes a group"), create)
-        .with(&Operation::put("/iam/group/{id}", "Changes a group's description"), describe)
+    all.with(&Operation::post("/iam/group", "Create a group"), create)
+        .with(&Operation::put("/iam/group/{id}", "Update a group's description"), describe)
 }
 
-/// A group as this path shows it.
+/// A group, as returned by `/iam/group`.
 #[derive(Debug, Serialize, JsonSchema)]
 struct GroupView {
-    /// Its full name, `a/b/c`.
+    /// The group's full name, `a/b/c`.
     name: String,
     id: String,
     description: Option<String>,
@@ -38,30 +38,30 @@ struct ParentView {
     name: String,
 }
 
-/// A group to be.
+/// A group to create.
 #[derive(Debug, Deserialize, JsonSchema)]
 struct GroupToMake {
-    /// Its own name, without those above.
+    /// The group's own name, without its parents' names.
     #[serde(default)]
     name: String,
-    /// For people.
+    /// A human-readable description.
     #[serde(default)]
     description: Option<String>,
-    /// The group right above it.
+    /// The parent group.
     #[serde(default)]
     parent: Option<ParentOf>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
 struct ParentOf {
-    /// Its id.
+    /// The parent group's ID.
     uuid: String,
 }
 
 /// A group's new description.
 #[derive(Debug, Deserialize, JsonSchema)]
 struct Description {
-    /// Without it, the group has none.
+    /// If omitted, the description is cleared.
     #[serde(default)]
     description: Option<String>,
 }
@@ -123,7 +123,7 @@ async fn create(call: Call<GroupToMake>) -> Result<Made<GroupView>, IamError> {
         }
     });
     let revision = done.await?.revision;
-    // Who made it may see it.
+    // The caller who created the group may read it.
     call.read_at(revision, |view| shown(call.see(view, Right::ReadGroup(id))?, &call, id)).await.map(Made)
 }
 

@@ -1,4 +1,4 @@
-//! `GET /iam/group/find/…`: groups by one exact value, as a list of SCIM.
+//! `GET /iam/group/find/…`: finds groups by one exact value, and returns a SCIM list.
 
 use axum::Json;
 use raft_store_core::View;
@@ -11,7 +11,7 @@ use woad_identity::{GroupId, UserId};
 use crate::objects::{GroupObject, Shown};
 use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, Scim};
 
-/// Groups that a page of groups with a label holds, if it names no number.
+/// Default page size when finding groups by label.
 const USUAL_LABELLED: i64 = 100;
 
 type Answer = Result<Scim<Json<ListOf<GroupObject>>>, IamError>;
@@ -20,9 +20,9 @@ pub(super) fn operations(all: Operations) -> Operations {
     let find = |path, summary, query| Operation::get(path, summary).query(query).scim();
     let label = &["name", "value", "count", "startIndex"];
     let page = &["filter", "count", "startIndex"];
-    all.with(&find("/iam/group/find/byname", "The group with a full name", &["name"]), by_name)
-        .with(&find("/iam/group/find/bylabel", "Groups with a label", label), by_label)
-        .with(&find("/iam/group/find/unsubscribed/{account}", "Groups that somebody is not in", page), unsubscribed)
+    all.with(&find("/iam/group/find/byname", "Find a group by full name", &["name"]), by_name)
+        .with(&find("/iam/group/find/bylabel", "Find groups by label", label), by_label)
+        .with(&find("/iam/group/find/unsubscribed/{account}", "Find the groups that a user is not in", page), unsubscribed)
 }
 
 async fn by_name(call: Call) -> Answer {
@@ -35,7 +35,7 @@ async fn by_name(call: Call) -> Answer {
     found.await.map(|found| Scim(Json(ListOf::only(found))))
 }
 
-/// A page of the groups that the lists in memory find.
+/// Returns a page of the groups that `find` selects from the in-memory listings.
 async fn listed(
     call: &MemberCall,
     page: Page,

@@ -1,4 +1,5 @@
-//! `/iam/group/{id}/labels`. `wlcg.optional-group` makes a group optional in tokens, `voms.role` makes it a role.
+//! `/iam/group/{id}/labels`. The label `wlcg.optional-group` makes a group optional in tokens, and `voms.role` makes it
+//! a role.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,9 +15,9 @@ use crate::operation::{Call, Empty, Operation, Operations};
 const PATH: &str = "/iam/group/{id}/labels";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "A group's labels"), list)
-        .with(&Operation::put(PATH, "Sets a group's label"), set)
-        .with(&Operation::delete(PATH, "Removes a group's label").query(&["prefix", "name"]), remove)
+    all.with(&Operation::get(PATH, "List a group's labels"), list)
+        .with(&Operation::put(PATH, "Set a group label"), set)
+        .with(&Operation::delete(PATH, "Remove a group label").query(&["prefix", "name"]), remove)
 }
 
 async fn list(call: Call) -> Result<Json<Vec<LabelView>>, IamError> {

@@ -9,7 +9,7 @@ use crate::objects::{PersonObject, Shown};
 use crate::operation::{Call, Operation, Operations, each};
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get("/iam/group/{id}/group-managers", "Who manages a group"), list)
+    all.with(&Operation::get("/iam/group/{id}/group-managers", "List a group's managers"), list)
 }
 
 async fn list(call: Call) -> Result<Json<Vec<PersonObject>>, IamError> {

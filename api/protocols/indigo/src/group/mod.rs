@@ -1,4 +1,4 @@
-//! Groups: one path a file.
+//! Group endpoints, one path per file.
 
 mod attributes;
 mod change;
@@ -24,7 +24,7 @@ pub(crate) fn operations(all: Operations) -> Operations {
         .fold(all, |all, more| more(all))
 }
 
-/// A group's record, for callers with this right.
+/// Loads a group, if the caller has this permission.
 fn existing(call: &MemberCall, read: &impl Read, right: Right, id: GroupId) -> Result<Stored<Groups>, Stop<IamError>> {
     Ok(call.see(read, right)?.group(id)?.ok_or_else(|| no_group(&id.to_string()))?)
 }

@@ -1,4 +1,4 @@
-//! `GET /iam/group/search`: groups by a part of their full name.
+//! `GET /iam/group/search`: searches groups by a substring of their full name.
 
 use axum::Json;
 use woad_http::IamError;
@@ -9,7 +9,7 @@ use crate::objects::GroupObject;
 use crate::operation::{Call, ListOf, Operation, Operations, Page};
 
 pub(super) fn operations(all: Operations) -> Operations {
-    let search = Operation::get("/iam/group/search", "Groups whose full name or id holds a text");
+    let search = Operation::get("/iam/group/search", "Search groups by full name or ID");
     all.with(&search.query(&["filter", "count", "startIndex"]), search_groups)
 }
 

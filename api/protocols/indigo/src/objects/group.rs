@@ -1,4 +1,4 @@
-//! A group.
+//! A group in INDIGO IAM's representation.
 
 use raft_store_core::{Abort, Read, Stored};
 use schemars::JsonSchema;
@@ -10,38 +10,38 @@ use super::{GROUP, Shown};
 
 const CORE: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
 
-/// A group without its members: they have lists of their own.
+/// A group without its members, which are listed separately.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GroupObject {
-    /// Its id.
+    /// The group's ID.
     pub(crate) id: String,
-    /// When it was made and changed, and where it is.
+    /// The group's creation time, modification time and URL.
     pub(crate) meta: Meta,
-    /// Left out where groups are searched for.
+    /// The schema URIs. Omitted in search results.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schemas: Option<[&'static str; 2]>,
-    /// Its full name, `a/b/c`.
+    /// The group's full name, `a/b/c`.
     pub(crate) display_name: String,
     /// INDIGO IAM's extension.
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoGroup")]
     pub(crate) indigo: GroupExtension,
 }
 
-/// What INDIGO IAM adds to a group. What is not set is null.
+/// INDIGO IAM's group extension. Unset fields are null.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct GroupExtension {
-    /// The group right above it.
+    /// The parent group.
     pub(crate) parent_group: Option<Reference>,
-    /// For people.
+    /// A human-readable description.
     pub(crate) description: Option<String>,
-    /// Its labels.
+    /// The group's labels.
     pub(crate) labels: Option<Vec<LabelObject>>,
 }
 
 impl<R: Read> Shown<'_, R> {
-    /// A group.
+    /// Renders a group.
     ///
     /// # Errors
     /// When storage fails.

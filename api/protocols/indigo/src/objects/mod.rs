@@ -1,4 +1,4 @@
-//! People and groups as INDIGO IAM's API shows them: in full at `/scim`, in short where `/iam` searches for them.
+//! Users and groups in INDIGO IAM's representation: in full at `/scim`, and as summaries in searches under `/iam`.
 
 mod group;
 mod moment;
@@ -18,12 +18,12 @@ use woad_identity::access::Seen;
 use woad_identity::discovery::endpoint;
 use woad_identity::realm::{Include, Realm};
 
-/// INDIGO IAM's extension of a person.
+/// The schema of INDIGO IAM's user extension.
 const PERSON: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
-/// INDIGO IAM's extension of a group.
+/// The schema of INDIGO IAM's group extension.
 const GROUP: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
 
-/// Shows records of one realm.
+/// Converts one realm's records to INDIGO IAM's objects.
 pub(crate) struct Shown<'a, R> {
     seen: Seen<'a, R>,
     base: String,
@@ -31,10 +31,10 @@ pub(crate) struct Shown<'a, R> {
 }
 
 impl<'a, R: Read> Shown<'a, R> {
-    /// For what this caller may see in a realm.
+    /// Creates a renderer for the records that this caller may read in a realm.
     #[must_use]
     pub(crate) fn new(seen: Seen<'a, R>, realm: &Realm) -> Self {
-        // A realm's settings were checked when they were set.
+        // The realm's settings were validated when they were set.
         let include = Include::parse(&realm.scim_include).unwrap_or_default();
         Self { seen, base: endpoint(&realm.issuer, "/scim"), include }
     }
@@ -43,7 +43,7 @@ impl<'a, R: Read> Shown<'a, R> {
         Reference { display: full_name, value: id.to_owned(), at: format!("{}/Groups/{id}", self.base) }
     }
 
-    /// A person, in a list or elsewhere, by a reference.
+    /// Returns a reference to a user, for member lists and elsewhere.
     #[must_use]
     pub(crate) fn member(&self, person: &Stored<woad_identity::user::Users>) -> Reference {
         let id = person.key.1.to_string();
@@ -51,7 +51,7 @@ impl<'a, R: Read> Shown<'a, R> {
         Reference { display: person::whole_name(&person.row), value: id, at }
     }
 
-    /// A group by a reference; `None`: there is no such group.
+    /// Returns a reference to a group, or `None` if the group does not exist.
     ///
     /// # Errors
     /// When storage fails.

@@ -1,4 +1,4 @@
-//! Times as INDIGO IAM writes them, and as its clients do.
+//! Timestamps in the formats that INDIGO IAM and its clients use.
 
 use std::borrow::Cow;
 
@@ -12,28 +12,28 @@ use time::{Date, OffsetDateTime, PrimitiveDateTime, Time};
 const WRITTEN: &[BorrowedFormatItem<'_>] =
     format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
 
-/// Cluster time in ms, as text.
+/// Formats a cluster time given in ms.
 #[must_use]
 pub(crate) fn text_of(ms: u64) -> String {
     let at = OffsetDateTime::from_unix_timestamp_nanos(i128::from(ms) * 1_000_000);
-    // Only times after the year 9999 can't be written. Cluster time is bounded, so there are none.
+    // Only times after the year 9999 cannot be formatted. Cluster time is bounded, so they do not occur.
     at.unwrap_or(OffsetDateTime::UNIX_EPOCH).format(WRITTEN).unwrap_or_default()
 }
 
-/// A time that a client sends, in ms: text as in ISO 8601, UTC where it names no zone, or a number of ms. `None`: null, or
-/// empty text.
+/// A timestamp from a request, in ms. It is sent as ISO 8601 text (UTC if it has no zone) or as a number of ms. Null
+/// and the empty string become `None`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Moment(pub(crate) Option<u64>);
 
 impl Moment {
-    /// Reads a time; `None`: it is none.
+    /// Parses a timestamp, and returns `None` if it is invalid.
     #[must_use]
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
         if text.is_empty() {
             return Some(Self(None));
         }
-        // VOMS Admin, and people, write a space where the standard has a T.
+        // VOMS Admin and humans write a space where the standard has a T.
         let joined = text.replacen(' ', "T", 1);
         let day = || Some(PrimitiveDateTime::new(Date::parse(&joined, &Iso8601::PARSING).ok()?, Time::MIDNIGHT));
         let zoned =
@@ -61,7 +61,7 @@ impl Visitor<'_> for Reader {
     }
 
     fn visit_u64<E: Error>(self, ms: u64) -> Result<Moment, E> {
-        // Later than the year 9999.
+        // Reject times after the year 9999.
         if ms > 253_402_300_799_999 {
             Err(E::invalid_value(Unexpected::Unsigned(ms), &self))
         } else {
@@ -88,7 +88,7 @@ impl JsonSchema for Moment {
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
         json_schema!({
             "type": ["string", "integer", "null"],
-            "description": "ISO 8601, UTC where it names no zone, or ms since 1970; null or empty: none"
+            "description": "An ISO 8601 time (UTC if it has no zone), or ms since 1970; null or an empty string means no time"
         })
     }
 }

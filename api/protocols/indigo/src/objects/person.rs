@@ -1,4 +1,4 @@
-//! A person.
+//! A user in INDIGO IAM's representation.
 
 use raft_store_core::{Abort, Read, Stored};
 use schemars::JsonSchema;
@@ -12,85 +12,86 @@ use super::reference::{AttributeObject, LabelObject, Meta, Reference, authoritie
 use super::{PERSON, Shown};
 
 const CORE: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
-/// Where no mail is ever delivered (RFC 2606).
+/// A domain to which email is never delivered (RFC 2606).
 const NO_ADDRESS: &str = "@no-address.invalid";
 
-/// Whether an e-mail address is one that stands for none: programs that read INDIGO IAM's API count on everybody having one.
+/// Returns whether an email address is the placeholder for a user without one. Programs that use INDIGO IAM's API
+/// expect every user to have an address.
 #[must_use]
 pub(crate) fn is_stand_in(address: &str) -> bool {
     address.ends_with(NO_ADDRESS)
 }
 
-/// A person. What is empty is left out.
+/// A user. Empty fields are omitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct PersonObject {
-    /// Their id, the `sub` of their tokens.
+    /// The user's ID, which is the `sub` of their tokens.
     pub(crate) id: String,
-    /// When the record was made and changed, and where it is.
+    /// The record's creation time, modification time and URL.
     pub(crate) meta: Meta,
-    /// Left out where people are searched for.
+    /// The schema URIs. Omitted in search results.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) schemas: Option<[&'static str; 2]>,
-    /// Unique in the realm.
+    /// The user name, which is unique in the realm.
     pub(crate) user_name: String,
-    /// Their name.
+    /// The user's name.
     pub(crate) name: NameObject,
     /// The same as `userName`.
     pub(crate) display_name: String,
-    /// What they are usually called.
+    /// The user's nickname.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) nick_name: String,
-    /// A page about them.
+    /// The URL of the user's profile page.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) profile_url: String,
-    /// Their language and region.
+    /// The user's language and region.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) locale: String,
-    /// Their time zone.
+    /// The user's time zone.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) timezone: String,
-    /// Whether they may sign in.
+    /// Whether the user may sign in.
     pub(crate) active: bool,
-    /// One address. `…@no-address.invalid` stands for none.
+    /// Exactly one email address. `…@no-address.invalid` means that the user has none.
     pub(crate) emails: [EmailObject; 1],
-    /// One postal address at most.
+    /// At most one postal address.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) addresses: Vec<AddressObject>,
-    /// One picture at most.
+    /// At most one picture.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) photos: Vec<PhotoObject>,
-    /// The groups that they are in.
+    /// The groups that the user is a member of.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) groups: Vec<Reference>,
-    /// INDIGO IAM's extension; left out where people are searched for.
+    /// INDIGO IAM's extension. Omitted in search results.
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoUser", skip_serializing_if = "Option::is_none")]
     pub(crate) indigo: Option<PersonExtension>,
 }
 
-/// A name.
+/// A user's name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct NameObject {
     /// Last name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) family_name: String,
-    /// All of it.
+    /// The full name.
     pub(crate) formatted: String,
     /// First name.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) given_name: String,
 }
 
-/// An e-mail address.
+/// An email address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct EmailObject {
-    /// `work`.
+    /// Always `work`.
     #[serde(rename = "type")]
     pub(crate) kind: &'static str,
-    /// The address.
+    /// The email address.
     pub(crate) value: String,
-    /// True.
+    /// Always true.
     pub(crate) primary: bool,
 }
 
@@ -98,16 +99,16 @@ pub(crate) struct EmailObject {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct AddressObject {
-    /// `work`.
+    /// Always `work`.
     #[serde(rename = "type")]
     pub(crate) kind: &'static str,
-    /// All of it.
+    /// The full address.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) formatted: String,
-    /// Street and house.
+    /// Street and house number.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) street_address: String,
-    /// Town.
+    /// City or town.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) locality: String,
     /// State or province.
@@ -119,57 +120,57 @@ pub(crate) struct AddressObject {
     /// Country.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) country: String,
-    /// True.
+    /// Always true.
     pub(crate) primary: bool,
 }
 
 /// A picture.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct PhotoObject {
-    /// Where it is.
+    /// The picture's URL.
     pub(crate) value: String,
-    /// `photo`.
+    /// Always `photo`.
     #[serde(rename = "type")]
     pub(crate) kind: &'static str,
 }
 
-/// What INDIGO IAM adds to a person. What is empty is left out.
+/// INDIGO IAM's user extension. Empty fields are omitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct PersonExtension {
-    /// Accounts at OpenID Connect providers.
+    /// Linked accounts at OpenID Connect providers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) oidc_ids: Vec<OidcId>,
     /// SSH keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) ssh_keys: Vec<SshKeyObject>,
-    /// Accounts at SAML identity providers.
+    /// Linked accounts at SAML identity providers.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) saml_ids: Vec<SamlId>,
-    /// When they signed the usage policy.
+    /// The time at which the user signed the AUP.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) aup_signature_time: Option<String>,
-    /// When the account ends.
+    /// The time at which the account expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) end_time: Option<String>,
-    /// Whether it is a program and no person.
+    /// Whether this is a service account rather than a human user.
     pub(crate) service_account: bool,
-    /// Institute.
+    /// The user's institution.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) affiliation: String,
-    /// Those labels that the realm shows.
+    /// The labels that the realm is configured to include.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) labels: Vec<LabelObject>,
-    /// Certificates.
+    /// X.509 certificates.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) certificates: Vec<CertificateObject>,
-    /// `ROLE_ADMIN` and others, if the realm shows them.
+    /// The user's authorities, such as `ROLE_ADMIN`, if the realm is configured to include them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) authorities: Vec<String>,
-    /// Those attributes that the realm shows.
+    /// The attributes that the realm is configured to include.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) attributes: Vec<AttributeObject>,
-    /// The groups that they manage, if the realm shows them.
+    /// The groups that the user manages, if the realm is configured to include them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) managed_groups: Vec<Reference>,
 }
@@ -177,22 +178,22 @@ pub(crate) struct PersonExtension {
 /// An account at an OpenID Connect provider.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct OidcId {
-    /// The provider.
+    /// The provider's issuer.
     pub(crate) issuer: String,
-    /// The person there.
+    /// The user's identifier at the provider.
     pub(crate) subject: String,
 }
 
 /// An account at a SAML identity provider.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
-#[expect(clippy::struct_field_names, reason = "INDIGO IAM names them so")]
+#[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
 pub(crate) struct SamlId {
-    /// The provider.
+    /// The identity provider's ID.
     pub(crate) idp_id: String,
-    /// The person there.
+    /// The user's identifier at the identity provider.
     pub(crate) user_id: String,
-    /// The attribute that names the person.
+    /// The attribute that identifies the user.
     pub(crate) attribute_id: String,
 }
 
@@ -200,46 +201,46 @@ pub(crate) struct SamlId {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct SshKeyObject {
-    /// Its label.
+    /// The key's label.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) display: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the user's primary key.
     pub(crate) primary: bool,
-    /// Type and key.
+    /// The key type and the public key.
     pub(crate) value: String,
-    /// Base64 of its SHA-256.
+    /// The key's SHA-256 hash in base64.
     pub(crate) fingerprint: String,
-    /// When it was added.
+    /// The time at which the key was added.
     pub(crate) created: String,
-    /// When it was changed.
+    /// The time at which the key was last modified.
     pub(crate) last_modified: String,
 }
 
-/// A certificate.
+/// An X.509 certificate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct CertificateObject {
-    /// Whether it is the one that counts.
+    /// Whether this is the user's primary certificate.
     pub(crate) primary: bool,
-    /// Subject, as in RFC 2253.
+    /// The subject, in RFC 2253 format.
     pub(crate) subject_dn: String,
-    /// Issuer, as in RFC 2253.
+    /// The issuer, in RFC 2253 format.
     pub(crate) issuer_dn: String,
-    /// The certificate, if it is known; never in lists.
+    /// The certificate in PEM, if it is stored. Never included in lists.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) pem_encoded_certificate: String,
-    /// Its label.
+    /// The certificate's label.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) display: String,
-    /// When it was added.
+    /// The time at which the certificate was added.
     pub(crate) created: String,
-    /// When it was changed.
+    /// The time at which the certificate was last modified.
     pub(crate) last_modified: String,
-    /// False: proxies are not kept here.
+    /// Always false: Woad does not store proxy certificates.
     pub(crate) has_proxy_certificate: bool,
 }
 
-/// First and last name, or whatever else is known of somebody.
+/// Returns the user's first and last name, falling back to the formatted name, the display name and the user name.
 pub(super) fn whole_name(row: &User) -> String {
     let name = row.name.clone().unwrap_or_default();
     let parts = [name.given, name.family].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ");
@@ -265,7 +266,7 @@ fn ssh_key(key: &SshKey) -> SshKeyObject {
         display: key.label.clone(),
         primary: key.primary,
         value: key.value.clone(),
-        // The hash has 32 bytes, whose last group of three lacks one.
+        // The hash has 32 bytes, so its base64 encoding needs one padding character.
         fingerprint: format!("{}=", key.fingerprint),
         created: text_of(key.created_ms),
         last_modified: text_of(key.modified_ms),
@@ -291,7 +292,7 @@ fn saml(linked: &LinkedIdentity) -> SamlId {
 }
 
 impl<R: Read> Shown<'_, R> {
-    /// A person in full.
+    /// Renders a user in full.
     ///
     /// # Errors
     /// When storage fails.
@@ -329,7 +330,7 @@ impl<R: Read> Shown<'_, R> {
         })
     }
 
-    /// A person in short, as searches show them.
+    /// Renders the summary of a user that search results contain.
     ///
     /// # Errors
     /// When storage fails.
@@ -364,7 +365,7 @@ impl<R: Read> Shown<'_, R> {
         })
     }
 
-    /// No more than who a person is, for callers who may not see people.
+    /// Renders only a user's identity, for callers who may not read users.
     ///
     /// # Errors
     /// When storage fails.
@@ -374,7 +375,7 @@ impl<R: Read> Shown<'_, R> {
         Ok(PersonObject { emails: [none], photos: Vec::new(), groups: Vec::new(), ..brief })
     }
 
-    /// The authorities of a person.
+    /// Returns a user's authorities.
     ///
     /// # Errors
     /// When storage fails.
@@ -382,7 +383,7 @@ impl<R: Read> Shown<'_, R> {
         Ok(authorities(&self.seen.roles_of(person)?))
     }
 
-    /// The groups that a person manages.
+    /// Returns the groups that a user manages.
     ///
     /// # Errors
     /// When storage fails.

@@ -1,4 +1,4 @@
-//! Parts that several of INDIGO IAM's objects share.
+//! Components shared by several of INDIGO IAM's objects.
 
 use std::collections::BTreeSet;
 
@@ -10,15 +10,15 @@ use woad_identity::user::{Attribute, Label};
 
 use super::moment::text_of;
 
-/// When a resource was made and changed, and where it is.
+/// A resource's creation time, modification time and URL.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Meta {
-    /// When it was made.
+    /// The creation time.
     pub(crate) created: String,
-    /// When it last changed.
+    /// The time of the last modification.
     pub(crate) last_modified: String,
-    /// Its address at `/scim`.
+    /// The resource's URL under `/scim`.
     pub(crate) location: String,
     /// `User` or `Group`.
     pub(crate) resource_type: &'static str,
@@ -30,26 +30,26 @@ impl Meta {
     }
 }
 
-/// A person or a group, named by another resource.
+/// A reference from one resource to a user or a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct Reference {
-    /// A person's name, a group's full name.
+    /// The user's name, or the group's full name.
     pub(crate) display: String,
-    /// Its id.
+    /// The ID of the user or group.
     pub(crate) value: String,
-    /// Its address at `/scim`.
+    /// The URL of the user or group under `/scim`.
     #[serde(rename = "$ref")]
     pub(crate) at: String,
 }
 
-/// A label. What is not set is null.
+/// A label. Unset fields are null.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct LabelObject {
-    /// Whose label it is, as a domain name.
+    /// The label's namespace, as a domain name.
     pub(crate) prefix: Option<String>,
-    /// Its name.
+    /// The label's name.
     pub(crate) name: String,
-    /// Its value.
+    /// The label's value.
     pub(crate) value: Option<String>,
 }
 
@@ -63,12 +63,12 @@ impl From<&Label> for LabelObject {
     }
 }
 
-/// An attribute. Without a value it is null.
+/// An attribute. An empty value is null.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct AttributeObject {
-    /// Its name.
+    /// The attribute's name.
     pub(crate) name: String,
-    /// Its value.
+    /// The attribute's value.
     pub(crate) value: Option<String>,
 }
 
@@ -78,7 +78,8 @@ impl From<&Attribute> for AttributeObject {
     }
 }
 
-/// Those of a person's roles that INDIGO knows, by its names. An auditor is a reader to it.
+/// Converts a user's roles to INDIGO's authorities, skipping the roles that INDIGO does not have. An auditor is
+/// reported as a reader.
 pub(crate) fn authorities(roles: &[Held]) -> Vec<String> {
     let has = |one: Role| roles.iter().any(|held| held.role == one);
     let reads = has(Role::Reader) || has(Role::Auditor);

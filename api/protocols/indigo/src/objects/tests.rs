@@ -1,4 +1,4 @@
-//! Times; the objects themselves are tested where they are served.
+//! Tests of timestamps. The objects themselves are tested at the endpoints that serve them.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Answers that INDIGO IAM's API gives beside those of [`woad_http::operation::Answer`].
+//! The INDIGO IAM API's additional implementations of [`woad_http::operation::Answer`].
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -15,7 +15,7 @@ const fn status(number: u16) -> StatusCode {
     }
 }
 
-/// This status, without a body.
+/// A response with this status and no body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Empty<const STATUS: u16>;
 
@@ -31,7 +31,7 @@ impl<const STATUS: u16> Answer for Empty<STATUS> {
     }
 }
 
-/// 201 with a new object.
+/// A 201 response with the new object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Made<T>(pub(crate) T);
 
@@ -47,7 +47,7 @@ impl<T: Serialize + JsonSchema + 'static> Answer for Made<T> {
     }
 }
 
-/// 303 to one of our own pages.
+/// A 303 redirect to one of our own pages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SeeOther(pub(crate) String);
 
@@ -64,7 +64,7 @@ impl Answer for SeeOther {
     }
 }
 
-/// The same answer as SCIM's media type.
+/// Wraps a response to give it SCIM's media type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Scim<A>(pub(crate) A);
 

@@ -1,4 +1,4 @@
-//! The requests of people and programs that administer a realm, or look after what is theirs.
+//! Requests from users and programs that administer a realm or manage their own data.
 
 use std::marker::PhantomData;
 use std::net::IpAddr;
@@ -25,20 +25,20 @@ use woad_identity::{Caller, RealmId, UserId};
 
 use crate::limits::MAX_LISTED;
 
-/// A request with an access token, or from one of our own pages in a browser where somebody is signed in. What the caller may
-/// do, [`woad_identity::access`] decides in the transaction that acts.
+/// A request with an access token, or from one of our own pages in a browser with a session. [`woad_identity::access`]
+/// authorizes the caller in the transaction that performs the action.
 pub(crate) struct MemberCall {
-    /// Who calls.
+    /// The caller.
     pub(crate) caller: Caller,
-    /// The realm that its host names. An operation reads it again in its own transaction.
+    /// The realm for the request's host. An operation reads it again in its own transaction.
     pub(crate) realm: Stored<Realms>,
-    /// What handlers need.
+    /// The services shared by all handlers.
     pub(crate) services: Services,
-    /// What its token allows; `None`: it comes from one of our own pages.
+    /// The token's scopes, or `None` if the request comes from one of our own pages.
     scopes: Option<ScopeList>,
     context: RequestContext,
     parameters: Vec<String>,
-    /// The query, then the fields of a form.
+    /// The query parameters, followed by the form fields.
     fields: Vec<(String, String)>,
     body: Bytes,
 }
@@ -51,7 +51,7 @@ impl Requirement<Services> for MemberCall {
     }
 }
 
-/// The same by anybody: its caller is known where a [`MemberCall`] would have one.
+/// A [`MemberCall`] for which authentication is optional. Without credentials, the caller is anonymous.
 pub(crate) struct AnybodyCall(pub(super) MemberCall);
 
 impl Requirement<Services> for AnybodyCall {
@@ -102,30 +102,30 @@ impl MemberCall {
         Ok(Self { caller, realm, services, scopes, context: incoming.context, parameters, fields, body })
     }
 
-    /// A parameter of the path, by its position from 0.
+    /// Returns the path parameter at this zero-based index.
     #[must_use]
     pub(crate) fn parameter(&self, place: usize) -> &str {
         self.parameters.get(place).map_or("", String::as_str)
     }
 
-    /// A parameter of the query, or a field of the form in the body. One that is empty is there.
+    /// Returns a query parameter or a field of the form in the body. An empty value counts as present.
     #[must_use]
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
         self.fields.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 
-    /// The same, which has to be there.
+    /// Returns a query parameter or form field that must be present.
     ///
     /// # Errors
-    /// When it is not.
+    /// When the parameter is missing.
     pub(crate) fn required(&self, name: &str) -> Result<&str, IamError> {
         self.text(name).ok_or_else(|| IamError::bad(format!("Required parameter '{name}' is not present")))
     }
 
-    /// The same as a whole number.
+    /// Returns a query parameter or form field as an integer.
     ///
     /// # Errors
-    /// When it is none.
+    /// When the value is not an integer.
     pub(crate) fn number(&self, name: &str) -> Result<Option<i64>, IamError> {
         let number = |text: &str| match text.parse::<i128>() {
             Ok(number) => Ok(i64::try_from(number).unwrap_or(if number < 0 { i64::MIN } else { i64::MAX })),
@@ -134,42 +134,43 @@ impl MemberCall {
         self.text(name).filter(|text| !text.is_empty()).map(number).transpose()
     }
 
-    /// The realm's id.
+    /// Returns the realm's ID.
     #[must_use]
     pub(crate) const fn realm_id(&self) -> &RealmId {
         &self.realm.key
     }
 
-    /// The caller's address.
+    /// Returns the caller's IP address.
     #[must_use]
     pub(crate) fn address(&self) -> Option<IpAddr> {
         self.context.client()
     }
 
-    /// Must be called before a secret is checked that nobody is to guess: see [`Services::guard`].
+    /// Checks the throttle, and must be called before verifying a secret that must not be guessed: see
+    /// [`Services::guard`].
     ///
     /// # Errors
-    /// After too many wrong ones.
+    /// After too many failed attempts.
     pub(crate) fn guard(&self, who: &str, secret: &str) -> Result<(), IamError> {
         Ok(self.services.guard(&self.context, who, secret)?)
     }
 
-    /// Whether the request has a body: some operations do without.
+    /// Returns whether the request has a body, which is optional for some operations.
     #[must_use]
     pub(crate) fn has_body(&self) -> bool {
         !self.body.is_empty()
     }
 
-    /// The person who calls.
+    /// Returns the calling user.
     ///
     /// # Errors
-    /// When a client calls for itself.
+    /// When the caller is a client acting on its own behalf.
     pub(crate) fn person(&self) -> Result<UserId, IamError> {
         self.caller.person().ok_or_else(|| BearerError::NoUser.into())
     }
 
-    /// Whether the caller, who may see a person's record, is shown this part of it. An application that has nothing but its
-    /// own person's leave sees what its scopes cover.
+    /// Returns whether a caller who may read a user's record is shown this part of it. A client that acts only with
+    /// that user's own consent sees what its scopes cover.
     #[must_use]
     pub(crate) fn is_shown(&self, person: UserId, part: Part) -> bool {
         match &self.scopes {
@@ -178,13 +179,13 @@ impl MemberCall {
         }
     }
 
-    /// The request as the store knows it.
+    /// Returns the request's ID and deadline, for calls to the store.
     #[must_use]
     pub(crate) fn request(&self) -> Request {
         self.context.request()
     }
 
-    /// Somebody who is signed in is not told which scope a token would need.
+    /// Converts a store error. A user with a browser session is not told which scope a token would need.
     fn failed(&self, error: StoreError) -> IamError {
         match error {
             StoreError::Denied(Denied::Needs(_) | Denied::Outranked) if self.scopes.is_none() => IamError::Denied,
@@ -192,34 +193,34 @@ impl MemberCall {
         }
     }
 
-    /// Whether the caller has a right.
+    /// Checks that the caller has a permission.
     ///
     /// # Errors
-    /// When they lack it.
+    /// When the caller lacks the permission.
     pub(crate) fn may<'c>(&'c self, read: &impl Read, right: Right) -> Result<access::Allowed<'c>, Abort> {
         access::may(read, &self.realm.key, &self.caller, right)
     }
 
-    /// What the caller may see.
+    /// Checks that the caller has a permission, and returns the read access that it grants.
     ///
     /// # Errors
-    /// When they lack the right.
+    /// When the caller lacks the permission.
     pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, right: Right) -> Result<Seen<'a, R>, Abort> {
         access::see(read, &self.realm.key, &self.caller, right)
     }
 
-    /// The realm as a transaction depends on it.
+    /// Reads the realm, so that the transaction depends on it.
     ///
     /// # Errors
-    /// When storage fails, or the realm is gone.
+    /// When storage fails, or the realm no longer exists.
     pub(crate) fn realm(&self, read: &impl Read) -> Result<Stored<Realms>, Stop<IamError>> {
         Ok(realm::get(read, &self.realm.key)?.ok_or(IamError::Bearer(BearerError::Invalid))?)
     }
 
-    /// Reads at this freshness.
+    /// Reads from a view of the given freshness.
     ///
     /// # Errors
-    /// The answer with which `look` stopped, or why the store gave none.
+    /// The error returned by `look`, or the store's failure.
     pub(crate) async fn view<T: Send>(
         &self,
         fresh: Freshness,
@@ -230,7 +231,7 @@ impl MemberCall {
         done.map_err(|error| self.failed(error))?.answer
     }
 
-    /// Reads what every replica has acknowledged.
+    /// Reads from a linearizable view.
     ///
     /// # Errors
     /// As [`Self::view`].
@@ -241,7 +242,7 @@ impl MemberCall {
         self.view(Freshness::Linearizable, look).await
     }
 
-    /// Reads what a change left behind.
+    /// Reads from a view that includes the change at this revision.
     ///
     /// # Errors
     /// As [`Self::view`].
@@ -253,8 +254,8 @@ impl MemberCall {
         self.view(Freshness::AtLeast(revision), look).await
     }
 
-    /// Reads with the lists of people and groups in memory, which are exactly as they are in the view. While this node still
-    /// makes them, each look makes a part, for as long as a request may take.
+    /// Reads with the in-memory user and group listings, which exactly match the view. While this node is still
+    /// building them, each attempt builds another part, until the request deadline.
     ///
     /// # Errors
     /// As [`Self::view`].
@@ -270,8 +271,8 @@ impl MemberCall {
         found.await.map_err(|error| self.failed(error))?.ok_or(Unavailable::STARTING)?
     }
 
-    /// What `keep` makes of each record of a table: see [`woad_http::walk`]. If there are more than [`MAX_LISTED`], the caller is
-    /// told so; `too_many` says of what, and what to ask instead.
+    /// Applies `keep` to each record of a table and collects the results: see [`woad_http::walk`]. More than
+    /// [`MAX_LISTED`] records result in an error, in which `too_many` names the records and what to request instead.
     ///
     /// # Errors
     /// As [`Self::view`].
@@ -291,10 +292,10 @@ impl MemberCall {
         kept.map_err(|error| self.failed(error))?.ok_or_else(too_many)
     }
 
-    /// Runs several steps in one transaction: all take effect, or none.
+    /// Runs several steps in one transaction, so that either all or none take effect.
     ///
     /// # Errors
-    /// The answer with which a step stopped, or why the store did nothing.
+    /// The error returned by a step, or the store's failure.
     pub(crate) async fn transact<T: Send>(
         &self,
         mut steps: impl FnMut(&mut Tx<'_>) -> Result<T, Stop<IamError>> + Send,
@@ -304,8 +305,8 @@ impl MemberCall {
         Ok(Done { answer: done.answer?, revision: done.revision, age: done.age })
     }
 
-    /// The body, if there is one, and only for callers with this right: others are refused before they learn what is wrong
-    /// with it.
+    /// Parses the body. Only callers with this permission see a parse error: others are denied before they learn what
+    /// is wrong with the body.
     async fn parsed<B: DeserializeOwned>(&self, right: Right) -> Result<B, IamError> {
         match json::parse(&self.body) {
             Ok(body) => Ok(body),
@@ -317,7 +318,7 @@ impl MemberCall {
     }
 }
 
-/// A [`MemberCall`] whose body is a `B`; `()`: it needs none.
+/// A [`MemberCall`] whose body has type `B`. With `()`, it needs no body.
 pub(crate) struct Call<B = ()> {
     member: MemberCall,
     of: PhantomData<fn() -> B>,
@@ -338,18 +339,19 @@ impl<B> Deref for Call<B> {
 }
 
 impl<B: DeserializeOwned> Call<B> {
-    /// The body. `right` is what the operation needs: callers without it learn nothing of the body's faults.
+    /// Parses the body. `right` is the permission that the operation needs: callers without it learn nothing about
+    /// errors in the body.
     ///
     /// # Errors
-    /// When it is missing, or is no `B`.
+    /// When the body is missing, or is not a valid `B`.
     pub(crate) async fn body(&self, right: Right) -> Result<B, IamError> {
         self.parsed(right).await
     }
 
-    /// The body of an operation that needs no right.
+    /// Parses the body of an operation that needs no permission.
     ///
     /// # Errors
-    /// When it is missing, or is no `B`.
+    /// When the body is missing, or is not a valid `B`.
     pub(crate) fn sent(&self) -> Result<B, IamError> {
         json::parse(&self.member.body).map_err(|error| IamError::bad(error.to_string()))
     }

@@ -1,4 +1,4 @@
-//! Operations, declared with the types that they take and answer with, from which their OpenAPI document comes.
+//! Operations, declared with their request and response types, from which the OpenAPI document is generated.
 
 mod answer;
 mod member;

@@ -1,4 +1,5 @@
-//! Pages of lists as INDIGO IAM has them. They count from 1, and say how many they hold rather than how many were asked for.
+//! Pagination as in INDIGO IAM. Indexes start at 1, and a page reports how many entries it holds rather than how many
+//! were requested.
 
 use std::ops::Range;
 
@@ -13,33 +14,33 @@ use woad_identity::step::Stop;
 use super::MemberCall;
 use crate::objects::Shown;
 
-/// Entries of a page that names no number.
+/// The page size if the request specifies none.
 pub(crate) const USUAL: i64 = 10;
-/// Entries of a page at most.
+/// The maximum page size.
 const MOST: i64 = 100;
 
-/// The part of a list that a request asks for.
+/// The part of a list that a request selects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Page {
-    /// How many come before, from 0.
+    /// The number of entries to skip.
     first: usize,
     count: usize,
 }
 
 impl Page {
-    /// Numbers that make no sense are read as the nearest that do. Without `count` there are `usual`.
+    /// Parses the paging parameters, clamping values that are out of range. Without `count`, the page size is `usual`.
     ///
     /// # Errors
-    /// When one of them is no number.
+    /// When a parameter is not a number.
     pub(crate) fn lenient(call: &MemberCall, usual: i64) -> Result<Self, IamError> {
         let count = call.number("count")?.map_or(usual, |count| count.max(0));
         Ok(Self::of(call.number("startIndex")?.unwrap_or(1).max(1), count.min(MOST)))
     }
 
-    /// Numbers that make no sense are refused.
+    /// Parses the paging parameters, rejecting a negative count or a start index below 1.
     ///
     /// # Errors
-    /// When one of them makes none.
+    /// When a parameter is not a number, or is too small.
     pub(crate) fn strict(call: &MemberCall, what: &str) -> Result<Self, IamError> {
         let (start, count) = (call.number("startIndex")?.unwrap_or(1), call.number("count")?.unwrap_or(USUAL));
         let faults = [(count < 0, "must be >=0"), (start < 1, "must be >=1")];
@@ -51,16 +52,16 @@ impl Page {
         }
     }
 
-    /// The search's own rule: what is no number of entries is the usual one.
+    /// Parses the paging parameters as the search endpoints do: a negative count means the default page size.
     ///
     /// # Errors
-    /// When one of them is no number.
+    /// When a parameter is not a number.
     pub(crate) fn search(call: &MemberCall) -> Result<Self, IamError> {
         let count = call.number("count")?.filter(|count| *count >= 0).unwrap_or(USUAL);
         Ok(Self::of(call.number("startIndex")?.unwrap_or(1).max(1), count.min(MOST)))
     }
 
-    /// All of a list with so many entries.
+    /// Selects a whole list of `count` entries.
     #[must_use]
     pub(crate) const fn whole(count: usize) -> Self {
         Self { first: 0, count }
@@ -71,26 +72,26 @@ impl Page {
         Self { first: number(start - 1), count: number(count) }
     }
 
-    /// How many entries are wanted.
+    /// Returns the requested number of entries.
     #[must_use]
     pub(crate) const fn count(self) -> usize {
         self.count
     }
 
-    /// The places from 0 on.
+    /// Returns the zero-based index range.
     #[must_use]
     pub(crate) const fn places(self) -> Range<usize> {
         self.first..self.first.saturating_add(self.count)
     }
 
-    /// This part of a whole list.
+    /// Returns the length of a complete list, and this page's entries from it.
     #[must_use]
     pub(crate) fn of_all<T>(self, all: Vec<T>) -> (usize, Vec<T>) {
         let total = all.len();
         (total, all.into_iter().skip(self.first).take(self.count).collect())
     }
 
-    /// The answer with this part's entries.
+    /// Builds the response with this page's entries.
     #[must_use]
     pub(crate) fn list<T>(self, total: usize, entries: Vec<T>) -> ListOf<T> {
         let numbers = (self.count > 0).then_some((entries.len(), self.first + 1));
@@ -104,47 +105,48 @@ impl Page {
     }
 }
 
-/// A part of a list.
+/// A page of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[schemars(rename = "ListOf{T}")]
 pub(crate) struct ListOf<T> {
-    /// How many there are in all.
+    /// The total number of results.
     total_results: usize,
-    /// How many this part holds; left out if only their number was asked for.
+    /// The number of results in this page. Omitted if only the total was requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     items_per_page: Option<usize>,
-    /// The place of the first one; left out if only their number was asked for.
+    /// The index of the first result. Omitted if only the total was requested.
     #[serde(skip_serializing_if = "Option::is_none")]
     start_index: Option<usize>,
-    /// Names the answer as SCIM's.
+    /// Identifies the response as a SCIM list.
     #[serde(skip_serializing_if = "Option::is_none")]
     schemas: Option<[&'static str; 1]>,
-    /// The entries.
+    /// The results.
     #[serde(rename = "Resources")]
     resources: Vec<T>,
 }
 
 impl<T> ListOf<T> {
-    /// The same counted from 0.
+    /// Makes the start index zero-based.
     #[must_use]
     pub(crate) fn counted_from_zero(self) -> Self {
         Self { start_index: self.start_index.map(|start| start.saturating_sub(1)), ..self }
     }
 
-    /// The same with its numbers, also where only the total was asked for.
+    /// Includes the page size and start index even if only the total was requested.
     #[must_use]
     pub(crate) fn numbered(self) -> Self {
         Self { items_per_page: self.items_per_page.or(Some(0)), start_index: self.start_index.or(Some(1)), ..self }
     }
 
-    /// The same as a list of SCIM.
+    /// Marks the list as a SCIM list response.
     #[must_use]
     pub(crate) fn scim(self) -> Self {
         Self { schemas: Some(["urn:ietf:params:scim:api:messages:2.0:ListResponse"]), ..self }
     }
 
-    /// The page for a search by a value that at most one resource has. INDIGO IAM then says that the page holds 10.
+    /// Builds the page for a search by a value that at most one resource has. INDIGO IAM then reports a page size of
+    /// 10.
     #[must_use]
     pub(crate) fn only(found: Option<T>) -> Self {
         let is_found = found.is_some();
@@ -159,7 +161,7 @@ impl<T> ListOf<T> {
     }
 }
 
-/// The records of these ids, in their order. None can be missing, since both come from one view.
+/// Loads the records with these IDs, in order. None can be missing, since IDs and records come from the same view.
 ///
 /// # Errors
 /// When storage fails.
@@ -168,7 +170,7 @@ pub(crate) fn each<I, T>(ids: Vec<I>, one: impl Fn(I) -> Result<Option<T>, Abort
 }
 
 impl MemberCall {
-    /// A page of the people or groups that the lists in memory find, each as `show` has it.
+    /// Returns a page of the users or groups that `find` selects from the in-memory listings, each rendered by `show`.
     ///
     /// # Errors
     /// As [`Self::view`].

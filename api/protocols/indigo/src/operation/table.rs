@@ -1,4 +1,4 @@
-//! The operations of an API for members of a realm, as routes and as an OpenAPI document.
+//! Collects an API's operations into routes and an OpenAPI document.
 
 use std::any::TypeId;
 use std::future::Future;
@@ -14,7 +14,7 @@ use woad_http::{IamError, PublicCall, Route, Routes, Services, Shape};
 use super::member::AnybodyCall;
 use super::{Call, MemberCall};
 
-/// Where and how an operation is called, and what it does.
+/// An operation's method, path, parameters and summary.
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
     method: Method,
@@ -26,7 +26,7 @@ pub(crate) struct Operation {
 
 macro_rules! methods {
     ($($name:ident: $method:ident),*) => {$(
-        #[doc = concat!("A `", stringify!($method), "` operation; `summary` says in a few words what it does.")]
+        #[doc = concat!("A `", stringify!($method), "` operation with a short `summary` of what it does.")]
         #[must_use]
         pub(crate) const fn $name(path: &'static str, summary: &'static str) -> Self {
             Self { method: Method::$method, path, summary, query: &[], scim: false }
@@ -37,14 +37,14 @@ macro_rules! methods {
 impl Operation {
     methods!(get: GET, head: HEAD, post: POST, put: PUT, patch: PATCH, delete: DELETE);
 
-    /// With these parameters in the query, or as fields of a form.
+    /// Declares the parameters that the operation accepts in the query or as form fields.
     #[must_use]
     pub(crate) const fn query(mut self, names: &'static [&'static str]) -> Self {
         self.query = names;
         self
     }
 
-    /// With bodies and errors of SCIM's media type.
+    /// Uses SCIM's media type for bodies and errors.
     #[must_use]
     pub(crate) const fn scim(mut self) -> Self {
         self.scim = true;
@@ -56,7 +56,7 @@ impl Operation {
     }
 }
 
-/// Operations with their handlers.
+/// A set of operations with their handlers.
 pub(crate) struct Operations {
     routes: Routes<Services>,
     document: Document,
@@ -69,7 +69,7 @@ impl Default for Operations {
 }
 
 impl Operations {
-    /// Adds an operation for whoever has an access token or is signed in.
+    /// Adds an operation that requires an access token or a session.
     #[must_use]
     pub(crate) fn with<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
@@ -88,7 +88,7 @@ impl Operations {
         Self { routes: self.routes.with(route), ..self }
     }
 
-    /// Adds an operation for anybody, whose caller may be known all the same.
+    /// Adds an operation that anyone may call. The caller is still identified if the request has credentials.
     #[must_use]
     pub(crate) fn anybody<B, A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
@@ -107,7 +107,7 @@ impl Operations {
         Self { routes: self.routes.with(route), ..self }
     }
 
-    /// Adds an operation for anybody that takes neither parameters nor a body.
+    /// Adds a public operation that takes neither parameters nor a body.
     #[must_use]
     pub(crate) fn public<A, F, Fut>(mut self, operation: &Operation, handler: F) -> Self
     where
@@ -132,18 +132,18 @@ impl Operations {
         self.document.add::<B, A>(&Described { method, path, summary, query, body });
     }
 
-    /// All routes, and the one at `path` that serves the OpenAPI document.
+    /// Returns all routes, plus one at `path` that serves the OpenAPI document.
     #[must_use]
     pub(crate) fn into_routes(self, path: &'static str, title: &str) -> Routes<Services> {
         let error = json!({
-            "description": "What went wrong",
+            "description": "An error response",
             "content": { "application/json": { "schema": {
                 "type": "object",
                 "properties": {
                     "error": { "type": "string" },
                     "error_description": { "type": "string" },
-                    "status": { "type": "string", "description": "Of SCIM's errors" },
-                    "detail": { "type": "string", "description": "Of SCIM's errors" },
+                    "status": { "type": "string", "description": "Only in SCIM errors" },
+                    "detail": { "type": "string", "description": "Only in SCIM errors" },
                 },
             } } },
         });

@@ -20,12 +20,12 @@ const PATH: &str = "/iam/api/exchange/policies";
 const INVALID: &str = "Invalid token exchange policy";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "Which clients may exchange tokens"), list)
-        .with(&Operation::post(PATH, "Makes a policy"), create)
-        .with(&Operation::delete("/iam/api/exchange/policies/{id}", "Deletes a policy"), delete)
+    all.with(&Operation::get(PATH, "List token exchange policies"), list)
+        .with(&Operation::post(PATH, "Create a token exchange policy"), create)
+        .with(&Operation::delete("/iam/api/exchange/policies/{id}", "Delete a token exchange policy"), delete)
 }
 
-/// Which clients: `ANY`, `BY_ID` or `BY_SCOPE`, with the id or the scope.
+/// Selects clients by `ANY`, `BY_ID` or `BY_SCOPE`, with the ID or scope to match.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ExchangeClients {
@@ -35,7 +35,7 @@ struct ExchangeClients {
     match_param: Option<String>,
 }
 
-/// A rule about scopes: `EQ`, `PATH` or `REGEXP`, with what is compared.
+/// A rule for scopes that matches by `EQ`, `PATH` or `REGEXP`, with the value to compare.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ExchangeScopes {
@@ -46,7 +46,7 @@ struct ExchangeScopes {
     match_param: Option<String>,
 }
 
-/// A policy.
+/// A token exchange policy.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ExchangePolicyView {
@@ -62,7 +62,7 @@ struct ExchangePolicyView {
     scope_policies: Vec<ExchangeScopes>,
 }
 
-/// A policy to be.
+/// A token exchange policy to create.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct NewExchangePolicy {
@@ -77,7 +77,7 @@ struct NewExchangePolicy {
     /// The clients that may exchange them.
     #[serde(default)]
     destination_client: Option<ExchangeClients>,
-    /// For which scopes. Without any, the policy is about all.
+    /// The scopes that the policy applies to. If there are none, it applies to all scopes.
     #[serde(default)]
     scope_policies: Option<Vec<ExchangeScopes>>,
 }
@@ -103,7 +103,7 @@ impl From<ScopeRule> for ExchangeScopes {
 impl ExchangePolicyView {
     fn of(stored: &Stored<ExchangePolicies>) -> Result<Self, Abort> {
         let fields = stored.row.fields()?;
-        // A policy never changes after it was made.
+        // A policy never changes after it is created.
         let made = text_of(stored.row.created_ms);
         Ok(Self {
             id: stored.key.1.0,

@@ -1,4 +1,5 @@
-//! Policies: which scopes people get, and which clients may exchange tokens.
+//! Scope policies, which determine the scopes that users get, and token exchange policies, which determine the clients
+//! that may exchange tokens.
 
 mod exchange;
 mod scope;
@@ -14,7 +15,7 @@ pub(crate) fn operations(all: Operations) -> Operations {
     exchange::operations(scope::operations(all))
 }
 
-/// The error of a body that is no policy, with INDIGO IAM's words first.
+/// Prefixes the error for an unparsable policy body with INDIGO IAM's message.
 fn unreadable(words: &str, error: IamError) -> IamError {
     match error {
         IamError::Said(status, fault) => {

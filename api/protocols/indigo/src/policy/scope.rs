@@ -20,15 +20,15 @@ const ONE: &str = "/iam/scope_policies/{id}";
 const INVALID: &str = "Invalid scope policy";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    all.with(&Operation::get(PATH, "Which scopes people get"), list)
-        .with(&Operation::post(PATH, "Makes a policy"), create)
-        .with(&Operation::get("/iam/scope_policies/to_opa", "The same for the Open Policy Agent"), for_opa)
-        .with(&Operation::get(ONE, "A policy"), show)
-        .with(&Operation::put(ONE, "Replaces a policy"), replace)
-        .with(&Operation::delete(ONE, "Deletes a policy"), delete)
+    all.with(&Operation::get(PATH, "List scope policies"), list)
+        .with(&Operation::post(PATH, "Create a scope policy"), create)
+        .with(&Operation::get("/iam/scope_policies/to_opa", "List scope policies in Open Policy Agent format"), for_opa)
+        .with(&Operation::get(ONE, "Get a scope policy"), show)
+        .with(&Operation::put(ONE, "Replace a scope policy"), replace)
+        .with(&Operation::delete(ONE, "Delete a scope policy"), delete)
 }
 
-/// A policy.
+/// A scope policy.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct ScopePolicyView {
@@ -38,13 +38,14 @@ struct ScopePolicyView {
     last_update_time: String,
     rule: &'static str,
     matching_policy: &'static str,
-    /// The account it applies to. Without account and group it applies to everybody.
+    /// The account that the policy applies to. Without an account or group, it applies to all users.
     account: Option<PolicyAccount>,
     group: Option<PolicyGroup>,
-    /// Not INDIGO's: only for those whose attribute has a value, as `site=cern`.
+    /// Restricts the policy to users with this attribute value, such as `site=cern`. INDIGO IAM does not have this
+    /// field.
     #[serde(skip_serializing_if = "Option::is_none")]
     attribute: Option<String>,
-    /// Null: all.
+    /// The scopes that the policy applies to. Null means all scopes.
     scopes: Option<Vec<String>>,
 }
 
@@ -62,7 +63,7 @@ struct PolicyGroup {
     location: String,
 }
 
-/// A policy to be.
+/// A scope policy to create or replace.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct NewScopePolicy {
@@ -78,12 +79,12 @@ struct NewScopePolicy {
     account: Option<PolicySubject>,
     #[serde(default)]
     group: Option<PolicySubject>,
-    /// Without any, the policy is about all.
+    /// The scopes that the policy applies to. If there are none, it applies to all scopes.
     #[serde(default)]
     scopes: Option<Vec<Option<String>>>,
 }
 
-/// A person or a group.
+/// A user or a group.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 struct PolicySubject {
     #[serde(default)]
@@ -126,7 +127,7 @@ fn invalid(fault: &str) -> IamError {
     IamError::bad(format!("{INVALID}: {fault}"))
 }
 
-/// Whom the policy is for.
+/// Determines the users that the policy applies to.
 fn selector(policy: &NewScopePolicy) -> Result<Selector, IamError> {
     let uuid = |subject: &PolicySubject| subject.uuid.clone().filter(|uuid| !uuid.is_empty());
     match (&policy.account, &policy.group) {
@@ -239,7 +240,8 @@ async fn replace(call: Call<NewScopePolicy>) -> Result<(), IamError> {
     let fields = asked(&call).await;
     let done = call.transact(|tx| {
         call.may(tx, Right::Administer)?;
-        // INDIGO's clients don't know of attributes or `block_parents`, and must not widen a policy by sending it back.
+        // INDIGO's clients do not know about attributes or `block_parents`, and must not widen a policy by sending it
+        // back.
         let stored = call
             .see(tx, Right::Administer)?
             .policy(policy_id(&call)?)?
@@ -272,7 +274,7 @@ async fn delete(call: Call) -> Result<(), IamError> {
     done.await.map(drop)
 }
 
-/// Policies for the Open Policy Agent.
+/// Scope policies in Open Policy Agent format.
 #[derive(Debug, Serialize, JsonSchema)]
 struct OpaPolicies {
     policies: Vec<OpaPolicy>,
@@ -281,7 +283,7 @@ struct OpaPolicies {
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct OpaPolicy {
-    /// The account it applies to; absent: everybody.
+    /// The account or group that the policy applies to. If absent, it applies to all users.
     #[serde(skip_serializing_if = "Option::is_none")]
     actor: Option<OpaActor>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -327,11 +329,12 @@ impl From<ScopePolicyView> for OpaPolicy {
     }
 }
 
-/// The agent's rules have no regular expressions, so policies with them are left out, as INDIGO IAM does.
+/// Exports the policies for Open Policy Agent. Its rules have no regular expressions, so policies that use them are
+/// omitted, as in INDIGO IAM.
 async fn for_opa(call: Call) -> Result<Json<OpaPolicies>, IamError> {
     let all = all(&call).await?;
     let plain = all.into_iter().filter(|policy| policy.matching_policy != Matching::Regexp.name());
-    // That form has no place for an attribute: such a policy would permit something to everybody.
+    // This format cannot express an attribute, so such a permit policy would apply to all users.
     let plain = plain.filter(|policy| policy.attribute.is_none() || policy.rule == Rule::Deny.name());
     Ok(Json(OpaPolicies { policies: plain.map(OpaPolicy::from).collect() }))
 }

@@ -14,7 +14,7 @@ use super::view::RegistrationView;
 use crate::fields::NewLabel;
 use crate::operation::Call;
 
-/// A registration to be. There is no password in it: that is chosen by a mailed link, once somebody has approved.
+/// A new registration request. It has no password: the user chooses one through an emailed link after approval.
 #[derive(Debug, Deserialize, JsonSchema)]
 pub(super) struct NewRequest {
     #[serde(default)]
@@ -31,7 +31,8 @@ pub(super) struct NewRequest {
     birthdate: Option<String>,
     #[serde(default)]
     affiliation: Option<String>,
-    /// Count only from programs that may decide on registrations.
+    /// Labels for the account. They apply only if the caller is an administrator, or a client that may decide on all
+    /// registration requests.
     #[serde(default)]
     labels: Option<Vec<NewLabel>>,
 }

@@ -1,5 +1,5 @@
-//! Whether a user name or an e-mail address is free. Only those who may see people are told; for everybody else all are, and the mail
-//! to the address says what is.
+//! Checks whether a user name or an email address is available. Only callers who may read users get the real result.
+//! For all others everything is available, and the email sent to the address reports any conflict.
 
 use axum::Json;
 use raft_store_core::{Abort, View};

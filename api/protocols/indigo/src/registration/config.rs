@@ -1,4 +1,4 @@
-//! `GET /registration/config`: what INDIGO IAM's registration form is made of.
+//! `GET /registration/config`: the configuration of INDIGO IAM's registration form.
 
 use axum::Json;
 use schemars::JsonSchema;
@@ -10,12 +10,12 @@ use woad_identity::realm::{Admission, Need, ProfileField, Realm};
 #[serde(rename_all = "camelCase")]
 pub(super) struct Config {
     show_registration_button_in_login_page: bool,
-    /// Always false: an account elsewhere is not needed.
+    /// Always false: no external account is required.
     require_external_authentication: bool,
     /// Always false.
     add_nickname_as_attribute: bool,
     fields: Fields,
-    /// Left empty: groups are the members' affair.
+    /// Always empty: groups are visible only to members.
     default_groups: [String; 0],
 }
 

@@ -1,4 +1,5 @@
-//! The mailed link as INDIGO IAM's mails have it. Our own page, to which it leads, asks and says how far the registration is.
+//! Confirmation links in the format of INDIGO IAM's emails. They redirect to our own page, which asks for confirmation
+//! and shows the registration's status.
 
 use woad_enrolment::registration::confirm as prove;
 use woad_http::IamError;
@@ -6,7 +7,7 @@ use woad_identity::opaque::TokenHash;
 
 use crate::operation::{Call, SeeOther};
 
-/// The page of a link; what can't be one leads to the page that says so.
+/// Redirects to a link's page. A malformed token leads to the page that reports an invalid link.
 fn page(token: &str) -> SeeOther {
     let token = if TokenHash::of_presented(token).is_some() { token } else { "-" };
     SeeOther(format!("/register/confirm/{token}"))
@@ -20,13 +21,13 @@ pub(super) async fn submitted(_: Call) -> Result<SeeOther, IamError> {
     Ok(SeeOther("/register?done=sent".to_owned()))
 }
 
-/// Whoever holds the secret may confirm, from whichever page.
+/// Confirms a registration. Any holder of the token may do so, from any page.
 pub(super) async fn confirm(call: Call) -> Result<SeeOther, IamError> {
     let token = call.required("token")?;
     call.guard("link", token)?;
     let random = call.services.random()?;
     if let Some(hash) = TokenHash::of_presented(token) {
-        // The page says whether there is such a registration.
+        // The outcome is ignored, because the page reports whether the registration exists.
         call.transact(|tx| Ok(prove(tx, &call.realm(tx)?, &hash, random, &call.caller)?.into_inner().is_ok())).await?;
     }
     Ok(page(token))

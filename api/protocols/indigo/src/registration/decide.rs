@@ -16,7 +16,7 @@ pub(super) async fn approve(call: Call) -> Result<Json<RegistrationView>, IamErr
     settle(&call, &Decision::Approve { labels: Vec::new() }).await
 }
 
-/// Why somebody is refused. INDIGO IAM's older dashboard sends it as a form or in the query.
+/// The reason for rejecting a registration request. INDIGO IAM's older dashboard sends it as a form or in the query.
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct Rejection {
@@ -33,7 +33,7 @@ pub(super) async fn reject(call: Call<Rejection>) -> Result<Json<RegistrationVie
 }
 
 async fn settle(call: &MemberCall, decision: &Decision) -> Result<Json<RegistrationView>, IamError> {
-    // An id that is none stands for what can't be there.
+    // A malformed ID becomes one that cannot exist.
     let id = RequestId::parse(call.parameter(0)).unwrap_or(RequestId([0; 16]));
     let fresh = Fresh::new(call.services.random()?, call.services.random()?);
     let done = call.transact(|tx| {

@@ -1,6 +1,7 @@
-//! `/registration`: people apply for an account, and others decide, in INDIGO IAM's words.
+//! `/registration`: INDIGO IAM's endpoints for submitting registration requests and deciding on them.
 //!
-//! Strangers don't learn here who is a member: what tells it goes to the e-mail address alone.
+//! These endpoints do not reveal to anonymous callers who has an account. That information is sent only to the email
+//! address.
 
 mod apply;
 mod available;
@@ -17,17 +18,17 @@ use crate::operation::{Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
     let (get, post) = (Operation::get, Operation::post);
-    let approve = post("/registration/approve/{uuid}", "Gives an applicant an account");
-    let reject = post("/registration/reject/{uuid}", "Gives an applicant no account");
+    let approve = post("/registration/approve/{uuid}", "Approve a registration request");
+    let reject = post("/registration/reject/{uuid}", "Reject a registration request");
     all.with(&get("/registration/list", "Registrations").query(&["status"]), list::every)
-        .with(&get("/registration/list/pending", "Registrations that wait for a decision"), list::pending)
+        .with(&get("/registration/list/pending", "List pending registration requests"), list::pending)
         .with(&approve, decide::approve)
         .with(&reject.query(&["motivation", "doNotSendEmail"]), decide::reject)
-        .anybody(&post("/registration/create", "Applies for an account"), apply::create)
-        .anybody(&get("/registration/verify/{token}", "The page of the mailed link"), confirm::show)
-        .anybody(&post("/registration/verify", "Confirms a registration").query(&["token"]), confirm::confirm)
-        .anybody(&get("/registration/submitted", "What comes after a registration"), confirm::submitted)
-        .anybody(&get("/registration/username-available/{name}", "Whether a user name is free"), available::name)
-        .anybody(&get("/registration/email-available/{email}", "Whether an e-mail address is free"), available::email)
-        .public(&get("/registration/config", "What the registration form asks for"), config::show)
+        .anybody(&post("/registration/create", "Submit a registration request"), apply::create)
+        .anybody(&get("/registration/verify/{token}", "Redirect to the page of a confirmation link"), confirm::show)
+        .anybody(&post("/registration/verify", "Confirm a registration request").query(&["token"]), confirm::confirm)
+        .anybody(&get("/registration/submitted", "Redirect to the page shown after registration"), confirm::submitted)
+        .anybody(&get("/registration/username-available/{name}", "Check whether a user name is available"), available::name)
+        .anybody(&get("/registration/email-available/{email}", "Check whether an email address is available"), available::email)
+        .public(&get("/registration/config", "Get the configuration of the registration form"), config::show)
 }

@@ -1,4 +1,4 @@
-//! A registration in INDIGO IAM's words, from its beginning to its end.
+//! Tests of the whole registration lifecycle through the INDIGO IAM API.
 
 use serde_json::{Value, json};
 use woad_identity::Caller;
@@ -35,7 +35,7 @@ async fn sent(world: &World, by: By, path: &str, body: &Value) -> (u16, Value) {
     (answer.status, serde_json::from_str(&answer.text).unwrap_or_default())
 }
 
-/// The secret in the newest mail.
+/// Returns the token in the newest email.
 fn mailed(world: &World) -> String {
     let read = world.memory.look(|view| {
         let found = outbox::list(view, Kind::Mail, &[State::Waiting], 1, &Caller::system())?;

@@ -1,4 +1,4 @@
-//! A registration as INDIGO IAM shows it.
+//! Registration requests in INDIGO IAM's representation.
 
 use raft_store_core::{Abort, Stored};
 use schemars::JsonSchema;
@@ -8,16 +8,16 @@ use woad_identity::registration::{RegistrationRequests, RequestStatus};
 use crate::fields::LabelView;
 use crate::objects::LabelObject;
 
-/// A registration; what is not set is left out.
+/// A registration request. Unset fields are omitted.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RegistrationView {
     uuid: String,
-    /// In ms since 1970.
+    /// The creation time, in ms since 1970.
     creation_time: u64,
     /// NEW, CONFIRMED, APPROVED or REJECTED.
     status: &'static str,
-    /// In ms since 1970.
+    /// The time of the last update, in ms since 1970.
     last_update_time: u64,
     username: String,
     givenname: String,
@@ -25,7 +25,7 @@ pub(super) struct RegistrationView {
     email: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     birthdate: Option<String>,
-    /// The id that the account has, or will have.
+    /// The ID that the account has, or will have.
     account_id: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     notes: String,
@@ -35,7 +35,7 @@ pub(super) struct RegistrationView {
     labels: Vec<LabelView>,
 }
 
-/// INDIGO IAM's name of a status.
+/// Returns INDIGO IAM's name for a status.
 pub(super) const fn status(of: RequestStatus) -> &'static str {
     match of {
         RequestStatus::New => "NEW",

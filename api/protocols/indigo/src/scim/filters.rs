@@ -1,9 +1,10 @@
-//! INDIGO IAM's filter of people: one comparison, in the query's parameter `filters`. It becomes a filter of the standard.
+//! INDIGO IAM's user filter: a single comparison in the query parameter `filters`. It is converted to a standard SCIM
+//! filter.
 
 use woad_http::IamError;
 use woad_scim_resources::filter::{self, Syntax};
 
-/// INDIGO IAM's names of attributes, and the standard's.
+/// INDIGO IAM's attribute names, each with its standard equivalent.
 const ATTRIBUTES: [(&str, &str); 5] = [
     ("username", "userName"),
     ("givenname", "name.givenName"),
@@ -12,10 +13,10 @@ const ATTRIBUTES: [(&str, &str); 5] = [
     ("active", "active"),
 ];
 
-/// Reads a filter such as `userName eq mira`.
+/// Parses a filter such as `userName eq mira`.
 ///
 /// # Errors
-/// When it is none.
+/// When the text is not a valid filter.
 pub(super) fn parse(text: &str) -> Result<Syntax, IamError> {
     let wrong = || IamError::bad(format!("the filter \"{text}\" does not fulfill the filtering convention"));
     let mut words = text.trim().splitn(2, char::is_whitespace);

@@ -1,11 +1,12 @@
-//! SCIM at `/scim` as INDIGO IAM speaks it, for clients that were written for it. What differs from the standard, which is at
-//! `/scim/v2`:
+//! INDIGO IAM's dialect of SCIM at `/scim`, for clients that were written for it. It differs from standard SCIM, which
+//! is at `/scim/v2`, as follows:
 //!
-//! - `PATCH` of a person has `operations` whose `value` is a part of a person; `path` is ignored. `PATCH` of a group changes
-//!   members alone.
-//! - Everybody has one e-mail address, and `displayName` is the user name. Groups never list their members: `/members` does.
-//! - Certificates, SSH keys and accounts elsewhere can be written, in INDIGO IAM's extension.
-//! - A list takes `filters`, one comparison.
+//! - `PATCH` of a user has `operations` whose `value` is a partial user, and `path` is ignored. `PATCH` of a group
+//!   changes only its members.
+//! - Every user has exactly one email address, and `displayName` is the user name. Groups never list their members:
+//!   `/members` does.
+//! - Certificates, SSH keys and linked accounts are writable, in INDIGO IAM's extension.
+//! - A list accepts `filters`, with a single comparison.
 
 mod filters;
 mod groups;
@@ -22,27 +23,27 @@ use woad_http::{IamError, Routes, Services};
 
 use crate::operation::{MemberCall, Operation, Operations, Page};
 
-/// Resources of a page, if none says how many.
+/// The page size if the request specifies none.
 const USUAL: i64 = 100;
 
-/// Every route, with what it requires.
+/// Returns all routes, each with its requirement.
 #[must_use]
 pub fn routes() -> Routes<Services> {
     let all = groups::operations(users::operations(Operations::default()));
     all.with(&Operation::get("/scim/Me", "Oneself").scim(), me::read)
-        .with(&Operation::patch("/scim/Me", "Changes something of oneself").scim(), me::patch)
-        .into_routes("/scim/openapi.json", "Woad: SCIM as INDIGO IAM speaks it")
+        .with(&Operation::patch("/scim/Me", "Update your own user record").scim(), me::patch)
+        .into_routes("/scim/openapi.json", "Woad: INDIGO IAM SCIM API")
 }
 
-/// The parameters of the query that name a page.
+/// The query parameters that select a page.
 const PAGE: &[&str] = &["count", "startIndex"];
 
-/// The part of a list that a request asks for.
+/// Parses the paging parameters of a request.
 fn page(call: &MemberCall) -> Result<Page, IamError> {
     Page::lenient(call, USUAL)
 }
 
-/// What an operation of a PATCH does. Some clients write it with a capital.
+/// The action of a PATCH operation. Some clients capitalize it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 enum Op {

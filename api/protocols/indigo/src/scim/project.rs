@@ -1,4 +1,4 @@
-//! The query's parameter `attributes`: which members of each resource a list shows.
+//! The query parameter `attributes`, which selects the members of each resource that a list returns.
 
 use raft_store_core::Abort;
 use serde::Serialize;
@@ -6,21 +6,21 @@ use serde_json::Value;
 
 use crate::operation::MemberCall;
 
-/// The members to show; `None`: all.
+/// The members to return, or `None` for all.
 pub(super) struct Attributes(Option<Vec<String>>);
 
 impl Attributes {
-    /// Names between commas or dots: of `name.givenName`, all of `name` is shown.
+    /// Parses names separated by commas or dots. For `name.givenName`, all of `name` is returned.
     pub(super) fn of(call: &MemberCall) -> Self {
         Self(call.text("attributes").map(|text| {
-            // The name of an extension has dots itself.
+            // An extension's name may itself contain dots.
             let whole = text.split(',').map(str::trim);
             let parts = text.split(['.', ',']).map(str::trim);
             whole.chain(parts).chain(["id", "schemas"]).filter(|name| !name.is_empty()).map(str::to_owned).collect()
         }))
     }
 
-    /// The resource with these members alone.
+    /// Serializes a resource with only the selected members.
     pub(super) fn shown(&self, resource: &impl Serialize) -> Result<Value, Abort> {
         let mut shown = serde_json::to_value(resource).map_err(|_| Abort::corrupt("SCIM resource"))?;
         if let (Some(names), Some(members)) = (&self.0, shown.as_object_mut()) {

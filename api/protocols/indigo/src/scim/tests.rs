@@ -1,4 +1,4 @@
-//! What INDIGO IAM's clients send, and what they get.
+//! Tests of the requests that INDIGO IAM's SCIM clients send, and the responses that they get.
 
 use axum::Router;
 use prometheus::Registry;
@@ -56,7 +56,7 @@ impl World {
         body
     }
 
-    /// Makes a person, and returns the path.
+    /// Creates a user, and returns its path.
     async fn person(&self, name: &str) -> String {
         let (status, made) = self.call("POST", "/scim/Users", person(name)).await;
         assert_eq!(status, 201, "{made}");
@@ -107,10 +107,10 @@ async fn a_person_is_made_and_shown_as_indigo_iam_does() {
         "emails": [{ "type": "work", "value": "mira@lab.example", "primary": true }],
         INDIGO_USER: { "serviceAccount": false },
     });
-    // Names and their order.
+    // Compare as text, to check the order of the members too.
     assert_eq!(made.to_string(), expected.to_string());
     assert_eq!(world.get(&format!("/scim/Users/{id}")).await, made);
-    // Who is not said to be active is not.
+    // A user is inactive unless the request says otherwise.
     let mut quiet = person("ben");
     quiet.as_object_mut().unwrap().remove("active");
     assert_eq!(world.call("POST", "/scim/Users", quiet).await.1["active"], false);
@@ -163,7 +163,7 @@ async fn a_person_is_changed_by_parts() {
         ("add", json!({ "photos": [{ "type": "photo", "value": "https://lab.example/mira.png" }] })),
         ("add", extension(json!({ "certificates": [certificate] }))),
         ("add", extension(json!({ "sshKeys": [key] }))),
-        // The importer names these beside the extension.
+        // The importer sends these outside the extension.
         ("add", json!({ "oidcIds": [{ "issuer": "https://auth.cern.ch/auth/realms/cern", "subject": "mira" }] })),
         (
             "add",
@@ -184,7 +184,7 @@ async fn a_person_is_changed_by_parts() {
     assert_eq!(more["oidcIds"], json!([{ "issuer": "https://auth.cern.ch/auth/realms/cern", "subject": "mira" }]));
     assert_eq!(more["samlIds"], json!([{ "idpId": "https://idp", "userId": "m", "attributeId": "urn:oid:1" }]));
 
-    // Somebody else's is refused, and what is not theirs is removed without a word.
+    // Adding another user's credential is rejected, and removing one that the user does not have succeeds silently.
     let taken = world.patch(&other, "add", extension(json!({ "certificates": [certificate] }))).await;
     assert_eq!(taken.0, 409);
     assert_eq!(
@@ -245,7 +245,7 @@ async fn everybody_has_an_address_here() {
     let bare = &all["Resources"][0];
     let address = bare["emails"][0]["value"].as_str().unwrap();
     assert!(address.ends_with("@no-address.invalid"), "{address}");
-    // Sent back, it stays none.
+    // Sending the placeholder back does not store it.
     let path = format!("/scim/Users/{}", bare["id"].as_str().unwrap());
     let mut whole = person("bare");
     whole["emails"][0]["value"] = address.into();
@@ -263,7 +263,7 @@ async fn lists_end_and_show_everybody_once() {
             assert_eq!(world.patch(&path, "replace", json!({ "active": false })).await.0, 204);
         }
     }
-    // Both loops that programs run: on by the number of entries, and on by the number asked for.
+    // Both paging loops that clients use: advancing by the number of entries returned, and by the number requested.
     for by_entries in [true, false] {
         let (mut start, mut seen) = (1, Vec::new());
         loop {
@@ -392,7 +392,7 @@ async fn people_change_what_is_theirs_and_no_more() {
         ("replace", json!({ "name": { "givenName": "Anna", "familyName": "Kim" } }), None),
         ("add", key.clone(), None),
         ("remove", key, None),
-        // Forms send it along.
+        // Forms send the unchanged email address too.
         ("replace", json!({ "emails": [{ "type": "work", "value": address, "primary": true }] }), None),
         ("replace", json!({ "emails": [{ "value": "x@lab.example" }] }), Some("Replace user email not supported")),
         ("replace", json!({ "active": false }), Some("Replace user active status not supported")),
@@ -403,10 +403,11 @@ async fn people_change_what_is_theirs_and_no_more() {
         assert_eq!((status, body["detail"].as_str()), (if told.is_some() { 400 } else { 204 }, told));
     }
     assert_eq!(me(Value::Null).await.1["name"]["formatted"], "Anna Kim");
-    // A page of another site makes the browser send the cookie, too.
+    // A page on another site also makes the browser send the cookie.
     let foreign = [("cookie", cookie.as_str()), ("origin", "https://evil.example")];
     assert_eq!(world.send("GET", "/scim/Me", &foreign, &Value::Null).await.status, 401);
-    // Browsers without fetch metadata say no more of it than this. To change something, a page of our own has to be named.
+    // Browsers without fetch metadata send no more than this. A change requires headers that identify one of our own
+    // pages.
     let change = patch("replace", json!({ "name": { "givenName": "Eve", "familyName": "Kim" } }));
     for (origin, status) in [(Some("null"), 401), (None, 401), (Some("https://iam.example.org"), 204)] {
         let headers = origin.map(|origin| ("origin", origin)).into_iter().chain([("cookie", cookie.as_str())]);
@@ -431,7 +432,7 @@ async fn people_change_the_fields_that_the_realm_leaves_to_them() {
             realm::SettingsPatch { editable_fields: Some(editable.into()), ..realm::SettingsPatch::default() };
         let fields = realm::RealmPatch { settings, ..realm::RealmPatch::default() };
         world.realm.decided(|tx| realm::update(tx, &vo(), &fields, None, &Caller::system()));
-        // What stays as it is would be no change.
+        // An unchanged value would not count as a change.
         let picture = json!([{ "type": "photo", "value": format!("https://lab.example/{editable}.png") }]);
         let name = json!({ "givenName": "Anna", "familyName": format!("Kim {editable}") });
         let sent = [json!({ "name": name }), json!({ "photos": picture })].map(|value| patch("replace", value));
@@ -464,7 +465,7 @@ async fn people_change_their_own_record_also_by_its_id() {
     assert_eq!(send("PATCH", ben, patch("add", key)).await.0, 403);
 }
 
-/// What an application was not given by scope at userinfo, it does not learn here.
+/// A client cannot read anything here that its scopes do not give it at userinfo.
 #[tokio::test]
 async fn an_application_sees_of_its_person_what_its_scopes_cover() {
     let world = World::new();
@@ -492,13 +493,14 @@ async fn an_application_sees_of_its_person_what_its_scopes_cover() {
 async fn each_schema_has_a_name_of_its_own() {
     let document = World::new().get("/scim/openapi.json").await;
     let names = document["components"]["schemas"].as_object().unwrap();
-    // Two types of one name get numbers, which would change with the next one.
+    // Two types with the same name get numeric suffixes, which would change when another is added.
     let numbered: Vec<&String> =
         names.keys().filter(|name| name.ends_with(|last: char| last.is_ascii_digit())).collect();
     assert!(names.len() > 10 && numbered.is_empty(), "{numbered:?}");
 }
 
-/// Who helps people gets no more rights than they have: see `roles_test.rs` of the domain for each detour.
+/// A user administrator cannot gain more permissions than they have: see the domain's `roles_test.rs` for each indirect
+/// route.
 #[tokio::test]
 async fn a_peoples_administrator_helps_nobody_with_more_rights() {
     let world = World::new();

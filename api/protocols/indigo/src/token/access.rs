@@ -1,5 +1,5 @@
-//! `/iam/api/access-tokens`. Access tokens are not stored, so that there are none to list; one whose id is known can be
-//! revoked.
+//! `/iam/api/access-tokens`. Access tokens are not stored, so the list is always empty, but a token can be revoked by
+//! its id.
 
 use axum::Json;
 use woad_http::IamError;
@@ -13,8 +13,8 @@ const PATH: &str = "/iam/api/access-tokens";
 
 pub(super) fn operations(all: Operations) -> Operations {
     let list_query = &["count", "startIndex", "userId", "clientId"];
-    let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes the access token with a `jti`");
-    all.with(&Operation::get(PATH, "No access tokens: they are not stored").query(list_query), list)
+    let revoke = Operation::delete("/iam/api/access-tokens/{id}", "Revokes an access token by its `jti`");
+    all.with(&Operation::get(PATH, "Returns an empty list, because access tokens are not stored").query(list_query), list)
         .with(&revoke, revoke_one)
 }
 

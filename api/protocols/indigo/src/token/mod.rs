@@ -1,4 +1,4 @@
-//! Tokens that clients hold: one path a file. Their values are shown nowhere.
+//! Endpoints for the tokens that clients hold, one file per path. Token values are never returned.
 
 mod access;
 mod own;

@@ -1,4 +1,4 @@
-//! `/api/tokens`: the tokens that are about oneself.
+//! `/api/tokens`: the tokens issued for the calling user.
 
 use axum::Json;
 use woad_http::IamError;
@@ -14,11 +14,11 @@ use crate::operation::{Call, Operation, Operations};
 const ONE: &str = "/api/tokens/refresh/{id}";
 
 pub(super) fn operations(all: Operations) -> Operations {
-    let refresh = "The refresh tokens that clients hold about oneself, without their values";
-    all.with(&Operation::get("/api/tokens/access", "No access tokens: they are not stored"), access)
+    let refresh = "Lists the refresh tokens that clients hold for the current user, without their values";
+    all.with(&Operation::get("/api/tokens/access", "Returns an empty list, because access tokens are not stored"), access)
         .with(&Operation::get("/api/tokens/refresh", refresh), list)
-        .with(&Operation::get(ONE, "A refresh token about oneself, without its value"), show)
-        .with(&Operation::delete(ONE, "Ends a refresh token about oneself"), end)
+        .with(&Operation::get(ONE, "Returns a refresh token of the current user, without its value"), show)
+        .with(&Operation::delete(ONE, "Revokes a refresh token of the current user"), end)
 }
 
 async fn access(call: Call) -> Result<Json<Vec<String>>, IamError> {
@@ -52,7 +52,7 @@ async fn end(call: Call) -> Result<(), IamError> {
     let done = call.transact(|tx| {
         let seen = call.see(tx, Right::ActFor(person))?;
         let id = GrantId::parse(text).map_err(|_| unknown(text))?;
-        // People revoke their own tokens here, administrators included.
+        // This endpoint revokes only the caller's own tokens, even for administrators.
         seen.refresh_token(id)?.filter(|token| is_about(&token.behind, person)).ok_or_else(|| unknown(text))?;
         Ok(refresh::end(tx, call.realm_id(), id, &call.caller)?.into_inner().map_err(|_| unknown(text))?)
     });

@@ -1,4 +1,4 @@
-//! `/iam/api/refresh-tokens`.
+//! `/iam/api/refresh-tokens`: lists and revokes the refresh tokens of a realm.
 
 use axum::Json;
 use raft_store_core::{Abort, View};
@@ -11,8 +11,8 @@ use super::unknown;
 use super::view::RefreshTokenView;
 use crate::operation::{Call, ListOf, MemberCall, Operation, Operations, Page, each};
 
-const TOO_MANY: &str = "refresh tokens, too many to list: name a user in userId";
-/// Tokens of a page that names no number.
+const TOO_MANY: &str = "refresh tokens, too many to list: specify a user with userId";
+/// Page size when the request has no `count`.
 const USUAL: i64 = 20;
 
 const PATH: &str = "/iam/api/refresh-tokens";
@@ -21,15 +21,15 @@ const ONE: &str = "/iam/api/refresh-tokens/{id}";
 pub(super) fn operations(all: Operations) -> Operations {
     let list_query = &["count", "startIndex", "userId", "clientId"];
     all.with(
-        &Operation::get(PATH, "The refresh tokens that clients hold, without their values").query(list_query),
+        &Operation::get(PATH, "Lists the refresh tokens that clients hold, without their values").query(list_query),
         list,
     )
-    .with(&Operation::delete(PATH, "Ends all tokens of the realm"), end_all)
-    .with(&Operation::get(ONE, "A refresh token, without its value"), show)
-    .with(&Operation::delete(ONE, "Ends a refresh token, and the access tokens of its grant"), end)
+    .with(&Operation::delete(PATH, "Revokes all tokens of the realm"), end_all)
+    .with(&Operation::get(ONE, "Returns a refresh token, without its value"), show)
+    .with(&Operation::delete(ONE, "Revokes a refresh token and the access tokens of its grant"), end)
 }
 
-/// The grants of all refresh tokens or, if named, those about a person and those that a client holds.
+/// Returns the grant ids of all refresh tokens, filtered by the `userId` and `clientId` parameters if present.
 async fn found(call: &MemberCall) -> Result<Vec<GrantId>, IamError> {
     let given = |name| call.text(name).filter(|value| !value.is_empty());
     let (user, client) = (given("userId"), given("clientId"));

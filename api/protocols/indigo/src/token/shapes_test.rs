@@ -1,4 +1,4 @@
-//! What is told of tokens, and how they end.
+//! Tests of the token endpoints' response shapes and of revocation.
 
 use serde_json::{Value, json};
 use woad_identity::token::Jti;
@@ -74,7 +74,7 @@ async fn an_access_token_is_revoked_by_its_id() {
     let empty = json!({ "totalResults": 0, "itemsPerPage": 0, "startIndex": 1, "Resources": [] });
     assert_eq!(world.get("/iam/api/access-tokens").await, empty);
     let token = world.token(None, "iam:admin.read", &[]);
-    // As the test realm draws it.
+    // The same random bytes that the test realm uses.
     let jti = Jti { revision: world.revision(), grant: None, random: [3; 16] };
     let path = format!("/iam/api/access-tokens/{jti}");
     let bearer = format!("Bearer {token}");

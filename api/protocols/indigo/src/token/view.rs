@@ -1,4 +1,4 @@
-//! Tokens as INDIGO IAM shows them, without their values.
+//! Tokens in INDIGO IAM's JSON format, without their values.
 
 use raft_store_core::{Abort, Stored};
 use schemars::JsonSchema;
@@ -10,21 +10,21 @@ use woad_identity::realm::Realm;
 use woad_identity::refresh::LiveRefresh;
 use woad_identity::user::Users;
 
-/// A refresh token. What is not set is left out.
+/// A refresh token. Fields that are not set are omitted.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RefreshTokenView {
-    /// The grant's id, which stays when the token is replaced.
+    /// The id of the grant, which does not change when the token is rotated.
     id: String,
     scopes: Vec<String>,
-    /// ms.
+    /// The expiry time, in milliseconds since the Unix epoch.
     expiration: u64,
     client_id: String,
-    /// The user name of the person whom it is about.
+    /// The user name of the token's subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     user_id: Option<String>,
     client: ClientOfToken,
-    /// Left out if the token is about a service.
+    /// Omitted if the token's subject is a service.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<UserOfToken>,
 }
@@ -39,12 +39,13 @@ struct ClientOfToken {
     client_name: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contacts: Vec<String>,
-    /// Its home page.
+    /// The client's home page.
     #[serde(rename = "$ref", skip_serializing_if = "String::is_empty")]
     at: String,
 }
 
-/// The person whom a token is about. Releases of INDIGO IAM differ in the name of the user name.
+/// The user for whom a token was issued. The user name appears twice because INDIGO IAM releases spell the field
+/// differently.
 #[derive(Debug, Serialize, JsonSchema)]
 struct UserOfToken {
     id: String,

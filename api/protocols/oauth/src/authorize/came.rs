@@ -1,4 +1,5 @@
-//! A request as the browser brings it, with what has to be fetched or written before it can be evaluated.
+//! The forms in which the browser can bring an authorization request, with anything that must be fetched or written
+//! before it can be evaluated.
 
 use url::form_urlencoded::Serializer;
 use woad_connectors::federation::meet;
@@ -10,26 +11,27 @@ use woad_identity::opaque::OpaqueToken;
 use super::{CONTINUE, NoAnswer};
 
 pub(super) enum Came {
-    /// From the client, in the open.
+    /// Plain parameters from the client.
     Open(Box<ParsedRequest>),
-    /// Signed by the client, with the keys that it publishes.
+    /// A request object signed by the client, with the keys that the client publishes.
     Signed(Box<SignedRequest>, Option<FetchedKeys>),
-    /// Pushed by the client, and this browser's now.
+    /// A request pushed by the client, now bound to this browser.
     Pushed(Box<AuthorizationRequest>),
-    /// From the client, with an error.
+    /// An invalid request from the client.
     Faulty(RequestFault),
-    /// Back from a page of ours, as a continuation.
+    /// A continuation, returning from one of our pages.
     Back(String),
 }
 
 impl Came {
-    /// `opener` is set to the token that a browser needs as its cookie from now on, if it opens a pushed request and has none.
+    /// Loads the request from the call's parameters. If the browser opens a pushed request and has no request cookie
+    /// yet, `opener` is set to the token that it needs as that cookie from now on.
     pub(super) async fn of(
         services: &Services,
         call: &ParametersCall,
         opener: &mut Option<OpaqueToken>,
     ) -> Result<Self, NoAnswer> {
-        // Beside a continuation, all other parameters are ignored.
+        // If there is a continuation, all other parameters are ignored.
         if let Some((_, text)) = call.parameters.iter().find(|(name, _)| name == CONTINUE) {
             return Ok(Self::Back(text.clone()));
         }
@@ -56,8 +58,8 @@ impl Came {
     }
 }
 
-/// The same as a query, if these parameters name a pushed request. It is opened by `GET` alone, with which the browser sends the
-/// cookie [`woad_http::cookie::REQUEST`] also from another site.
+/// Returns the parameters as a query string if they refer to a pushed request. A pushed request is only opened with
+/// `GET`, because then the browser sends the cookie [`woad_http::cookie::REQUEST`] even cross-site.
 pub(super) fn query_of_pushed(parameters: &[(String, String)]) -> Option<String> {
     let counts = parameters.iter().filter(|(name, _)| name == "client_id" || name == "request_uri");
     matches!(Sent::parse(parameters), Ok(Sent::Pushed(_)))

@@ -1,6 +1,7 @@
-//! `/authorize` (RFC 6749 §3.1, OpenID Connect Core §3.1.2): answers a client's request with a code, or shows a page.
+//! The authorization endpoint, `/authorize` (RFC 6749 §3.1, OpenID Connect Core §3.1.2): responds to a client's request
+//! with a code, or shows a page.
 //!
-//! While the user signs in or is asked for consent, the request travels in the parameter `continue`: to `/login` and
+//! While the user signs in or is asked for consent, the request is carried in the `continue` parameter: to `/login` and
 //! back here, and to `/consent`. It is evaluated in the transaction that issues the code, so that nothing can change in
 //! between.
 
@@ -25,21 +26,22 @@ use woad_identity::session;
 
 use came::Came;
 
-/// Characters of a parameter that are logged.
+/// The maximum number of characters of a parameter that are logged.
 const MAX_LOGGED: usize = 256;
-/// Where people sign in.
+/// The sign-in page.
 const LOGIN_PATH: &str = "/login";
-/// Where people are asked for consent.
+/// The consent page.
 const CONSENT_PATH: &str = "/consent";
-/// Where people who are signed in show a second factor.
+/// The step-up page, where a signed-in user presents a second factor.
 const STEP_UP_PATH: &str = "/login/step-up";
-/// Where they read and sign the rules of use.
+/// The page where users read and sign the acceptable use policy.
 const RULES_PATH: &str = "/rules";
-/// This endpoint.
+/// The path of this endpoint.
 const PATH: &str = "/authorize";
 /// The parameter that carries a pending request from page to page, as a continuation.
 const CONTINUE: &str = "continue";
-/// The issuer of the provider at which the client wants people to sign in (AARC-G061). The sign-in page reads it.
+/// The parameter with the issuer of the identity provider at which the client wants the user to sign in (AARC-G061).
+/// The sign-in page reads it.
 const IDP_HINT: &str = "aarc_idp_hint";
 
 /// A failure of the server itself: the browser gets an error page, not a redirect to the client.
@@ -51,19 +53,19 @@ pub(crate) enum NoAnswer {
     Random(#[from] NoRandomness),
 }
 
-/// Where the browser goes.
+/// The browser's next destination.
 enum Next {
-    /// To the client, with a code.
+    /// Redirect to the client with an authorization code.
     Code(RedirectUrl),
-    /// To the client, with an error.
+    /// Redirect to the client with an error.
     Client(RedirectUrl, authorize::AuthorizeError),
-    /// To a page of ours, with the request.
+    /// Redirect to one of our pages, with the request as a continuation.
     Onwards(&'static str, String),
-    /// Nowhere: it is shown an error page.
+    /// No redirect: show an error page.
     Page(PageFault),
 }
 
-/// A parsed request, and the continuation that it came in, if any.
+/// A parsed request, and the continuation that carried it, if any.
 struct Resolved {
     request: AuthorizationRequest,
     login_after_ms: Option<u64>,
@@ -106,8 +108,8 @@ impl Resolved {
         Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 
-    /// Sends the request on to a page of ours. If it came in a continuation, that one is used again, because it says
-    /// when the request was made.
+    /// Forwards the request to one of our pages. If it arrived in a continuation, that continuation is reused, because
+    /// it records when the request was made.
     fn onwards(self, read: &impl Read, realm: &Stored<Realms>, path: &'static str) -> Result<Next, Abort> {
         let text = match self.continuation {
             Some(text) => text,
@@ -117,12 +119,12 @@ impl Resolved {
     }
 }
 
-/// The next step for an evaluation that needs neither sign-in nor consent.
+/// Returns the next step for an evaluation that needs neither sign-in nor consent.
 fn told(evaluation: Evaluation) -> Next {
     match evaluation {
         Evaluation::RedirectError { url, error } => Next::Client(url, error),
         Evaluation::Refused(fault) => Next::Page(fault.into()),
-        // Never reached: the callers handle all but `Grant` themselves, and are never given that.
+        // Unreachable: the callers handle all of these except `Grant` themselves, and never receive `Grant`.
         Evaluation::Login(_)
         | Evaluation::SecondFactor
         | Evaluation::Rules
@@ -131,7 +133,7 @@ fn told(evaluation: Evaluation) -> Next {
     }
 }
 
-/// `GET /authorize`.
+/// Handles `GET /authorize`.
 pub(crate) async fn show(services: Services, call: ParametersCall) -> Response {
     let mut opener = None;
     let next = match Came::of(&services, &call, &mut opener).await {
@@ -140,7 +142,7 @@ pub(crate) async fn show(services: Services, call: ParametersCall) -> Response {
         Err(error) => Err(error),
     };
     let mut response = respond(&services, &call, next);
-    // Also with an error page: the request may have been opened all the same.
+    // Set the cookie on an error page too: the pushed request may have been opened regardless.
     if let Some(opener) = opener.and_then(|token| cookie::REQUEST.set(token.reveal(), None)) {
         response.headers_mut().append(SET_COOKIE, opener);
     }
@@ -195,8 +197,8 @@ fn evaluate(
     Ok(TxDecision::NoWrite(next))
 }
 
-/// `POST /authorize`: redirects to the same request by `GET`. A browser does not send the session cookie along with a
-/// form that another site posts, but does when it follows the redirect.
+/// Handles `POST /authorize` by redirecting to the same request with `GET`. A browser does not send the session cookie
+/// with a cross-site form post, but does when it follows the redirect.
 pub(crate) async fn submit(services: Services, call: ParametersCall) -> Response {
     if let Some(query) = came::query_of_pushed(&call.parameters) {
         return see_other(&format!("{PATH}?{query}"));
@@ -212,8 +214,8 @@ pub(crate) async fn submit(services: Services, call: ParametersCall) -> Response
             Ok(resolved) => resolved,
             Err(next) => return Ok(next),
         };
-        // All our pages trust a continuation. So write one only for a client that exists, and a redirect URI that is
-        // its own.
+        // All our pages trust a continuation, so create one only for an existing client and one of its registered
+        // redirect URIs.
         match authorize::destination(view, &call.page.realm, &resolved.request)? {
             Ok(_) => resolved.onwards(view, &call.page.realm, PATH),
             Err(fault) => Ok(Next::Page(fault.into())),
@@ -224,7 +226,7 @@ pub(crate) async fn submit(services: Services, call: ParametersCall) -> Response
 }
 
 fn refused(services: &Services, call: &ParametersCall, fault: authorize::PageFault) -> Response {
-    tracing::info!(reason = %fault, "authorization refused");
+    tracing::info!(reason = %fault, "authorization request rejected");
     page(services, call, fault.into())
 }
 
@@ -232,7 +234,7 @@ fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnsw
     match next {
         Ok(Next::Code(url)) => to_client(services.pages.as_ref(), &call.page, &url),
         Ok(Next::Client(url, error)) => {
-            tracing::info!(reason = %error, error = error.code(), "authorization refused");
+            tracing::info!(reason = %error, error = error.code(), "authorization request rejected");
             to_client(services.pages.as_ref(), &call.page, &url)
         }
         Ok(Next::Onwards(path, text)) => {
@@ -245,7 +247,7 @@ fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnsw
             see_other(&address.extend_pairs(hint).finish())
         }
         Ok(Next::Page(fault)) => {
-            tracing::info!(reason = fault.name(), "authorization refused");
+            tracing::info!(reason = fault.name(), "authorization request rejected");
             if fault == PageFault::RedirectUri {
                 log_redirect(&call.parameters);
             }
@@ -259,9 +261,9 @@ fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnsw
     }
 }
 
-/// Logs client and redirect URI as they were sent: an operator finds them by the reference on the error page. The page
-/// repeats neither, since anybody may have written the link that led to it. Query and fragment of the URI are logged as
-/// `?...`: if an application sends the address of its current page, a code may be in there.
+/// Logs the client ID and redirect URI as they were sent; an operator finds them by the reference on the error page.
+/// The page shows neither, since anyone may have crafted the link that led to it. The URI's query and fragment are
+/// logged as `?...`: if an application sends the URL of its current page, they may contain a code.
 fn log_redirect(parameters: &[(String, String)]) {
     let sent = |name: &str| {
         let value = parameters.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
@@ -272,7 +274,7 @@ fn log_redirect(parameters: &[(String, String)]) {
     };
     let (client_id, redirect_uri) = (sent("client_id"), sent("redirect_uri"));
     tracing::info!(
-        reason = "no such redirect URI",
+        reason = "unregistered redirect URI",
         client_id,
         redirect_uri,
         "the redirect URI is not registered for this client"
@@ -283,7 +285,7 @@ fn page(services: &Services, call: &ParametersCall, fault: PageFault) -> Respons
     error_page(services.pages.as_ref(), &call.page.error(fault))
 }
 
-/// 303: the browser follows by `GET`, and does not send the posted form again (RFC 9700 §4.12).
+/// Returns a 303 redirect, which the browser follows with `GET` without resending the posted form (RFC 9700 §4.12).
 fn see_other(url: &str) -> Response {
     // Our own URLs are visible ASCII.
     HeaderValue::from_str(url).map_or_else(

@@ -1,4 +1,4 @@
-//! `/authorize` on the wire.
+//! HTTP-level tests of `/authorize`.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use woad_identity::consent::Remember;
 use crate::people_testing::{APP, WEB, WEB_SCOPES};
 use crate::testing::{FORM, World};
 
-/// `WEB` with this redirect URI, decoded.
+/// Returns a request like `WEB` with this redirect URI, which is given unencoded.
 fn to(redirect_uri: &str) -> String {
     let all = [("response_type", "code"), ("client_id", "web"), ("redirect_uri", redirect_uri), ("scope", "openid")];
     Serializer::new(String::new()).extend_pairs(all).finish()
 }
 
-/// 400, a page, and nowhere to go.
+/// Any other redirect URI gets a 400 error page and no redirect.
 #[tokio::test]
 async fn nobody_is_sent_anywhere_but_where_the_client_registered() {
     let world = World::with_people();
@@ -100,7 +100,7 @@ async fn a_loopback_client_chooses_its_port_and_nothing_else() {
     }
 }
 
-/// Without a client there is nobody to tell.
+/// Without a valid client, there is no redirect URI to report the error to.
 #[tokio::test]
 async fn without_a_client_there_is_a_page() {
     let world = World::with_people();
@@ -137,7 +137,7 @@ async fn faults_are_told_to_the_client_with_state_and_issuer() {
     let repeated = world.authorize(&format!("{WEB}&scope=openid"), None).await;
     assert_eq!(repeated.parameter("error").as_deref(), Some("invalid_request"));
     assert_eq!(repeated.parameter("state").as_deref(), Some("s1"));
-    // Also where it is itself at fault, as far as it can be read.
+    // The state is returned even if it is itself invalid, provided that it can be read.
     let long = "s".repeat(3_000);
     for (query, state) in [
         (WEB.replace("state=s1", &format!("state={long}")), Some(long.as_str())),
@@ -178,7 +178,7 @@ async fn a_request_goes_by_login_and_consent_to_its_client() {
     assert_eq!(world.authorize(&waiting, None).await.status, 400, "nobody waits longer than an hour");
 }
 
-/// An anonymous caller writes nothing, however often it asks.
+/// An anonymous caller causes no writes, however many requests it sends.
 #[tokio::test]
 async fn nothing_is_written_before_somebody_is_granted_something() {
     let world = World::with_people();
@@ -224,7 +224,7 @@ async fn a_posted_request_goes_on_by_get() {
     assert_eq!(huge.status, 413);
 }
 
-/// A continuation is our word to every page of ours that the request is a client's: it is not given for others'.
+/// All our pages trust that a continuation holds a real client's request, so none is issued for any other request.
 #[tokio::test]
 async fn a_posted_request_is_taken_no_further_for_nobody() {
     let world = World::with_people();
@@ -242,7 +242,7 @@ async fn a_posted_request_is_taken_no_further_for_nobody() {
     }
 }
 
-/// A cookie counts here, so that no script of another origin reads an answer.
+/// This endpoint authenticates by cookie, so no cross-origin script may read a response.
 #[tokio::test]
 async fn scripts_of_other_origins_read_nothing() {
     let world = World::with_people();
@@ -257,7 +257,7 @@ async fn scripts_of_other_origins_read_nothing() {
     }
 }
 
-/// 12 payloads for each parameter that comes back or is shown.
+/// Tries 12 payloads in each parameter that is returned or displayed.
 #[tokio::test]
 async fn markup_comes_back_nowhere() {
     let world = World::with_people();

@@ -1,4 +1,4 @@
-//! A client as its owner sees it (RFC 7591 §3.2.1, RFC 7592 §3).
+//! The client information response: a client as its owner sees it (RFC 7591 §3.2.1, RFC 7592 §3).
 
 use axum::Json;
 use raft_store_core::Stored;
@@ -9,25 +9,25 @@ use woad_identity::client::registration::{Fresh, Registered};
 use woad_identity::discovery::{REGISTRATION_PATH, endpoint};
 use woad_identity::realm::Realms;
 
-/// INDIGO's object with the members that only the RFCs have. Secrets are there once, when they are new.
+/// INDIGO's client object plus the fields that only the RFCs define. Secrets are included only once, when they are new.
 #[derive(Serialize)]
 pub(super) struct Answer {
     #[serde(flatten)]
     client: ClientObject,
-    /// The same keys as in `jwk`, not as text.
+    /// The same keys as in `jwk`, as a JSON object instead of a string.
     #[serde(skip_serializing_if = "Option::is_none")]
     jwks: Option<Value>,
-    /// s.
+    /// In seconds since the Unix epoch.
     client_id_issued_at: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     client_secret: Option<String>,
-    /// Zero: never.
+    /// Zero means that the secret never expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     client_secret_expires_at: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     registration_access_token: Option<String>,
     registration_client_uri: String,
-    /// What was not done as asked.
+    /// Describes any part of the request that was not applied.
     #[serde(skip_serializing_if = "Option::is_none")]
     warning: Option<String>,
 }
@@ -45,16 +45,16 @@ fn answer(realm: &Stored<Realms>, client: &ClientObject) -> Answer {
     }
 }
 
-/// A client without its secrets.
+/// Builds the response for a client, without its secrets.
 pub(super) fn shown(realm: &Stored<Realms>, client: &ClientObject) -> Json<Answer> {
     Json(answer(realm, client))
 }
 
-/// A client that was just made. Its flags are there only if they are not as usual: `oidc-agent` can't read `true` and `false`
-/// here, and would lose the registration access token.
+/// Builds the response for a newly registered client. Boolean flags are included only if they differ from their usual
+/// values: `oidc-agent` cannot parse `true` and `false` here, and would lose the registration access token.
 pub(super) fn made(realm: &Stored<Realms>, registered: &Registered, fresh: &Fresh) -> Json<Value> {
     let Json(answer) = after(realm, registered, fresh, true);
-    // Texts, numbers and lists of them always have a JSON form.
+    // Strings, numbers and lists of them always serialise to JSON.
     let mut answer = serde_json::to_value(answer).unwrap_or_default();
     if let Value::Object(members) = &mut answer {
         members.retain(|name, value| *value != Value::Bool(matches!(&**name, "active" | "dynamically_registered")));
@@ -62,11 +62,11 @@ pub(super) fn made(realm: &Stored<Realms>, registered: &Registered, fresh: &Fres
     Json(answer)
 }
 
-/// A client that was just registered or changed, with its new secrets. `with_token`: it has a new registration access
-/// token.
+/// Builds the response for a client that was just registered or updated, with its new secrets. `with_token` is set if
+/// it has a new registration access token.
 pub(super) fn after(realm: &Stored<Realms>, registered: &Registered, fresh: &Fresh, with_token: bool) -> Json<Answer> {
     let refused = &registered.refused_scopes;
-    let warning = || format!("Only an operator can give a client these scopes, so they were left out: {refused}");
+    let warning = || format!("These scopes were omitted because only an operator can assign them to a client: {refused}");
     Json(Answer {
         client_secret: registered.with_secret.then(|| fresh.secret.reveal().to_owned()),
         client_secret_expires_at: registered.with_secret.then_some(0),

@@ -1,4 +1,4 @@
-//! Why a client is not registered, shown or changed, and what the caller is told (RFC 7591 §3.2.2, RFC 7592 §2).
+//! Errors of registering, reading or updating a client, and their responses (RFC 7591 §3.2.2, RFC 7592 §2).
 
 use axum::response::{IntoResponse, Response};
 use raft_store_core::StoreError;
@@ -7,7 +7,7 @@ use woad_http::services::NoRandomness;
 use woad_http::{BearerError, Code, OAuthError, RegistrationOutcome, RequestRejected, Shape, Unavailable};
 use woad_identity::client::registration::RegistrationError;
 
-/// See the module's documentation.
+/// The reason why a client registration or management request failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Refused {
     #[error(transparent)]
@@ -23,7 +23,7 @@ pub(crate) enum Refused {
 }
 
 impl Refused {
-    /// How the attempt counts.
+    /// Returns the outcome under which the attempt is counted in the metrics.
     pub(super) const fn outcome(&self) -> RegistrationOutcome {
         match self {
             Self::Registration(RegistrationError::TooOften { .. }) => RegistrationOutcome::Limited,
@@ -37,7 +37,7 @@ impl Refused {
 
 impl IntoResponse for Refused {
     fn into_response(self) -> Response {
-        tracing::info!(reason = %self, "client registration refused");
+        tracing::info!(reason = %self, "client registration rejected");
         match self {
             Self::Request(refused) => refused.respond(Shape::OAuth),
             Self::Json(error) => OAuthError::new(Code::InvalidClientMetadata, error.to_string()).into_response(),

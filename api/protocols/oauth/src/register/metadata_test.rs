@@ -1,4 +1,4 @@
-//! What a registration may say, and what is refused.
+//! Tests of which client metadata is accepted and which is rejected.
 
 use serde_json::{Value, json};
 use woad_identity::realm::Registrants;
@@ -6,7 +6,7 @@ use woad_identity::realm::Registrants;
 use super::tests::PATH;
 use crate::testing::{OAuthError, World};
 
-/// A client that is accepted, with this member set.
+/// Returns valid client metadata with this field set.
 fn with(name: &str, value: Value) -> Value {
     let mut metadata = json!({"client_name": "App", "redirect_uris": ["https://app.example/cb"]});
     metadata[name] = value;
@@ -150,7 +150,7 @@ async fn unknown_members_are_ignored_and_text_that_is_no_object_is_refused() {
         let made = world.register(&with(name, value)).await;
         assert_eq!(made.status, 201, "{name} {}", made.text);
         let made = made.json();
-        // Flags that are as usual are left out.
+        // Flags that have their usual value are omitted.
         assert!(made.as_object().unwrap().values().all(|value| !value.is_boolean()), "{name} {made}");
         assert!(made.get("access_token_validity_seconds").is_none() && made.get("trusted").is_none());
     }

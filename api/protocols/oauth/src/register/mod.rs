@@ -1,5 +1,5 @@
-//! Clients that programs and people register themselves: `/iam/api/client-registration` as INDIGO IAM has it, and
-//! `/register`, where old programs look for it. Both take and answer one object, which has the members of RFC 7591 and
+//! Dynamic client registration, by programs and by users: `/iam/api/client-registration` as in INDIGO IAM, and
+//! `/register`, where old clients look for it. Both accept and return one object, which has the fields of RFC 7591 and
 //! those of INDIGO's client object.
 
 mod answer;
@@ -24,10 +24,10 @@ use woad_identity::{ClientId, realm};
 use answer::{after, made, shown};
 use error::Refused;
 
-/// Bytes of client metadata: `oidc-agent` sends less than one of the 16 KiB. An address that registers as often as it may
-/// fills 200 MB a day at most.
+/// The maximum size of client metadata, 16 KiB; `oidc-agent` sends less than 1 KiB. An IP address that registers as
+/// often as it may stores at most 200 MB a day.
 pub const MAX_METADATA: usize = 16 * 1024;
-/// Bytes of a registration access token, with quotes around it.
+/// The maximum size in bytes of a registration access token, including surrounding quotes.
 const MAX_TOKEN: usize = 1024;
 
 async fn metadata(call: &mut AnyoneCall) -> Result<Metadata, Refused> {
@@ -40,14 +40,14 @@ fn fresh(services: &Services) -> Result<Fresh, Refused> {
     Ok(Fresh { secret, token: OpaqueToken::from_random(&services.random()?) })
 }
 
-/// The client that the path names.
+/// Returns the client ID in the path.
 async fn named(call: &mut AnyoneCall) -> Result<ClientId, Refused> {
     let path = call.incoming.path_parameters().await?;
-    // What can't be an id is answered like the id of no client.
+    // A malformed ID gets the same response as the ID of an unknown client.
     path.first().and_then(|id| ClientId::parse(id).ok()).ok_or(Refused::Registration(RegistrationError::Unproved))
 }
 
-/// `POST`: registers a client.
+/// Handles `POST`: registers a client.
 pub(crate) async fn create(services: Services, mut call: AnyoneCall) -> Response {
     let answer = register(&services, &mut call).await;
     services.metrics.registration(answer.as_ref().map_or_else(Refused::outcome, |_| RegistrationOutcome::Registered));
@@ -66,7 +66,7 @@ async fn register(services: &Services, call: &mut AnyoneCall) -> Result<Response
     Ok((StatusCode::CREATED, made(&call.realm, &registered, &fresh)).into_response())
 }
 
-/// `GET`: shows a client, never its secret.
+/// Handles `GET`: returns a client, but never its secret.
 pub(crate) async fn show(services: Services, mut call: AnyoneCall) -> Result<Response, Refused> {
     let id = named(&mut call).await?;
     let managed = Managed { id: &id, token: call.secret.as_deref() };
@@ -78,7 +78,7 @@ pub(crate) async fn show(services: Services, mut call: AnyoneCall) -> Result<Res
     Ok(shown(&call.realm, &client).into_response())
 }
 
-/// `PUT`: replaces what a client says of itself.
+/// Handles `PUT`: replaces a client's metadata.
 pub(crate) async fn replace(services: Services, mut call: AnyoneCall) -> Result<Response, Refused> {
     let id = named(&mut call).await?;
     let (metadata, fresh) = (metadata(&mut call).await?, fresh(&services)?);
@@ -91,7 +91,7 @@ pub(crate) async fn replace(services: Services, mut call: AnyoneCall) -> Result<
     Ok(after(&call.realm, &replaced, &fresh, managed.token.is_some()).into_response())
 }
 
-/// `DELETE`: removes a client. Its tokens are dead at every node once this has answered.
+/// Handles `DELETE`: deletes a client. Once this has responded, its tokens are invalid on every node.
 pub(crate) async fn remove(services: Services, mut call: AnyoneCall) -> Result<StatusCode, Refused> {
     let id = named(&mut call).await?;
     let managed = Managed { id: &id, token: call.secret.as_deref() };
@@ -100,7 +100,8 @@ pub(crate) async fn remove(services: Services, mut call: AnyoneCall) -> Result<S
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// `POST …/redeem` with the registration access token as the body: the person who is signed in becomes an owner.
+/// Handles `POST …/redeem`, with the registration access token as the body: makes the signed-in user an owner of the
+/// client.
 pub(crate) async fn redeem(services: Services, mut call: AnyoneCall) -> Result<Response, Refused> {
     let id = named(&mut call).await?;
     let body = call.incoming.bytes(Media::Token, MAX_TOKEN).await?;

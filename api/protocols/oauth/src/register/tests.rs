@@ -1,4 +1,4 @@
-//! Programs that register themselves, as those do that people use.
+//! Tests of dynamic client registration, as real-world clients perform it.
 
 use http::header::{AUTHORIZATION, CONTENT_TYPE, COOKIE};
 use serde_json::{Value, json};
@@ -14,7 +14,7 @@ use crate::testing::{Answer, FORM, OAuthError, World, basic};
 
 pub(super) const PATH: &str = "/iam/api/client-registration";
 const JSON: (&str, &str) = ("content-type", "application/json");
-/// What browsers say of requests that our own pages make.
+/// The header that browsers send with requests from our own pages.
 const OWN: (&str, &str) = ("sec-fetch-site", "same-origin");
 
 impl World {
@@ -30,14 +30,14 @@ impl World {
         self.call("POST", PATH, &[JSON], &metadata.to_string()).await
     }
 
-    /// A client that is registered now.
+    /// Registers a client and returns the response body.
     async fn registered(&self, metadata: &Value) -> Value {
         let answer = self.register(metadata).await;
         assert_eq!(answer.status, 201, "{}", answer.text);
         answer.json()
     }
 
-    /// The leader's job.
+    /// Runs the leader's job that expires dynamically registered clients.
     fn clean(&self) {
         loop {
             let due = self.memory.look(registration::due).unwrap();
@@ -47,7 +47,7 @@ impl World {
         }
     }
 
-    /// Anna signs in at a public client; the answer of the token endpoint.
+    /// Signs Anna in at a public client and returns the token endpoint's response.
     async fn sign_in_at(&self, client: &Value, redirect_uri: &str, scope: &str) -> Answer {
         let id = client["client_id"].as_str().unwrap();
         let url = self.consent(&self.sign_in(), &link(id, redirect_uri, scope), scope, Remember::No);
@@ -86,7 +86,8 @@ fn public(redirect_uris: &[&str]) -> Value {
     json!({"client_name": "App", "redirect_uris": redirect_uris, "token_endpoint_auth_method": "none"})
 }
 
-/// What `oidc-agent` sends for the device flow. It looks for `openid` and `offline_access` in the answer's `scope`.
+/// Uses the metadata that `oidc-agent` sends for the device flow. It looks for `openid` and `offline_access` in the
+/// response's `scope`.
 #[tokio::test]
 async fn oidc_agent_registers_itself_and_belongs_to_whom_it_signs_in() {
     let world = World::open_to(Registrants::Anyone);
@@ -115,7 +116,7 @@ async fn oidc_agent_registers_itself_and_belongs_to_whom_it_signs_in() {
     assert_eq!((shown.status, &shown.json()["client_id"]), (200, &client["client_id"]));
 }
 
-/// INDIGO IAM's dashboard saves all that it has read.
+/// INDIGO IAM's dashboard sends back everything that it has read when it saves.
 #[tokio::test]
 async fn what_is_shown_of_a_client_can_be_sent_back() {
     let world = World::open_to(Registrants::People);
@@ -130,7 +131,7 @@ async fn what_is_shown_of_a_client_can_be_sent_back() {
     assert_eq!((saved.status, saved.json()), (200, shown), "{}", saved.text);
 }
 
-/// Programs on a desktop listen on another port each time, or have a scheme of their own.
+/// Desktop clients listen on a different port each time, or have a custom URI scheme.
 #[tokio::test]
 async fn desktop_programs_sign_in_at_any_port_and_by_their_own_scheme() {
     let world = World::open_to(Registrants::Anyone);
@@ -138,7 +139,8 @@ async fn desktop_programs_sign_in_at_any_port_and_by_their_own_scheme() {
     for redirect in ["http://localhost:4002/cb", "cursor://app/cb"] {
         assert_eq!(world.sign_in_at(&client, redirect, "openid").await.status, 200, "{redirect}");
     }
-    // Who has a secret has registered the port that it uses, and must prove that the scheme is its own (PKCE).
+    // A confidential client must have registered the port that it uses, and must prove with PKCE that it owns the
+    // scheme.
     let mut server = public(&["http://localhost:4001/cb", "cursor://app/cb"]);
     server["token_endpoint_auth_method"] = json!("client_secret_basic");
     let server = world.registered(&server).await;
@@ -203,7 +205,7 @@ async fn programs_that_register_at_every_start_leave_nothing_and_the_one_in_use_
     assert_eq!((page.status, page.location()), (400, ""));
 }
 
-/// A robot that a person registered is used without anybody signing in.
+/// A service client that a user registered is used without any sign-in.
 #[tokio::test]
 async fn a_token_by_client_credentials_counts_as_a_use_once_a_day() {
     let world = World::open_to(Registrants::People);
@@ -221,7 +223,7 @@ async fn a_token_by_client_credentials_counts_as_a_use_once_a_day() {
     assert_eq!(token().await, 200);
 }
 
-/// Some programs refuse a whole key set for one key of a kind that they don't know.
+/// Some clients reject a whole key set if it has one key of a type that they do not know.
 #[tokio::test]
 async fn a_client_cannot_bring_a_new_kind_of_key() {
     let world = World::open_to(Registrants::Anyone);
@@ -286,7 +288,7 @@ async fn a_client_is_read_changed_and_deleted_by_its_token_at_both_paths() {
     }
 }
 
-/// A page of another site can make the browser send the cookie, but not as if our own page had asked.
+/// Another site's page can make the browser send the cookie, but cannot make the request look same-origin.
 #[tokio::test]
 async fn a_session_counts_for_our_own_pages_alone() {
     let world = World::open_to(Registrants::People);

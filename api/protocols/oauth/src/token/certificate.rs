@@ -1,4 +1,5 @@
-//! A certificate for a token: the exchange (RFC 8693) of what a person's program presents in TLS.
+//! Token exchange (RFC 8693) for a certificate: issues a token for the client certificate that a user's program
+//! presents in TLS.
 
 use axum::response::Response;
 use raft_store_core::Timestamp;
@@ -16,24 +17,24 @@ use super::error::TokenError;
 use super::exchange::{JWT, is_access_token};
 use super::person::{Redeemed, take};
 
-/// The `subject_token_type` that asks for it. RFC 8693 has none for a certificate.
+/// The `subject_token_type` that requests this exchange. RFC 8693 defines none for certificates.
 pub(super) const TOKEN_TYPE: &str = "urn:x-woad:token-type:tls-certificate";
 
-/// Why a certificate is not exchanged, whoever's it is.
+/// The reason why a certificate cannot be exchanged, regardless of its owner.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum NotExchanged {
-    /// Its content would be of no use: a copy of a certificate proves nothing.
-    #[error("subject_token must be left out: the certificate is that of the connection")]
+    /// A `subject_token` was sent. Its content would be useless: a copy of a certificate proves nothing.
+    #[error("subject_token must be left out: the certificate is taken from the TLS connection")]
     Token,
-    /// A limited proxy was given to a job, to move files only.
+    /// The certificate is a limited proxy, which is given to a job only to transfer files.
     #[error("a limited proxy can't be exchanged for a token")]
     Limited,
-    /// It can't be read.
-    #[error("the certificate can't be read: {0}")]
+    /// The certificate cannot be parsed.
+    #[error("the certificate can't be parsed: {0}")]
     Malformed(String),
 }
 
-/// Gives the client a token about the person whose certificate its connection has.
+/// Issues the client a token for the user whose certificate was presented on the connection.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,
@@ -63,7 +64,7 @@ pub(super) async fn grant(
             audience: &request.audience,
             expires_in: request.expires_in,
             grant: GrantId(services.random()?),
-            // There is never a refresh token.
+            // This grant never issues a refresh token.
             secret: &[0; 32],
         },
     };

@@ -22,10 +22,10 @@ use super::error::TokenError;
 use super::respond::Issued;
 use crate::client::{Proved, look_once, prove};
 
-/// How long a request waits while it is written down that its client is used.
+/// The maximum time that a request waits for its client's last use to be recorded.
 const NOTE_WITHIN: Duration = Duration::from_millis(500);
 
-/// A token to be signed, by what, and whether it is to be written down that the client is used.
+/// The token to sign, its signer, and whether the client's last use must be recorded.
 type Decision = (PreparedToken, Arc<Signer>, bool);
 
 /// Decides on the token and finds the signing key, in the view in which the client was authenticated.
@@ -57,7 +57,8 @@ fn evaluate(
     Ok(issue(&permit, &signer, random, None).map(|prepared| (prepared, signer, due)).map_err(TokenError::from))
 }
 
-/// A token costs one view and one signature. It writes nothing but once a day, unless the client's credentials work only once, or it proves a key.
+/// Issues a token at the cost of one view and one signature. It writes only once a day, unless the client has
+/// single-use credentials or presents a DPoP proof.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,
@@ -78,7 +79,7 @@ pub(super) async fn grant(
         };
         let decided = look(services, call, fresh, evaluate).await?;
         if has_owner_scopes.load(Ordering::Relaxed) && decided.age.is_zero() {
-            // On the heap, so that other clients' requests need no room for it.
+            // Boxed, so that other clients' requests do not reserve space for this future.
             Box::pin(async move {
                 Ok::<_, TokenError>(if confirm_owners(services, call, scopes).await? {
                     look(services, call, fresh, evaluate).await?
@@ -127,7 +128,7 @@ async fn confirm_owners(
     Ok(is_due)
 }
 
-/// Looks at the state from which tokens are issued.
+/// Authenticates the client and runs `evaluate` on the state from which tokens are issued.
 async fn look<T: Send>(
     services: &Services,
     call: &ClientCall,
@@ -144,15 +145,15 @@ async fn look<T: Send>(
     };
     let decided = decide(fresh).await?;
     if decided.answer.is_err() && !decided.age.is_zero() {
-        // Without a quorum, tokens are issued from older state for the realm's grace period. But a refusal based on
+        // Without a quorum, tokens are issued from older state for the realm's grace period. But a rejection based on
         // older state may be wrong by now (a new secret, a client created a moment ago), and the client takes it as
-        // final. So refuse only after a quorum has confirmed the state.
+        // final. So reject only after a quorum has confirmed the state.
         return decide(Freshness::Linearizable).await;
     }
     Ok(decided)
 }
 
-/// Writes down that the client is used. The client gets its token in any case; the next request tries again.
+/// Records the client's last use. If that fails, the client still gets its token and the next request tries again.
 async fn note_use(services: &Services, call: &ClientCall) {
     let Ok(id) = ClientId::parse(&call.credentials.client_id) else { return };
     let request = Request { within: NOTE_WITHIN, ..call.context.request() };
@@ -162,6 +163,6 @@ async fn note_use(services: &Services, call: &ClientCall) {
         Ok(if written { TxDecision::Commit(()) } else { TxDecision::NoWrite(()) })
     });
     if let Err(error) = noted.await {
-        tracing::debug!(%error, client_id = %id, "that a client is used was not written down");
+        tracing::debug!(%error, client_id = %id, "failed to record the client's last use");
     }
 }

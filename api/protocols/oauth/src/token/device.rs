@@ -12,7 +12,7 @@ use super::error::TokenError;
 use super::person::{Redeemed, take};
 use crate::client::prove;
 
-/// Answers a poll in one transaction, which writes nothing until the user has approved.
+/// Handles a poll in one transaction, which writes nothing until the user has approved.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,
@@ -48,9 +48,9 @@ pub(super) async fn grant(
     Redeemed::first(GrantType::DeviceCode, &redeemed).respond(call, &signers, done.revision, randoms)
 }
 
-/// The answer to a device while there is no quorum. Programs give up at any error but `authorization_pending` and
-/// `slow_down`, and a repeated poll gives the same tokens even if this one was carried out: so a device whose code may
-/// be approved is told to ask again.
+/// Chooses the error for a device's poll while there is no quorum. Clients give up on any error other than
+/// `authorization_pending` and `slow_down`, and a repeated poll yields the same tokens even if this one was committed.
+/// So a device whose code may be approved is told to poll again.
 async fn unanswered(services: &Services, call: &ClientCall, code: &str, error: StoreError) -> TokenError {
     let passes = matches!(
         error,
@@ -68,7 +68,7 @@ async fn unanswered(services: &Services, call: &ClientCall, code: &str, error: S
     });
     match seen.await {
         Ok(done) if done.answer => {
-            tracing::info!(%error, "a device is told to ask again");
+            tracing::info!(%error, "store unavailable: telling the device to poll again");
             TokenError::NotYetKnown
         }
         _ => error.into(),

@@ -1,4 +1,4 @@
-//! Why no token is issued, and what the client is told (RFC 6749 §5.2).
+//! Errors of the token endpoint, and their responses (RFC 6749 §5.2).
 
 use http::StatusCode;
 use raft_store_core::StoreError;
@@ -21,7 +21,7 @@ use woad_identity::token::{IdTokenError, InvalidExpiresIn, IssueRefused};
 use super::certificate::NotExchanged;
 use crate::client::NoClient;
 
-/// See the module's documentation.
+/// The reason why no token is issued.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum TokenError {
     #[error("Missing grant type")]
@@ -53,8 +53,8 @@ pub(super) enum TokenError {
     /// A device polls faster than it was told to.
     #[error("Polls must be {INTERVAL_SECONDS} s apart")]
     TooFast,
-    /// The store gave no answer to the poll of a device that may be approved.
-    #[error("Not known yet, ask again")]
+    /// The store did not respond to the poll of a device that may be approved.
+    #[error("The result is not known yet, poll again")]
     NotYetKnown,
     #[error(transparent)]
     Attempt(#[from] AttemptError),
@@ -66,7 +66,7 @@ pub(super) enum TokenError {
     NotExchanged(#[from] NotExchanged),
     #[error(transparent)]
     Certificate(#[from] CertificateGrantError),
-    /// The password was not looked at.
+    /// The password was not checked.
     #[error(transparent)]
     Busy(#[from] PoolError),
     #[error(transparent)]
@@ -86,7 +86,7 @@ pub(super) enum TokenError {
 }
 
 impl TokenError {
-    /// Whether it is no fault of the request's.
+    /// Returns whether the error is the server's and not caused by the request.
     pub(super) const fn is_ours(&self) -> bool {
         matches!(
             self,
@@ -101,7 +101,7 @@ impl TokenError {
         )
     }
 
-    /// Whether a device has to ask again, since its user has not answered yet.
+    /// Returns whether a device has to poll again because its user has not decided yet.
     pub(super) const fn is_pending(&self) -> bool {
         matches!(self, Self::TooFast | Self::Device(PollError::Pending))
     }
@@ -131,7 +131,7 @@ impl TokenError {
             }
             Self::NoCertificate(NoCertificate::Throttled { seconds }) => too_many(&text, seconds),
             Self::NoCertificate(NoCertificate::Refused(CertificateFault::Missing)) => {
-                let there = "discovery names the address that asks for one in mtls_endpoint_aliases";
+                let there = "use the URL under mtls_endpoint_aliases in the discovery document, which requests a certificate";
                 OAuthError::new(Code::InvalidRequest, format!("{text}: {there}"))
             }
             Self::NoCertificate(NoCertificate::Refused(_)) => OAuthError::new(Code::InvalidRequest, text),
@@ -141,7 +141,7 @@ impl TokenError {
                     category = "AUTHENTICATION",
                     client_id,
                     reason = %refused,
-                    "password refused"
+                    "password rejected"
                 );
                 // INDIGO's text.
                 OAuthError::new(Code::InvalidGrant, "Bad credentials")
@@ -159,7 +159,7 @@ impl TokenError {
             Self::TooFast => OAuthError::new(Code::SlowDown, text),
             Self::NotYetKnown => OAuthError::new(Code::AuthorizationPending, text),
             Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_)) | Self::NoKey(_) | Self::Sign(_) => {
-                tracing::error!(reason = %text, "a token could not be signed");
+                tracing::error!(reason = %text, "failed to sign a token");
                 OAuthError::new(Code::TemporarilyUnavailable, "Tokens can't be signed now")
             }
             Self::Store(error) => error.into(),
@@ -168,8 +168,8 @@ impl TokenError {
     }
 }
 
-/// Not `invalid_client`, as elsewhere: at that, programs that register themselves forget their registration and make a
-/// new one, and the suspension would be void.
+/// Returns the error for a suspended client. It is not `invalid_client`, as at other endpoints: on that error,
+/// self-registering clients discard their registration and create a new one, which would defeat the suspension.
 fn suspended(client_id: &str) -> OAuthError {
     tracing::info!(client_id, reason = "client suspended", "no token issued");
     OAuthError::new(Code::InvalidGrant, format!("Client {client_id} is suspended"))
@@ -181,7 +181,8 @@ fn too_many(text: &str, seconds: u64) -> OAuthError {
         .with_retry_after(seconds)
 }
 
-/// What a client is told of a grant of its own; `None`: nothing but that it is invalid.
+/// Returns the error that a client is given about one of its own grants. `None` means that it may only learn that the
+/// grant is invalid.
 fn of_grant(refused: &GrantRefused, client_id: &str) -> Option<OAuthError> {
     let code = match refused {
         GrantRefused::Dead(GrantDead::Stopped(_)) => Code::InvalidGrant,
@@ -213,15 +214,16 @@ pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError
     }
 }
 
-/// What is wrong with a code is for logs: whoever tries one that leaked learns nothing.
+/// Converts an authorization code error. The details are only logged, so that an attacker who tries a leaked code
+/// learns nothing.
 fn of_code(error: &RedeemError, client_id: &str) -> OAuthError {
     let code_is_bad = || {
-        tracing::info!(client_id, reason = %error, "code refused");
+        tracing::info!(client_id, reason = %error, "authorization code rejected");
         OAuthError::new(Code::InvalidGrant, "Invalid authorization code")
     };
     match error {
         RedeemError::Reused => {
-            tracing::warn!(client_id, "code used again: its grant has ended");
+            tracing::warn!(client_id, "authorization code reused: its grant has been revoked");
             OAuthError::new(Code::InvalidGrant, "Invalid authorization code")
         }
         RedeemError::Unknown
@@ -233,10 +235,11 @@ fn of_code(error: &RedeemError, client_id: &str) -> OAuthError {
     }
 }
 
-/// As with codes, but that a device is told what its user answered (RFC 8628 §3.5).
+/// Converts a device code error like an authorization code error, except that a device is told its user's decision (RFC
+/// 8628 §3.5).
 fn of_device(error: &PollError, client_id: &str) -> OAuthError {
     let code_is_bad = || {
-        tracing::info!(client_id, reason = %error, "device code refused");
+        tracing::info!(client_id, reason = %error, "device code rejected");
         OAuthError::new(Code::InvalidGrant, "Invalid device code")
     };
     let code = match error {
@@ -251,15 +254,15 @@ fn of_device(error: &PollError, client_id: &str) -> OAuthError {
     OAuthError::new(code, error.to_string()).with_status(StatusCode::BAD_REQUEST)
 }
 
-/// As with codes.
+/// Converts a refresh token error like an authorization code error.
 fn of_refresh(error: &RefreshError, client_id: &str) -> OAuthError {
     let token_is_bad = || {
-        tracing::info!(client_id, reason = %error, "refresh token refused");
+        tracing::info!(client_id, reason = %error, "refresh token rejected");
         OAuthError::new(Code::InvalidGrant, "Invalid refresh token")
     };
     match error {
         RefreshError::Reused => {
-            tracing::warn!(client_id, "refresh token used again: its family has ended");
+            tracing::warn!(client_id, "refresh token reused: its family has been revoked");
             OAuthError::new(Code::InvalidGrant, "Invalid refresh token")
         }
         RefreshError::Unknown | RefreshError::OtherClient | RefreshError::Unproven => token_is_bad(),
@@ -268,11 +271,11 @@ fn of_refresh(error: &RefreshError, client_id: &str) -> OAuthError {
     }
 }
 
-/// A service that was sent a token learns no more of it than that it can't be exchanged.
+/// Converts a token exchange error. A service that was sent a token learns only that it cannot be exchanged.
 fn of_exchange(error: &ExchangeError, client_id: &str) -> OAuthError {
     let text = error.to_string();
     let token_is_bad = |which: &str| {
-        tracing::info!(client_id, reason = %text, "token not exchanged");
+        tracing::info!(client_id, reason = %text, "token exchange rejected");
         OAuthError::new(Code::InvalidRequest, format!("Invalid {which} token"))
     };
     match error {

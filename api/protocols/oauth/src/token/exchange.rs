@@ -14,10 +14,10 @@ use super::{TokenRequest, certificate};
 
 const ACCESS_TOKEN: &str = "urn:ietf:params:oauth:token-type:access_token";
 const REFRESH_TOKEN: &str = "urn:ietf:params:oauth:token-type:refresh_token";
-/// The token type of our access tokens, which are JWTs. INDIGO IAM always answers this, too.
+/// The token type of our access tokens, which are JWTs. INDIGO IAM also always returns this type.
 pub(super) const JWT: &str = "urn:ietf:params:oauth:token-type:jwt";
 
-/// Whether the type that a parameter names is that of an access token. Clients of INDIGO IAM leave it out.
+/// Checks that a token type parameter specifies an access token. It may be absent, since clients of INDIGO IAM omit it.
 pub(super) fn is_access_token(call: &ClientCall, parameter: &'static str) -> Result<(), TokenError> {
     match call.form.get(parameter) {
         None | Some(ACCESS_TOKEN | JWT) => Ok(()),
@@ -25,8 +25,8 @@ pub(super) fn is_access_token(call: &ClientCall, parameter: &'static str) -> Res
     }
 }
 
-/// Exchanges the token in one transaction, which writes only where a refresh token is given. FTS asks for a refresh token
-/// and expects both, each in its own member, where RFC 8693 would have it in `access_token`.
+/// Exchanges the token in one transaction, which writes only if a refresh token is issued. FTS requests a refresh token
+/// and expects both tokens, each in its own field, whereas RFC 8693 would return the refresh token in `access_token`.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,

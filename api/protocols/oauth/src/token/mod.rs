@@ -1,4 +1,4 @@
-//! `POST /token` (RFC 6749 §3.2): one file per grant type.
+//! The token endpoint, `POST /token` (RFC 6749 §3.2), with one file per grant type.
 
 mod certificate;
 mod client_credentials;
@@ -20,7 +20,7 @@ use woad_identity::token::parse_expires_in;
 use error::TokenError;
 pub(crate) use error::of_decision;
 
-/// The metric's label for requests whose grant type is not supported.
+/// The metric label for requests with an unsupported grant type.
 const UNKNOWN_GRANT: &str = "unknown";
 
 /// The parameters that every grant type accepts.
@@ -46,7 +46,7 @@ async fn grant(services: &Services, call: &ClientCall) -> Result<Response, Token
     woad_connectors::federation::meet(services, (&call.context, &call.realm), &call.credentials.client_id).await;
     match grant {
         ServedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
-        // Boxed, so that no other grant's request allocates room for them.
+        // Boxed, so that requests for other grants do not reserve space for these futures.
         ServedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
         ServedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
         ServedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
@@ -55,7 +55,7 @@ async fn grant(services: &Services, call: &ClientCall) -> Result<Response, Token
     }
 }
 
-/// See the module's documentation.
+/// Handles a token request: runs its grant, records metrics and statistics, and converts failures to OAuth errors.
 pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
     let answer = grant(&services, &call).await;
     let served = call.form.get("grant_type").and_then(ServedGrant::by_name);
@@ -71,7 +71,7 @@ pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Re
         services.figures.token(&call.realm.key);
         services.tokens_by_client.add(&call.realm.key, &call.credentials.client_id, 1);
     }
-    // Devices poll as often as they are told to.
+    // Pending polls are not counted against the rate limit: devices poll as often as they are told to.
     if outcome != TokenOutcome::Pending {
         services.count_call(&call);
     }

@@ -1,4 +1,5 @@
-//! The password grant (RFC 6749 §4.3), for programs that can't open a browser and to which people entrust their password.
+//! The password grant (RFC 6749 §4.3), for clients that cannot open a browser and that users entrust with their
+//! password.
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
@@ -19,7 +20,7 @@ use super::error::TokenError;
 use super::person::{Redeemed, count, evaluate};
 use crate::client::{NoClient, act};
 
-/// Counts the attempt, verifies the password, and gives tokens in a second transaction.
+/// Counts the attempt, verifies the password, and issues tokens in a second transaction.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,
@@ -79,7 +80,8 @@ pub(super) async fn grant(
     Redeemed::first(GrantType::Password, &redeemed).respond(call, &signers, done.revision, randoms)
 }
 
-/// Counts a refusal for the realm's audit chain. A name that belongs to nobody is not recorded: people type passwords there.
+/// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
+/// users sometimes type their password into that field.
 fn note(services: &Services, call: &ClientCall, kind: RefusalKind, user: Option<UserId>) {
     let subject = user.map(|user| user.to_string()).unwrap_or_default();
     services.refusals.note(Some(&call.realm.key), kind, &subject, call.context.client());

@@ -1,4 +1,4 @@
-//! Tokens about somebody else than their client: what the grants that bring them share.
+//! Logic shared by the grants that issue tokens for a subject other than the client.
 
 use std::sync::Arc;
 
@@ -28,11 +28,12 @@ pub(super) struct Signers {
     id: IdTokenSigner,
 }
 
-/// What was redeemed, and the keys that sign its tokens.
+/// The redeemed credential and the keys that sign its tokens, or the error.
 pub(super) type Evaluated<T> = Result<(T, Signers), TokenError>;
 
-/// Confirms the users behind a credential with their identity sources, and redeems it in one transaction, which authenticates
-/// the client as well. The tokens are signed after it is on a quorum's disks, and carry its revision.
+/// Confirms the users behind a credential with their identity sources, and redeems it in one transaction, which also
+/// authenticates the client. The tokens are signed after the transaction is on a quorum's disks, and carry its
+/// revision.
 pub(super) async fn take<T: Send, E: Into<TokenError>>(
     services: &Services,
     call: &ClientCall,
@@ -51,7 +52,7 @@ pub(super) async fn take<T: Send, E: Into<TokenError>>(
     Ok(done)
 }
 
-/// Counts the token for whom it is about, who is active by it.
+/// Counts the token against its user's rate limit, and records the user as active.
 pub(super) fn count(services: &Services, call: &ClientCall, permit: &Permit) {
     if let Some(user) = permit.user() {
         services.count_token(call, user);
@@ -59,8 +60,8 @@ pub(super) fn count(services: &Services, call: &ClientCall, permit: &Permit) {
     }
 }
 
-/// Redeems a code or refresh token of the client in the transaction that authenticated it. If the tokens could not be
-/// signed or issued afterwards, nothing is written, and the code or refresh token is not used up.
+/// Redeems a client's code or refresh token in the transaction that authenticated the client. If the tokens could not
+/// be signed or issued afterwards, nothing is written, and the code or refresh token is not consumed.
 pub(super) fn evaluate<T, E: Into<TokenError>>(
     services: &Services,
     tx: &mut Tx<'_>,
@@ -94,10 +95,11 @@ pub(super) fn evaluate<T, E: Into<TokenError>>(
 }
 
 /// Checks before the commit that the access token can be issued: if it is too large, the client must not lose its code
-/// or refresh token, which count as used once they are committed. The token carries the commit's revision, not known
-/// yet; the highest one stands in for it, since none is longer as text.
+/// or refresh token, which count as used once they are committed. The token carries the commit's revision, which is not
+/// known yet; the highest revision is used in its place, since none is longer as text.
 fn can_be_issued(services: &Services, call: &ClientCall, permit: &Permit, signer: &Signer) -> Result<(), TokenError> {
-    // A device gives up at what it is not told by RFC 8628.
+    // The device grant is exempt from the user's rate limit: a device gives up on any error that RFC 8628 does not
+    // define.
     let user = permit.user().filter(|_| call.form.get("grant_type") != Some(GrantType::DeviceCode.name()));
     if let Some(user) = user {
         services.person_may_have_token(&call.realm.key, user)?;
@@ -106,11 +108,11 @@ fn can_be_issued(services: &Services, call: &ClientCall, permit: &Permit, signer
     Ok(())
 }
 
-/// Whom tokens are about, for the log.
+/// The subject of issued tokens, for the log.
 pub(super) struct Whom<'a> {
-    /// The id that the tokens name.
+    /// The ID in the tokens' `sub` claim.
     pub(super) sub: String,
-    /// A person's name.
+    /// The username, if the subject is a user.
     pub(super) name: Option<&'a str>,
 }
 
@@ -127,26 +129,26 @@ impl<'a> Whom<'a> {
     }
 }
 
-/// What was redeemed, to be answered with tokens.
+/// A redeemed grant, for which tokens are to be returned.
 pub(super) struct Redeemed<'a> {
     /// The grant type.
     pub(super) grant: GrantType,
     /// Permission to issue the access token.
     pub(super) permit: &'a Permit,
-    /// Whom the tokens are about.
+    /// The subject of the tokens.
     pub(super) whom: Whom<'a>,
     /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
     /// The authorization request's `nonce`, for its first ID token.
     pub(super) nonce: Option<&'a str>,
-    /// Whether that ID token has `auth_time`, when the person signed in.
+    /// Whether that ID token includes `auth_time`, the time when the user signed in.
     pub(super) auth_time: bool,
-    /// What the answer to an exchange calls its access token.
+    /// The `issued_token_type` of the access token, in the response to a token exchange.
     pub(super) issued_token_type: Option<&'static str>,
 }
 
 impl<'a> Redeemed<'a> {
-    /// The first tokens of a grant that a person gave.
+    /// Describes the first tokens of a grant that a user authorized.
     pub(super) fn first(grant: GrantType, of: &'a code::Redeemed) -> Self {
         Self {
             grant,
@@ -159,8 +161,8 @@ impl<'a> Redeemed<'a> {
         }
     }
 
-    /// Signs the tokens, which carry the commit's revision, and answers. The last argument is fresh random bytes, for
-    /// each token its own.
+    /// Signs the tokens, which carry the commit's revision, and builds the response. The last argument is fresh random
+    /// bytes, separate for each token.
     pub(super) fn respond(
         &self,
         call: &ClientCall,

@@ -11,8 +11,8 @@ use super::TokenRequest;
 use super::error::TokenError;
 use super::person::{Redeemed, Whom, take};
 
-/// Redeems the refresh token. That writes nothing if the client keeps both its refresh token and its earlier access tokens;
-/// without a quorum nothing is refreshed all the same, so that nobody gets tokens after a suspension that this node has not
+/// Redeems the refresh token. This writes nothing if the client keeps both its refresh token and its earlier access
+/// tokens. Even then a refresh needs a quorum, so that no tokens are issued after a suspension that this node has not
 /// seen yet.
 pub(super) async fn grant(
     services: &Services,

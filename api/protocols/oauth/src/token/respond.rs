@@ -1,4 +1,4 @@
-//! The answer, and its line in the log of issued tokens.
+//! The token response, and its line in the log of issued tokens.
 
 use std::fmt;
 
@@ -14,7 +14,7 @@ use woad_identity::token::PreparedToken;
 
 use super::person::Whom;
 
-/// RFC 6749 §5.1. Members in INDIGO's order.
+/// The successful token response (RFC 6749 §5.1), with the fields in INDIGO's order.
 #[derive(Serialize)]
 struct TokenResponse<'a> {
     access_token: &'a str,
@@ -30,7 +30,7 @@ struct TokenResponse<'a> {
     issued_token_type: Option<&'static str>,
 }
 
-/// Scopes as a JSON list: they have no character that JSON writes in another way, nor have key ids.
+/// Formats scopes as a JSON array. Like key IDs, they contain no character that JSON would escape.
 struct Listed<'a>(&'a ScopeList);
 
 impl fmt::Debug for Listed<'_> {
@@ -39,29 +39,29 @@ impl fmt::Debug for Listed<'_> {
     }
 }
 
-/// What was issued.
+/// The tokens issued for one request.
 pub(super) struct Issued<'a> {
-    /// By which grant.
+    /// The grant type used.
     pub(super) grant: GrantType,
     /// The access token's claims.
     pub(super) prepared: &'a PreparedToken,
-    /// What signed it.
+    /// The key that signed the access token.
     pub(super) signer: &'a Signer,
     /// The access token.
     pub(super) access_token: &'a str,
-    /// Its subject, if that is not the client.
+    /// The access token's subject, unless that is the client.
     pub(super) user: Option<&'a Whom<'a>>,
     /// The refresh token.
     pub(super) refresh_token: Option<&'a RefreshToken>,
     /// The ID token.
     pub(super) id_token: Option<&'a str>,
-    /// The type of the access token, in the answer to an exchange (RFC 8693 §2.2.1).
+    /// The type of the access token, in the response to a token exchange (RFC 8693 §2.2.1).
     pub(super) token_type: Option<&'static str>,
 }
 
 impl Issued<'_> {
-    /// Writes the log's line and makes the answer. The line has our fields, and those of INDIGO's event, apart from the claims:
-    /// they can have more of a person than whoever reads logs needs.
+    /// Writes the log line and builds the response. The line has our own fields and those of INDIGO's event, except for
+    /// the claims: they can hold more personal data than readers of logs need.
     pub(super) fn respond(&self, call: &ClientCall) -> Response {
         let client_id = call.credentials.client_id.as_str();
         let (kid, alg) = (self.signer.kid(), self.signer.alg().name());

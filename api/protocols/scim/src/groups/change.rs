@@ -1,4 +1,4 @@
-//! Common steps before and after every change of a group.
+//! Steps shared by all operations that change a group.
 
 use raft_store_core::{Abort, Stored, Tx};
 use woad_identity::access::{Allowed, Right};
@@ -12,7 +12,7 @@ use crate::call::Call;
 use crate::etag::Conditions;
 use crate::fault::Fault;
 
-/// The group, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
+/// Loads the group, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
 pub(super) fn begin<'c>(
     tx: &Tx<'_>,
     call: &'c Call,
@@ -26,12 +26,12 @@ pub(super) fn begin<'c>(
     Ok((allowed, stored))
 }
 
-/// The caller who changes this group.
+/// Returns the caller on whose behalf this group is changed.
 pub(super) fn acting(tx: &Tx<'_>, call: &Call, id: GroupId) -> Result<Caller, Abort> {
     call.supplier(tx)?.map_or_else(|| Ok(call.caller.clone()), |supplier| supplier.over_group(tx, id).cloned())
 }
 
-/// Sets parent, fields and members, in this order, all or none.
+/// Sets the parent, the fields and the members, in this order and atomically.
 pub(super) fn write(
     tx: &mut Tx<'_>,
     call: &Call,

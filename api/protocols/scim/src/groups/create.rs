@@ -1,4 +1,4 @@
-//! `POST /Groups` (RFC 7644 §3.3). The group and its members are made in one transaction.
+//! `POST /Groups` (RFC 7644 §3.3). The group and its memberships are created in one transaction.
 
 use axum::response::Response;
 use serde_json::Value;

@@ -1,5 +1,5 @@
-//! `DELETE /Groups/{id}` (RFC 7644 §3.6). A group with subgroups is not deleted. From the answer on, nobody is a
-//! member. The members' rows may be too many for one transaction, so a job on the leader removes them.
+//! `DELETE /Groups/{id}` (RFC 7644 §3.6). A group with subgroups is not deleted. Once the response is sent, the group
+//! has no members. The membership rows may be too many for one transaction, so a job on the leader removes them.
 
 use axum::response::Response;
 use woad_http::Services;

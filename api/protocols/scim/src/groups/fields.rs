@@ -1,4 +1,4 @@
-//! Turns a resource, already checked against the schema, into the fields of a record.
+//! Converts a resource that has been validated against the schema into the fields of a group record.
 
 use serde_json::{Map, Value};
 use woad_identity::GroupId;
@@ -10,13 +10,13 @@ use crate::fault::Fault;
 /// The fields of a group in a resource, without its members.
 #[derive(Clone, Debug)]
 pub(super) struct Fields {
-    /// Name, description and external id.
+    /// The name, description and external ID.
     pub(super) patch: GroupPatch,
     /// The parent group.
     pub(super) parent: Option<GroupId>,
 }
 
-/// The fields of a whole resource: those it lacks are unset.
+/// Extracts the fields of a complete resource; those it lacks are unset.
 pub(super) fn of(resource: &Map<String, Value>) -> Result<Fields, Fault> {
     let added = resource.get(INDIGO_GROUP.id).and_then(Value::as_object);
     let text = |fields: Option<&Map<String, Value>>, name: &str| {

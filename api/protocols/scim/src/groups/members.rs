@@ -1,5 +1,5 @@
-//! Changes of a group's members. A group may have more members than a request can hold. So they are changed one by one,
-//! and all are read only for an operation that concerns all.
+//! Changes to a group's members. A group may have more members than a request can hold, so they are changed one by one,
+//! and all of them are read only for an operation that concerns all.
 
 use std::collections::BTreeSet;
 
@@ -23,35 +23,35 @@ use crate::fault::Fault;
 use crate::input;
 use crate::patch::{Change, Operation, PatchError, Target};
 
-/// One change.
+/// One change to a group's members.
 #[derive(Clone, Debug)]
 pub(super) enum MemberChange {
-    /// These join.
+    /// Adds these users.
     Join(Vec<UserId>),
-    /// These leave, if they are in.
+    /// Removes these users, if they are members.
     Leave(Vec<UserId>),
-    /// Members that match the filter leave; there must be at least one.
+    /// Removes the members that match the filter; there must be at least one.
     LeaveWhere(Filter),
-    /// These become the only members. Those who are members already do not count towards the limit of changes.
+    /// Makes these users the only members. Those who are already members do not count towards the limit on changes.
     Become(BTreeSet<UserId>),
 }
 
-/// The error for a value that should be the id of a user or group, and is not.
+/// Creates the error for a value that is not a valid user or group ID.
 pub(super) fn no_id(attribute: &str) -> Fault {
-    Fault::bad(ScimType::InvalidValue, format!("{attribute} has a value that is no id"))
+    Fault::bad(ScimType::InvalidValue, format!("{attribute} has a value that is not a valid id"))
 }
 
 fn too_many() -> Fault {
-    let detail = format!("One request adds or removes at most {MAX_MEMBER_CHANGES} members");
+    let detail = format!("One request can add or remove at most {MAX_MEMBER_CHANGES} members");
     Fault::status(StatusCode::PAYLOAD_TOO_LARGE, detail)
 }
 
-/// The ids of the users in the values of `members`.
+/// Parses the user IDs in the values of `members`.
 pub(super) fn ids(values: &[Value]) -> Result<BTreeSet<UserId>, Fault> {
     let mut out = BTreeSet::new();
     for value in values {
         if value.get("type").and_then(Value::as_str).is_some_and(|kind| !kind.eq_ignore_ascii_case(USERS.name)) {
-            return Err(Fault::bad(ScimType::InvalidValue, "members are users; a subgroup names its parent"));
+            return Err(Fault::bad(ScimType::InvalidValue, "members must be users; to create a subgroup, set its parentGroup"));
         }
         let id = value.get("value").and_then(Value::as_str).unwrap_or_default();
         out.insert(UserId::parse(id).map_err(|_| no_id("members"))?);
@@ -59,18 +59,18 @@ pub(super) fn ids(values: &[Value]) -> Result<BTreeSet<UserId>, Fault> {
     Ok(out)
 }
 
-/// The same with the limit of changes, for operations in which each user may be one.
+/// Parses the user IDs and enforces the limit on changes, for operations in which each user may be a change.
 pub(super) fn few_ids(values: &[Value]) -> Result<Vec<UserId>, Fault> {
     let ids = ids(values)?;
     if ids.len() > MAX_MEMBER_CHANGES { Err(too_many()) } else { Ok(ids.into_iter().collect()) }
 }
 
 impl MemberChange {
-    /// From an operation on `members`.
+    /// Converts a PATCH operation on `members`.
     pub(super) fn of(operation: Operation) -> Result<Self, Fault> {
         let Operation { change, target: Target { place, filter, sub }, value } = operation;
         if sub.is_some() {
-            // The parts of a membership can't be changed.
+            // The sub-attributes of a membership are immutable.
             return Err(PatchError::Mutability(place.attribute.name).into());
         }
         let named = |value: Value| input::values(place.attribute, value).map_err(PatchError::from);
@@ -78,7 +78,7 @@ impl MemberChange {
             (Change::Add, None) => Ok(Self::Join(few_ids(&named(value)?)?)),
             (Change::Replace, None) => Ok(Self::Become(ids(&named(value)?)?)),
             (Change::Remove, None) if value.is_null() => Ok(Self::Become(BTreeSet::new())),
-            // Some clients name the members to remove in `value`, not in a filter.
+            // Some clients list the members to remove in `value`, not in a filter.
             (Change::Remove, None) => Ok(Self::Leave(few_ids(&named(value)?)?)),
             (Change::Remove, Some(filter)) => Ok(Self::LeaveWhere(filter)),
             (Change::Add | Change::Replace, Some(_)) => Err(PatchError::Mutability(place.attribute.name).into()),
@@ -86,7 +86,7 @@ impl MemberChange {
     }
 }
 
-/// Changes members in a transaction.
+/// Applies membership changes within a transaction.
 pub(super) struct Members<'c> {
     call: &'c Call,
     allowed: Allowed<'c>,
@@ -99,7 +99,7 @@ impl<'c> Members<'c> {
         Self { call, allowed, group, changed: 0 }
     }
 
-    /// Makes one change.
+    /// Applies one change.
     pub(super) fn apply(&mut self, tx: &mut Tx<'_>, change: &MemberChange) -> Result<(), Stop<Fault>> {
         match change {
             MemberChange::Join(users) => self.join(tx, users),
@@ -124,7 +124,7 @@ impl<'c> Members<'c> {
         }
     }
 
-    /// The members that match a filter. If it names them by id, only those are read.
+    /// Finds the members that match a filter. If the filter selects them by ID, only those are read.
     fn chosen(&self, tx: &Tx<'_>, filter: &Filter) -> Result<Vec<UserId>, Abort> {
         let seen = self.allowed.see(tx);
         let mut out = Vec::new();
@@ -135,7 +135,8 @@ impl<'c> Members<'c> {
         };
         for user in candidates {
             let is_member = || Ok::<_, Abort>(named.is_none() || seen.membership(user, self.group)?.is_some());
-            // Names are first read without guards: a transaction can't guard those of all members of a large group.
+            // Names are first read without guards: a transaction cannot guard the names of all members of a large
+            // group.
             let may_match = filter.matches(&self.shown(Evaluated::of(tx).before(), user, by_name)?);
             if may_match && (!by_name || filter.matches(&self.shown(tx, user, true)?)) && is_member()? {
                 out.push(user);
@@ -144,7 +145,7 @@ impl<'c> Members<'c> {
         Ok(out)
     }
 
-    /// A member as a filter sees it.
+    /// Builds the representation of a member against which a filter is evaluated.
     fn shown(&self, read: &impl Read, user: UserId, with_name: bool) -> Result<Map<String, Value>, Abort> {
         let id = user.to_string();
         let at = location(&self.call.base, &USERS, &id);
@@ -198,7 +199,7 @@ impl<'c> Members<'c> {
     }
 }
 
-/// The ids that the filter asks for, if only members with one of these ids can match it.
+/// Returns the IDs in the filter, if only members with one of these IDs can match it.
 fn by_id(filter: &Filter) -> Option<Vec<String>> {
     let members = GROUPS.attribute("members")?;
     let place = Place { extension: None, attribute: members };

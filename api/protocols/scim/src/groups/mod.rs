@@ -1,4 +1,4 @@
-//! Groups: one file per operation.
+//! Group endpoints, with one file per operation.
 
 mod change;
 mod create;
@@ -23,12 +23,12 @@ use crate::call::Call;
 use crate::fault::Fault;
 use crate::one;
 
-/// The id of the group in the path. If it is malformed, the answer is 404, as for a group that does not exist.
+/// Returns the group ID in the path. If it is malformed, the response is 404, as for a group that does not exist.
 fn named(call: &Call) -> Result<GroupId, Fault> {
     GroupId::parse(call.parameter()).map_err(|_| Fault::not_found())
 }
 
-/// `GET /Groups/{id}` (RFC 7644 §3.4.1).
+/// Handles `GET /Groups/{id}` (RFC 7644 §3.4.1).
 pub(crate) async fn read_one(services: Services, call: Call) -> Result<Response, Fault> {
     let id = named(&call)?;
     one::read(&services, &call, (&GROUPS, id.0), Right::ReadGroup(id), |_| true).await

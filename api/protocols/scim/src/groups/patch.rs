@@ -1,6 +1,5 @@
-//! `PATCH /Groups/{id}` (RFC 7644 §3.5.2): all operations or none. Operations on members are applied after all others,
-//! otherwise in the order of the request. This changes nothing in the result, because neither kind reads what the other
-//! changes.
+//! `PATCH /Groups/{id}` (RFC 7644 §3.5.2), applied atomically. Operations on members are applied after all others, and
+//! otherwise in request order. This does not affect the result, because neither kind reads what the other changes.
 
 use axum::response::Response;
 use woad_http::Services;

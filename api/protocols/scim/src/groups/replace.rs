@@ -1,5 +1,5 @@
-//! `PUT /Groups/{id}` (RFC 7644 §3.5.1). Attributes that are left out are unset, members too. Only the parent stays if
-//! it is left out: moving the group would change its full name, which is in tokens.
+//! `PUT /Groups/{id}` (RFC 7644 §3.5.1). Omitted attributes are unset, including members. Only the parent is kept if it
+//! is omitted: moving the group would change its full name, which appears in tokens.
 
 use axum::response::Response;
 use serde_json::Value;

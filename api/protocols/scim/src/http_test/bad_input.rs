@@ -1,4 +1,4 @@
-//! What callers should not send.
+//! Tests of invalid input.
 
 use serde_json::{Value, json};
 
@@ -49,7 +49,7 @@ async fn users_that_can_t_be_are_refused() {
         let answer = world.call("POST", "/Users", &body).await;
         assert_eq!(answer.error(), (400, kind.into()), "{:.120}", body.to_string());
     }
-    // Literal text is literal text.
+    // Text that looks like a template, a formula or markup is taken literally.
     for name in ["{{7*7}}", "%s", "=1+1", "<b>x</b>"] {
         let made = world.user("literal", json!({ "displayName": name })).await;
         assert_eq!(made.json()["displayName"], name);
@@ -130,7 +130,7 @@ async fn paths_and_queries_that_lead_nowhere_are_refused() {
     let operations = vec![json!({ "op": "add", "path": "nickName", "value": "x" }); 201];
     let body = json!({ "schemas": [PATCH], "Operations": operations });
     assert_eq!(world.call("PATCH", &path, &body).await.error(), (400, "invalidSyntax".into()));
-    // All or nothing.
+    // A PATCH is atomic.
     let body = json!({ "schemas": [PATCH], "Operations": [
         { "op": "add", "path": "nickName", "value": "x" },
         { "op": "replace", "path": "emails[type eq \"work\"].value", "value": "a@x.example" },
@@ -139,7 +139,7 @@ async fn paths_and_queries_that_lead_nowhere_are_refused() {
     assert_eq!(world.get(&path).await.json()["nickName"], Value::Null);
 }
 
-/// An answer names what was wrong, and no more of it than a person reads.
+/// An error response identifies the invalid input, but quotes no more of it than a user would read.
 #[tokio::test]
 async fn a_refusal_names_the_attribute_or_the_path() {
     let world = World::new();
@@ -162,7 +162,7 @@ async fn a_refusal_names_the_attribute_or_the_path() {
     }
 }
 
-/// What no schema declares keeps nobody out, and a metric counts it.
+/// Undeclared attributes do not block provisioning, and a metric counts them.
 #[tokio::test]
 async fn undeclared_attributes_are_ignored_and_counted() {
     let world = World::new();

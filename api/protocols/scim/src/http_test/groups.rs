@@ -20,7 +20,7 @@ async fn a_group_is_made_below_another_and_moved() {
     let sub = world.group("sub", more).await;
     assert_eq!(sub.status, 201, "{}", sub.text);
     assert_eq!(sub.json()["members"], json!([member(&user)]));
-    // Whoever is in a group is in those above it.
+    // A member of a group is also a member of its ancestors.
     assert_eq!(world.get(&format!("/Groups/{top}")).await.json()["members"], json!([member(&user)]));
     let path = format!("/Groups/{}", sub.id());
     let named = "attributes=urn:indigo-dc:scim:schemas:IndigoGroup:fullName,members.display";
@@ -42,7 +42,7 @@ async fn a_group_is_made_below_another_and_moved() {
     assert_eq!(root.json()[INDIGO_GROUP], Value::Null);
     let taken = world.group("other", json!({})).await;
     assert_eq!(taken.error(), (409, "uniqueness".into()));
-    // Members leave with the group.
+    // Deleting the group removes its memberships.
     assert_eq!(world.call("DELETE", &path, &Value::Null).await.status, 204);
     assert_eq!(world.get(&path).await.status, 404);
 }
@@ -89,7 +89,7 @@ async fn members_join_and_leave() {
     }
 }
 
-/// As many as one transaction holds; one more is refused whole.
+/// That is as many as one transaction holds; a request with one more is rejected as a whole.
 #[tokio::test]
 async fn a_hundred_members_join_at_once_and_no_more() {
     let world = World::new();
@@ -126,16 +126,16 @@ async fn a_replacement_says_what_it_changes_and_may_repeat_the_rest() {
         let joined = world.patch(&path, json!({ "op": "add", "path": "members", "value": some })).await;
         assert_eq!(joined.status, 200, "{}", joined.text);
     }
-    // More than a request may change, and only one of them new or gone.
+    // More members than a request may change, but only one of them is added or removed.
     let body = |name: &str, members: &[Value]| json!({ "schemas": [GROUP], "displayName": name, "members": members });
     let put = world.call("PUT", &path, &body("h", &members[1..])).await;
     assert_eq!((put.status, put.json()["members"].as_array().unwrap().len()), (200, 149), "{}", put.text);
-    // Who says nothing of the place moves nothing.
+    // Omitting the parent does not move the group.
     assert_eq!(put.json()[INDIGO_GROUP]["parentGroup"]["value"], json!(top));
     assert_eq!(world.call("PUT", &path, &body("h", &[])).await.error().0, 413);
 }
 
-/// A client that asks whether somebody is in a group is told, however large the group is.
+/// A client can check whether a user is a member, however large the group is.
 #[tokio::test]
 async fn a_member_is_found_among_many_without_reading_them() {
     let world = World::new();

@@ -52,7 +52,7 @@ async fn lists_are_ordered_and_cut_into_pages() {
         names(&world.get("/Users?sortBy=userName&sortOrder=descending").await),
         ["dave", "Carol", "bob", "admin"]
     );
-    // Who has no value is last, or first.
+    // A resource without a value sorts last, or first in descending order.
     assert_eq!(names(&world.get("/Users?sortBy=name.givenName").await), ["dave", "Carol", "bob", "admin"]);
     assert_eq!(names(&world.get("/Users?sortBy=name.givenName&sortOrder=descending").await)[0], "admin");
     for (query, expected, start, total) in [
@@ -73,7 +73,7 @@ async fn lists_are_ordered_and_cut_into_pages() {
     }
 }
 
-/// RFC 9865.
+/// Cursor pagination (RFC 9865).
 #[tokio::test]
 async fn cursors_lead_through_the_list_and_back() {
     let world = people().await;

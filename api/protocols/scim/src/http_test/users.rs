@@ -71,7 +71,7 @@ async fn a_password_is_set_and_never_shown() {
     for bad in ["password", "short", "Alice1!!"] {
         let answer = world.patch(&path, json!({ "op": "replace", "path": "password", "value": bad })).await;
         assert_eq!(answer.error(), (400, "invalidValue".into()), "{bad}");
-        // `Alice1!!` is too close to the user name for Alice alone.
+        // `Alice1!!` is too similar to the user name only for Alice.
         let others = world.user(&format!("bob{}", bad.len()), json!({ "password": bad })).await;
         assert_eq!(others.status, if bad.starts_with("Alice") { 201 } else { 400 }, "{bad}: {}", others.text);
     }
@@ -202,7 +202,7 @@ async fn a_create_that_is_sent_again_makes_nothing_twice() {
     assert_eq!(world.with("POST", "/Users", &[("idempotency-key", "a b")], &changed).await.error().0, 400);
 }
 
-/// An unverified e-mail address is not verified by a client that sends the record back.
+/// A client that sends the record back does not thereby verify an unverified email address.
 #[tokio::test]
 async fn an_unverified_address_stays_so() {
     use woad_identity::user::{self, Email, Provenance, UserPatch};

@@ -7,7 +7,7 @@ const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
 const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 const INDIGO: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
 
-/// The resource, and what was ignored.
+/// Returns the normalised resource and the names of the ignored attributes.
 fn taken(body: &Value) -> Result<(Value, Vec<String>), InputError> {
     let mut ignored = Ignored::default();
     let taken = resource(&USERS, body.as_object().unwrap().clone(), &mut ignored)?;
@@ -53,7 +53,7 @@ fn what_clients_send_beyond_the_rfc_is_the_one_thing_that_it_can_mean() {
             json!([{ "value": "a@b.example", "primary": "TRUE" }]),
             json!({ "emails": [{ "value": "a@b.example", "primary": true }] }),
         ),
-        // As forms send fields that nobody filled in.
+        // This is how forms send fields that were left blank.
         ("phoneNumbers", json!([{ "type": "work", "value": "", "primary": true }, { "value": null }, null]), json!({})),
         ("phoneNumbers", json!([{ "value": "" }, { "value": "1" }]), json!({ "phoneNumbers": [{ "value": "1" }] })),
         ("addresses", json!([{ "type": "work", "locality": "" }]), json!({})),

@@ -1,26 +1,26 @@
-//! Schemas, parameters and answers that operations share.
+//! The schemas, parameters and responses that operations share.
 
 use serde_json::{Map, Value, json};
 use woad_scim_resources::limits::{MAX_ATTRIBUTES, MAX_FILTER_BYTES, MAX_OPERATIONS};
 use woad_scim_resources::schema::{Attribute, GROUPS, Kind, Mutability, ResourceType, Returned, USERS};
 
-/// Which way a resource goes.
+/// Whether a schema describes a request or a response.
 #[derive(Clone, Copy, PartialEq)]
 enum Way {
-    /// From a client.
+    /// Sent by a client.
     In,
-    /// To one.
+    /// Returned to a client.
     Out,
 }
 
-/// Everything under `components`.
+/// Builds the document's `components` object.
 pub(super) fn all() -> Value {
     json!({
         "securitySchemes": {
             "bearer": {
                 "type": "http",
                 "scheme": "bearer",
-                "description": "An access token with scim:read or scim:write; at /Me any token of a person reads",
+                "description": "An access token with scim:read or scim:write; any user's token can read /Me",
             },
         },
         "parameters": parameters(),
@@ -49,7 +49,7 @@ pub(super) fn all() -> Value {
 fn resource(kind: &'static ResourceType, way: Way) -> Value {
     let mut properties = properties(kind.attributes(), way);
     let known: Vec<&str> = [kind.core].iter().chain(kind.extensions).map(|schema| schema.id).collect();
-    // A client may name others, which are ignored.
+    // A client may list other schemas, which are ignored.
     let items = if way == Way::Out { json!({ "enum": known }) } else { json!({ "type": "string" }) };
     properties.insert(
         "schemas".into(),
@@ -116,12 +116,12 @@ fn list(item: &Value) -> Value {
             "totalResults": {
                 "type": "integer",
                 "minimum": 0,
-                "description": "Missing from a page by cursor where not all were counted",
+                "description": "Omitted from a cursor page if not all results were counted",
             },
-            "startIndex": { "type": "integer", "minimum": 1, "description": "In a page by index" },
+            "startIndex": { "type": "integer", "minimum": 1, "description": "Present only with index pagination" },
             "itemsPerPage": { "type": "integer", "minimum": 0 },
-            "nextCursor": { "type": "string", "description": "Missing from the last page" },
-            "previousCursor": { "type": "string", "description": "Where a page before it can be had" },
+            "nextCursor": { "type": "string", "description": "Omitted from the last page" },
+            "previousCursor": { "type": "string", "description": "Present if a previous page is available" },
             "Resources": { "type": "array", "items": item },
         },
         "additionalProperties": false,
@@ -200,63 +200,64 @@ fn parameters() -> Value {
             "name": name, "in": "header", "required": false, "schema": { "type": "string" }, "description": text,
         })
     };
-    // A URI holds 8 KiB, and a character may take 12 bytes of it.
+    // A URI is limited to 8 KiB, and one character may take up to 12 bytes.
     let text = |longest: usize| json!({ "type": "string", "maxLength": longest });
     json!({
         "id": {
             "name": "id", "in": "path", "required": true, "schema": { "type": "string", "minLength": 1 },
-            "description": "The resource's id",
+            "description": "The resource's ID",
         },
-        "filter": query("filter", text(1024), "RFC 7644 §3.4.2.2; a longer one goes by .search"),
-        "sortBy": query("sortBy", text(256), "An attribute"),
-        "sortOrder": query("sortOrder", json!({ "enum": ["ascending", "descending"] }), "Its order"),
-        "startIndex": query("startIndex", json!({ "type": "integer" }), "The first of the page, from 1; less counts as 1"),
-        "count": query("count", json!({ "type": "integer" }), "How many at most; more than 100 counts as 100"),
-        "cursor": query("cursor", json!({ "type": "string", "pattern": "^[A-Za-z0-9_-]*$" }), "Empty, or from an answer (RFC 9865)"),
-        "attributes": query("attributes", text(512), "What to show, separated by commas"),
-        "excludedAttributes": query("excludedAttributes", text(512), "What not to show, separated by commas"),
-        "ifMatch": header("If-Match", "Entity tags of which the resource must have one, or *"),
-        "ifNoneMatch": header("If-None-Match", "Entity tags that the caller has"),
-        "idempotencyKey": header("Idempotency-Key", "Sent again within a day, it makes nothing twice"),
+        "filter": query("filter", text(1024), "Filter expression (RFC 7644 §3.4.2.2); send longer filters to .search"),
+        "sortBy": query("sortBy", text(256), "The attribute to sort by"),
+        "sortOrder": query("sortOrder", json!({ "enum": ["ascending", "descending"] }), "The sort direction"),
+        "startIndex": query("startIndex", json!({ "type": "integer" }), "The 1-based index of the first result; smaller values are treated as 1"),
+        "count": query("count", json!({ "type": "integer" }), "The maximum number of results; values above 100 are treated as 100"),
+        "cursor": query("cursor", json!({ "type": "string", "pattern": "^[A-Za-z0-9_-]*$" }), "Empty for the first page, or a cursor from a previous response (RFC 9865)"),
+        "attributes": query("attributes", text(512), "Comma-separated attributes to return"),
+        "excludedAttributes": query("excludedAttributes", text(512), "Comma-separated attributes to omit"),
+        "ifMatch": header("If-Match", "Entity tags, one of which the resource must have, or *"),
+        "ifNoneMatch": header("If-None-Match", "Entity tags that the caller already has"),
+        "idempotencyKey": header("Idempotency-Key", "A request repeated with the same key within a day does not create a second resource"),
     })
 }
 
 fn headers() -> Value {
     let header = |text: &str| json!({ "schema": { "type": "string" }, "description": text });
     json!({
-        "ETag": header("The entity tag: changes with the record and its memberships"),
+        "ETag": header("The entity tag, which changes when the record or its memberships change"),
         "Location": header("The resource's URI"),
         "WWW-Authenticate": header("The challenge (RFC 6750)"),
-        "Retry-After": header("After how many seconds to try again"),
-        "Idempotency-Replayed": header("true: an earlier request made this"),
+        "Retry-After": header("The number of seconds to wait before retrying"),
+        "Idempotency-Replayed": header("true if an earlier request created the resource"),
     })
 }
 
-/// Every refusal, by its status.
+/// Every error status with its description.
 pub(super) const REFUSALS: [(u16, &str); 17] = [
-    (400, "The request is not what it should be; scimType says why"),
-    (401, "No access token, or none that counts"),
-    (403, "The token does not reach this far, or a secret is asked for"),
-    (404, "There is no such resource"),
-    (405, "There is no such method here"),
-    (408, "The body did not arrive"),
-    (409, "Another resource has a value that is unique, or the resource can't go"),
-    (412, "The resource is not as If-Match has it"),
+    (400, "The request is invalid; scimType gives the reason"),
+    (401, "The access token is missing or invalid"),
+    (403, "The token lacks the required permission, or the request queries a secret attribute"),
+    (404, "The resource does not exist"),
+    (405, "The method is not allowed on this path"),
+    (408, "The request body was not received in time"),
+    (409, "Another resource already has a unique value, or the resource cannot be deleted"),
+    (412, "The resource does not satisfy If-Match"),
     (413, "The request is too large"),
     (414, "The URI is too long"),
     (415, "The body is not JSON in UTF-8"),
-    (421, "No realm answers under this host"),
-    (422, "The Idempotency-Key was used for another request"),
+    (421, "No realm is served at this host"),
+    (422, "The Idempotency-Key was already used for a different request"),
     (431, "The header fields are too large"),
-    (500, "A fault of ours"),
-    (503, "Not possible now"),
+    (500, "Internal server error"),
+    (503, "The service is temporarily unavailable"),
     (507, "Storage is full"),
 ];
 
 fn responses() -> Map<String, Value> {
     let refusal = |(status, text): (u16, &str)| {
         let mut body = json!({ "description": text });
-        // A head that does not even fit the read buffer is refused before anybody knows what it is about.
+        // Headers that overflow the read buffer are rejected before the request is routed, so that response has no SCIM
+        // body.
         if let (false, Some(fields)) = (status == 431, body.as_object_mut()) {
             let error = json!({ "schema": { "$ref": "#/components/schemas/Error" } });
             fields.insert("content".into(), json!({ "application/scim+json": error }));

@@ -1,4 +1,5 @@
-//! `/openapi.json`: made of the routes' description here and of the served schemas, the same at every realm.
+//! `/openapi.json`: built from the route descriptions in this module and from the served schemas. It is the same for
+//! every realm.
 
 mod components;
 mod operations;
@@ -10,19 +11,19 @@ use woad_http::Services;
 
 use crate::discovery::DocumentCall;
 
-/// `/openapi.json`.
+/// Serves `/openapi.json`.
 pub(crate) async fn handle(_: Services, _: DocumentCall) -> Response {
     ([(CONTENT_TYPE, "application/json")], document().to_string()).into_response()
 }
 
-/// The document.
+/// Builds the OpenAPI document.
 fn document() -> Value {
     json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Woad SCIM 2.0",
             "version": "2.0",
-            "description": "People and groups of a realm (RFC 7643, RFC 7644, RFC 9865). `/Bulk` is not offered.",
+            "description": "The users and groups of a realm (RFC 7643, RFC 7644, RFC 9865). `/Bulk` is not supported.",
         },
         "servers": [{ "url": "/" }],
         "paths": operations::paths(),
@@ -37,7 +38,7 @@ mod tests {
 
     use super::*;
 
-    /// `WOAD_GOLDEN=write` writes the file. A difference is a change of the wire.
+    /// `WOAD_GOLDEN=write` rewrites the golden file. Any difference is an API change.
     #[test]
     fn the_document_is_the_one_that_is_kept() {
         let actual = format!("{}\n", serde_json::to_string_pretty(&document()).unwrap());

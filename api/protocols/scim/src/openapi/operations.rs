@@ -1,4 +1,4 @@
-//! What each route takes and answers.
+//! Describes the parameters, request body and responses of each route.
 
 use serde_json::{Map, Value, json};
 
@@ -7,13 +7,13 @@ const LIST: [&str; 8] =
     ["filter", "sortBy", "sortOrder", "startIndex", "count", "cursor", "attributes", "excludedAttributes"];
 const SHOWN: [&str; 2] = ["attributes", "excludedAttributes"];
 
-/// An operation to be described.
+/// A builder for the description of one operation.
 struct Operation {
     id: &'static str,
     summary: &'static str,
     parameters: Vec<&'static str>,
     body: Option<&'static str>,
-    /// Status, schema of the body, headers.
+    /// The successful responses: status, body schema and headers.
     answers: Vec<(u16, Option<&'static str>, &'static [&'static str])>,
     refusals: Vec<u16>,
     open: bool,
@@ -101,7 +101,7 @@ impl Operation {
     }
 }
 
-/// Everything under `paths`.
+/// Builds the document's `paths` object.
 pub(super) fn paths() -> Value {
     let document = |id, summary, schema| Operation::new(id, summary).open().answers(200, Some(schema), &[]).json();
     let one = |id, summary| {
@@ -111,13 +111,13 @@ pub(super) fn paths() -> Value {
     let search =
         |id, summary, list| Operation::new(id, summary).body("SearchRequest").answers(200, Some(list), &[]).json();
     json!({
-        "/scim/v2/ServiceProviderConfig": { "get": document("getConfig", "What is offered", "Document") },
-        "/scim/v2/Schemas": { "get": document("listSchemas", "The schemas", "DocumentList") },
-        "/scim/v2/Schemas/{id}": { "get": one("getSchema", "A schema by its URN") },
-        "/scim/v2/ResourceTypes": { "get": document("listResourceTypes", "The resource types", "DocumentList") },
-        "/scim/v2/ResourceTypes/{id}": { "get": one("getResourceType", "A resource type by its name") },
-        "/scim/v2/openapi.json": { "get": document("getOpenApi", "This document", "OpenApi") },
-        "/scim/v2/.search": { "post": search("search", "People and groups", "ResourceList") },
+        "/scim/v2/ServiceProviderConfig": { "get": document("getConfig", "Get the service provider configuration", "Document") },
+        "/scim/v2/Schemas": { "get": document("listSchemas", "List schemas", "DocumentList") },
+        "/scim/v2/Schemas/{id}": { "get": one("getSchema", "Get a schema by URN") },
+        "/scim/v2/ResourceTypes": { "get": document("listResourceTypes", "List resource types", "DocumentList") },
+        "/scim/v2/ResourceTypes/{id}": { "get": one("getResourceType", "Get a resource type by name") },
+        "/scim/v2/openapi.json": { "get": document("getOpenApi", "Get this OpenAPI document", "OpenApi") },
+        "/scim/v2/.search": { "post": search("search", "Search users and groups", "ResourceList") },
         "/scim/v2/Users": collection("User", "UserInput", "UserList"),
         "/scim/v2/Users/.search": { "post": search("searchUsers", "People", "UserList") },
         "/scim/v2/Users/{id}": resource("User", "UserInput", &["id"]),
@@ -135,8 +135,8 @@ fn collection(name: &str, input: &'static str, list: &'static str) -> Value {
     };
     let made: &[&str] = &["ETag", "Location", "Idempotency-Replayed"];
     json!({
-        "get": Operation::new(list_id, "Those that a filter holds of").takes(&LIST).answers(200, Some(list), &[]).json(),
-        "post": Operation::new(create_id, "Makes one")
+        "get": Operation::new(list_id, "List the resources that match a filter").takes(&LIST).answers(200, Some(list), &[]).json(),
+        "post": Operation::new(create_id, "Create a resource")
             .takes(&SHOWN)
             .takes(&["idempotencyKey"])
             .body(input)
@@ -164,16 +164,16 @@ fn resource(name: &str, input: &'static str, path: &[&'static str]) -> Value {
             .json()
     };
     json!({
-        "get": Operation::new(read, "One, as it is now on every replica")
+        "get": Operation::new(read, "Get the current state of a resource, consistent across replicas")
             .takes(path)
             .takes(&SHOWN)
             .takes(&["ifNoneMatch"])
             .answers(200, Some(schema), &["ETag"])
             .answers(304, None, &["ETag"])
             .json(),
-        "put": change(replace, "Replaces all that clients may write", input),
-        "patch": change(modify, "Changes some of it: all operations or none", "PatchOp"),
-        "delete": Operation::new(delete, "Deletes it")
+        "put": change(replace, "Replace all writable attributes of a resource", input),
+        "patch": change(modify, "Apply patch operations to a resource atomically", "PatchOp"),
+        "delete": Operation::new(delete, "Delete a resource")
             .takes(path)
             .takes(&["ifMatch"])
             .answers(204, None, &[])

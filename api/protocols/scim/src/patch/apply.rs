@@ -1,4 +1,4 @@
-//! Operations over a resource in the form that [`crate::input`] gives.
+//! Applies PATCH operations to a resource that [`crate::input`] has normalised.
 
 use serde_json::{Map, Value};
 use woad_scim_resources::filter::folded;
@@ -11,7 +11,7 @@ use crate::ignored::Ignored;
 use crate::input::{self, InputError};
 use crate::limits::MAX_VALUES;
 
-/// Applies the operations in their order. On an error the resource is not to be used.
+/// Applies the operations in order. After an error the resource must not be used.
 ///
 /// # Errors
 /// See [`PatchError`].
@@ -63,11 +63,11 @@ fn single(change: Change, target: &Target, value: Value, old: Option<Value>) -> 
         (_, None) => merge(&mut fields, attribute, value)?,
         (_, Some(sub)) => set(&mut fields, sub, value)?,
     }
-    // The schema's requirements for a whole value hold for this one, too.
+    // The patched value must still meet the schema's requirements for a complete value.
     if fields.is_empty() { Ok(None) } else { Ok(Some(input::one(attribute, Value::Object(fields))?)) }
 }
 
-/// Sub-attributes that are given replace those that are there; `null` removes one.
+/// Replaces existing sub-attributes with the given ones; `null` removes a sub-attribute.
 fn merge(fields: &mut Map<String, Value>, attribute: &'static Attribute, value: Value) -> Result<(), PatchError> {
     if let Value::Object(given) = &value {
         for name in given.iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name) {
@@ -99,7 +99,7 @@ fn many(change: Change, target: &Target, value: Value, old: Vec<Value>) -> Resul
     let places: Vec<bool> = old.iter().map(chosen).collect();
     if !places.contains(&true) {
         let new = wanted(change, target, value).ok_or(PatchError::NoTarget(attribute.name))?;
-        // What the filter brings is like what a client sends, but can name nothing new.
+        // Normalise the values from the filter like client input. They cannot name undeclared attributes.
         let new = form::one(attribute, new, &mut Ignored::default());
         return whole(Change::Add, attribute, new, old);
     }
@@ -126,8 +126,9 @@ fn many(change: Change, target: &Target, value: Value, old: Vec<Value>) -> Resul
     Ok(out)
 }
 
-/// The value that an addition where there is none stands for: of `emails[type eq "work"].value` an address for work.
-/// RFC 7644 says nothing of it; clients count on it. `None`: the filter does not say what the value is to be like.
+/// Builds the value that an `add` implies when its filter matches nothing: for `emails[type eq "work"].value`, a work
+/// email address. RFC 7644 does not specify this, but clients rely on it. Returns `None` if the filter does not
+/// determine a value.
 fn wanted(change: Change, target: &Target, value: Value) -> Option<Value> {
     let (Change::Add, Some(filter)) = (change, &target.filter) else { return None };
     let mut fields = filter.as_value()?;
@@ -160,7 +161,7 @@ fn chosen_one(
         (Change::Add, None) => merge(&mut fields, attribute, value.clone())?,
         (_, Some(sub)) => set(&mut fields, sub, value.clone())?,
     }
-    // An entry goes with the value that it must have: a number that is cleared leaves no number behind.
+    // Clearing a required sub-attribute removes the whole entry: a cleared phone number leaves no empty entry behind.
     let cleared = |sub: &Attribute| sub.required && fields.get(sub.name).is_none_or(|value| value == "");
     if target.sub.is_some_and(cleared) || is_blank(attribute, &Value::Object(fields.clone())) {
         return Ok(None);
@@ -168,7 +169,8 @@ fn chosen_one(
     Ok(Some(input::one(attribute, Value::Object(fields))?))
 }
 
-/// All values at once. A removal may name the values, as some clients do.
+/// Applies an operation to a multi-valued attribute as a whole. A `remove` may list the values to remove, as some
+/// clients do.
 fn whole(
     change: Change,
     attribute: &'static Attribute,
@@ -194,7 +196,7 @@ fn whole(
                 let full = old.len() == MAX_VALUES;
                 match old.iter_mut().find(|old| is_same(attribute, &value, old)) {
                     Some(Value::Object(same)) => same.extend(value.as_object().cloned().unwrap_or_default()),
-                    // Each is compared with all.
+                    // The list is bounded because each value is compared with all others.
                     _ if full => return Err(InputError::TooMany(attribute.name).into()),
                     _ => old.push(value),
                 }
@@ -204,7 +206,7 @@ fn whole(
     }
 }
 
-/// Values of which a client may name any part.
+/// Parses a list of values in which any sub-attribute may be omitted.
 fn parts(attribute: &'static Attribute, value: Value) -> Result<Vec<Value>, PatchError> {
     let Value::Array(values) = value else { return Err(PatchError::NoValue(attribute.name)) };
     let part = |value| match attribute.kind {
@@ -214,7 +216,7 @@ fn parts(attribute: &'static Attribute, value: Value) -> Result<Vec<Value>, Patc
     Ok(values.into_iter().map(part).collect::<Result<_, InputError>>()?)
 }
 
-/// Whether a value has all that is named of one. Who names nothing means none.
+/// Returns whether `value` has every sub-attribute given in `named`. An empty object matches nothing.
 fn is_like(attribute: &Attribute, named: &Value, value: &Value) -> bool {
     match named {
         Value::Object(parts) => !parts.is_empty() && parts.keys().all(|name| has_same(attribute, name, named, value)),
@@ -222,8 +224,8 @@ fn is_like(attribute: &Attribute, named: &Value, value: &Value) -> bool {
     }
 }
 
-/// Whether a value to add is there already: of the same `value`, and of the same `type` where it has one; without
-/// `value`, if it is all the same.
+/// Returns whether a value to add duplicates an existing one: it has the same `value` and, if it has a `type`, the same
+/// `type`. Entries without `value` must be entirely equal.
 fn is_same(attribute: &Attribute, new: &Value, old: &Value) -> bool {
     if new.get("value").is_some() && old.get("value").is_some() {
         let same = |name: &str| has_same(attribute, name, new, old);
@@ -233,7 +235,8 @@ fn is_same(attribute: &Attribute, new: &Value, old: &Value) -> bool {
     }
 }
 
-/// Whether two values have the same sub-attribute, as the schema compares it. One that is not set is not true.
+/// Returns whether two values agree in a sub-attribute, compared as the schema specifies. An unset boolean counts as
+/// false.
 fn has_same(attribute: &Attribute, name: &str, one: &Value, other: &Value) -> bool {
     match (one.get(name), other.get(name)) {
         (Some(Value::String(one)), Some(Value::String(other))) => {

@@ -1,4 +1,4 @@
-//! PATCH (RFC 7644 §3.5.2): a body to [`Operation`]s, and those over a resource, all or none.
+//! PATCH (RFC 7644 §3.5.2): parses a body into [`Operation`]s and applies them to a resource atomically.
 
 mod apply;
 mod operation;
@@ -15,40 +15,40 @@ use woad_scim_resources::filter::FilterError;
 
 use crate::input::InputError;
 
-/// Why nothing was changed. Names attributes and paths, never values.
+/// The reason that a PATCH was rejected. Messages name attributes and paths, never values.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum PatchError {
-    /// The body is no PATCH.
-    #[error("schemas must be a list that names urn:ietf:params:scim:api:messages:2.0:PatchOp")]
+    /// The body is not a `PatchOp` message.
+    #[error("schemas must be a list that contains urn:ietf:params:scim:api:messages:2.0:PatchOp")]
     Schemas,
-    /// There are none, or too many.
+    /// There are no operations, or too many.
     #[error("Operations must be a list of 1 to 200 objects")]
     Operations,
-    /// An operation has what none has.
-    #[error("an operation has op, path and value, and no {0}")]
+    /// An operation has a member other than `op`, `path` and `value`.
+    #[error("an operation may have only op, path and value, not {0}")]
     Member(String),
-    /// `op` is none of the three.
+    /// `op` is not `add`, `remove` or `replace`.
     #[error("op must be add, remove or replace")]
     Operation,
-    /// The path is no path.
-    #[error("the path {0} is malformed, or selects values of an attribute that has only one")]
+    /// The path is malformed.
+    #[error("the path {0} is malformed, or filters a single-valued attribute")]
     Path(String),
-    /// The filter in the path.
+    /// The filter in the path is invalid.
     #[error("in the path: {0}")]
     Filter(FilterError),
-    /// Nothing to remove is named.
+    /// A `remove` operation has no path.
     #[error("remove needs a path")]
     NoPath,
-    /// Nothing is where the path leads, or like what is to be removed.
-    #[error("{0} has no value like the one that the operation names")]
+    /// No value matches the path or the value to remove.
+    #[error("{0} has no value that matches the operation")]
     NoTarget(&'static str),
-    /// The attribute is not for clients to change, or not to be without value.
-    #[error("{0} can't be changed so")]
+    /// Clients may not change the attribute, or may not leave it without a value.
+    #[error("{0} cannot be changed in this way")]
     Mutability(&'static str),
-    /// There is no value to add.
+    /// The operation has no value.
     #[error("{0} needs a value")]
     NoValue(&'static str),
-    /// The value does not fit.
+    /// The value does not conform to the schema.
     #[error(transparent)]
     Value(#[from] InputError),
 }

@@ -1,39 +1,37 @@
-//! One change to one attribute.
+//! A single PATCH operation on one attribute.
 
 use serde_json::Value;
 use woad_scim_resources::filter::Filter;
 use woad_scim_resources::path::Place;
 use woad_scim_resources::schema::Attribute;
 
-/// What is to happen.
+/// The `op` of a PATCH operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Change {
-    /// A value joins those that are there, or replaces the only one.
+    /// Adds a value to a multi-valued attribute, or replaces the value of a single-valued one.
     Add,
-    /// Values go.
+    /// Removes values.
     Remove,
-    /// Values go, and others come.
+    /// Replaces values.
     Replace,
 }
 
-/// Where it is to happen.
+/// The attribute and values that an operation applies to.
 #[derive(Clone, Debug)]
 pub(crate) struct Target {
-    /// The attribute.
+    /// The target attribute.
     pub(crate) place: Place,
-    /// Which of its values; `None`: all.
+    /// Selects values of the attribute; `None` selects all.
     pub(crate) filter: Option<Filter>,
-    /// The sub-attribute of those; `None`: they themselves.
+    /// The sub-attribute of the selected values; `None` targets the values themselves.
     pub(crate) sub: Option<&'static Attribute>,
 }
 
-/// A change. Its attribute is one that clients may change.
+/// A PATCH operation on an attribute that clients may change.
 #[derive(Clone, Debug)]
 pub(crate) struct Operation {
-    /// What is to happen.
     pub(crate) change: Change,
-    /// Where.
     pub(crate) target: Target,
-    /// With which value, as it was sent; `Null`: none.
+    /// The value as it was sent, or `Null` if there is none.
     pub(crate) value: Value,
 }

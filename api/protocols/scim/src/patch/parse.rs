@@ -1,4 +1,4 @@
-//! From a body to operations. One without a path becomes one for each attribute in its value.
+//! Parses a PATCH body into operations. An operation without a path becomes one operation per attribute in its value.
 
 use serde_json::{Map, Value};
 use woad_scim_resources::filter::{Filter, parse_value_path};
@@ -14,7 +14,7 @@ use crate::input::InputError;
 
 const MESSAGE: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
 
-/// Parses a PATCH body. What no schema declares is left out and noted.
+/// Parses a PATCH body. Undeclared attributes are dropped and recorded in `ignored`.
 ///
 /// # Errors
 /// See [`PatchError`].
@@ -28,7 +28,7 @@ pub(crate) fn parse(
         match name.to_ascii_lowercase().as_str() {
             "schemas" => schemas = Some(value),
             "operations" => operations = Some(value),
-            // Some clients repeat the resource's id.
+            // Some clients repeat the resource's ID.
             "id" | "meta" => {}
             _ => ignored.add(&name),
         }
@@ -49,7 +49,7 @@ pub(crate) fn parse(
 }
 
 fn change_of(op: &str) -> Result<Change, PatchError> {
-    // Some clients write them with a capital.
+    // Some clients capitalise the operation.
     match op.to_ascii_lowercase().as_str() {
         "add" => Ok(Change::Add),
         "remove" => Ok(Change::Remove),
@@ -80,7 +80,7 @@ impl Parser<'_> {
                 ("path", Value::Null) => {}
                 ("path", field) => return Err(PatchError::Path(cut(&field.to_string()))),
                 ("value", field) => value = field,
-                // It may be a misspelt path, without which the rest would mean something else.
+                // This may be a misspelt `path`, and ignoring it would change the meaning of the operation.
                 _ => return Err(PatchError::Member(cut(&name))),
             }
         }
@@ -92,8 +92,8 @@ impl Parser<'_> {
         }
     }
 
-    /// Each attribute of the value by its name, in the core or under a schema's URN. A copy of the resource's own id,
-    /// `meta` and `schemas` changes nothing.
+    /// Adds an operation for each attribute in `value`, whether in the core schema or under a schema's URN. Copies of
+    /// the resource's own `id`, `meta` and `schemas` have no effect.
     fn everywhere(&mut self, change: Change, value: Value, under: Option<&'static Schema>) -> Result<(), PatchError> {
         let Value::Object(fields) = value else {
             let whole = under.map_or("value", |schema| schema.id);
@@ -101,12 +101,12 @@ impl Parser<'_> {
         };
         for (name, value) in fields {
             let name = match under {
-                // Some clients take an extension for a resource of its own.
+                // Some clients treat an extension as a resource of its own.
                 Some(_) if name.eq_ignore_ascii_case("schemas") => continue,
                 Some(schema) => format!("{}:{name}", schema.id),
                 None => name,
             };
-            // Some clients write paths where the RFC has names.
+            // Some clients send paths where the RFC expects attribute names.
             if name.contains('[') {
                 self.at_path(change, &name, value)?;
                 continue;
@@ -135,7 +135,7 @@ impl Parser<'_> {
                 self.everywhere(change, value, Some(schema))
             };
         }
-        // The grammar is a filter's: only what stands in the brackets has errors of its own.
+        // Paths use the filter grammar, but only the expression in brackets reports filter errors.
         let (name, filter, sub) = parse_value_path(text).map_err(|_| malformed())?;
         let (place, named_sub) = match path::resolve(self.kind, &name) {
             Ok(Named::Attribute { place, sub }) => (place, sub),
@@ -162,7 +162,7 @@ impl Parser<'_> {
         self.push(change, Target { place, filter: Some(filter), sub }, value)
     }
 
-    /// Removes what clients may write of a schema's attributes, as a bare URN asks for.
+    /// Removes all writable attributes of a schema, which is what a bare URN as the path means.
     fn remove_all(&mut self, schema: &'static Schema) -> Result<(), PatchError> {
         let extension = (schema.id != self.kind.core.id).then_some(schema.id);
         for attribute in schema.attributes.iter().filter(|attribute| !attribute.is_read_only()) {
@@ -172,7 +172,7 @@ impl Parser<'_> {
         Ok(())
     }
 
-    /// Refuses what clients may not change, and what must have a value.
+    /// Adds an operation. Rejects changes to attributes that clients may not write, and the removal of required ones.
     fn push(&mut self, change: Change, target: Target, value: Value) -> Result<(), PatchError> {
         let attribute = target.place.attribute;
         let subject = target.sub.unwrap_or(attribute);
@@ -190,7 +190,7 @@ impl Parser<'_> {
             return Ok(());
         }
         let unassigns = change == Change::Remove || value.is_null();
-        // One of several values goes with what it must have.
+        // In a multi-valued attribute, removing a required sub-attribute removes the entry instead.
         let required = subject.required && !attribute.multi;
         if unassigns && required {
             return Err(PatchError::Mutability(subject.name));
@@ -198,7 +198,7 @@ impl Parser<'_> {
         if change == Change::Add && value.is_null() {
             return Err(PatchError::NoValue(subject.name));
         }
-        // Replaced by nothing is removed.
+        // Replacing with `null` is a removal.
         let change = if change == Change::Replace && value.is_null() { Change::Remove } else { change };
         if self.out.len() == MAX_OPERATIONS * 2 {
             return Err(PatchError::Operations);

@@ -32,7 +32,7 @@ fn patched_body(body: Value) -> Result<Value, PatchError> {
     Ok(resource.into())
 }
 
-/// What one operation changes: the attributes that differ, `null` where they are gone.
+/// Applies one operation and returns the attributes that changed, with `null` for removed ones.
 fn changed(operation: &Value) -> Result<Value, PatchError> {
     let (old, new) = (user(), patched_body(body(&json!([operation])))?);
     let mut out = serde_json::Map::new();
@@ -181,7 +181,7 @@ fn what_clients_send_beyond_the_rfc_does_the_one_thing_that_it_can_mean() {
     }
 }
 
-/// A removal by value takes what has all that was sent of it.
+/// A removal by value removes the entries that match every sub-attribute sent.
 #[test]
 fn values_are_removed_by_what_is_named_of_them() {
     let work = || json!({ "value": "a@work.example", "type": "work", "primary": true });
@@ -322,7 +322,7 @@ fn a_body_is_one_message_with_some_operations() {
     ] {
         assert_eq!(patched_body(bad.clone()), Err(error), "{bad}");
     }
-    // In order, on the same attribute.
+    // Operations on the same attribute are applied in order.
     let operations =
         json!([one(), { "op": "remove", "path": "nickName" }, { "op": "replace", "path": "nickName", "value": "y" }]);
     assert_eq!(patched_body(body(&operations)).unwrap()["nickName"], "y");

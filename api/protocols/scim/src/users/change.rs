@@ -1,4 +1,4 @@
-//! Common steps before and after every change of a person.
+//! Steps shared by every operation that changes a user.
 
 use raft_store_core::{Abort, Stored, Tx};
 use woad_identity::Caller;
@@ -13,7 +13,8 @@ use crate::call::Call;
 use crate::etag::Conditions;
 use crate::fault::Fault;
 
-/// The record, if the caller may change it and it meets the conditions in `If-Match` and `If-None-Match`.
+/// Loads the user, provided that the caller may change the record and the `If-Match` and `If-None-Match` conditions
+/// hold.
 pub(super) fn begin<'c>(
     tx: &Tx<'_>,
     call: &'c Call,
@@ -27,7 +28,7 @@ pub(super) fn begin<'c>(
     Ok((allowed, stored))
 }
 
-/// Sets fields and password, both or neither.
+/// Writes the fields and the password atomically.
 pub(super) fn write(
     tx: &mut Tx<'_>,
     call: &Call,
@@ -49,14 +50,14 @@ pub(super) fn write(
     password.write(tx, &stored, &acting(tx, call, access)?)
 }
 
-/// The caller who changes this person.
+/// Returns the caller on whose authority this user is changed.
 pub(super) fn acting(tx: &Tx<'_>, call: &Call, access: Access) -> Result<Caller, Abort> {
     call.supplier(tx)?
         .map_or_else(|| Ok(call.caller.clone()), |supplier| supplier.over_person(tx, access.id()).cloned())
 }
 
-/// An e-mail address that was there before and not verified stays unverified: by sending the record back, a client does
-/// not confirm the address.
+/// Keeps existing unverified email addresses unverified: a client does not verify an address by sending the record
+/// back.
 fn keeping_doubts(mut patch: UserPatch, before: &User) -> UserPatch {
     let doubted = |email: &Email| {
         let same = |old: &&Email| fold::email(&old.value) == fold::email(&email.value);

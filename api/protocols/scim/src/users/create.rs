@@ -18,7 +18,7 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
     let projection = projection(&call, &USERS)?;
     let mut resource = call.resource(&services, &USERS, Right::Provision).await?;
     let password = resource.remove("password");
-    // Without the password: from a stored digest of it, the password could be guessed.
+    // Exclude the password, which could otherwise be guessed from the stored digest.
     let key = call.idempotency_key(resource.clone())?;
     let id = UserId::from_random(services.random()?);
     let new =

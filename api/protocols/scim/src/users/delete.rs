@@ -1,5 +1,6 @@
-//! `DELETE /Users/{id}` (RFC 7644 §3.6). From the answer on, the user does not exist, and everything issued to them is
-//! invalid. Rows that belong to the record are removed by this request if that is quick, else by a job on the leader.
+//! `DELETE /Users/{id}` (RFC 7644 §3.6). Once the response is sent, the user no longer exists and everything issued to
+//! them is invalid. This request removes the user's dependent rows if that is quick; otherwise a job on the leader
+//! does.
 
 use axum::response::Response;
 use woad_http::Services;

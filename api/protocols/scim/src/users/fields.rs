@@ -1,4 +1,4 @@
-//! Turns a resource, already checked against the schema, into the fields of a record.
+//! Converts a validated SCIM resource into the fields of a user record.
 
 use serde_json::{Map, Value};
 use woad_identity::user::{Address, Email, Enterprise, Name, Phone, Photo, Role, UserPatch};
@@ -6,8 +6,8 @@ use woad_scim_resources::schema::{ENTERPRISE_USER, INDIGO_USER};
 
 use super::Access;
 
-/// The attributes that users may change in their own record: none that identifies them, receives their mail or gives
-/// them rights.
+/// The attributes that users may change in their own record. None of them identifies the user, determines where their
+/// email goes, or grants permissions.
 const OWN: [&str; 10] = [
     "name",
     "displayName",
@@ -21,7 +21,7 @@ const OWN: [&str; 10] = [
     "addresses",
 ];
 
-/// Whether the caller may change this attribute of the core schema, or attributes of an extension (`None`).
+/// Returns whether the caller may change this core attribute or, for `None`, extension attributes.
 pub(super) fn may_change(access: Access, attribute: Option<&str>) -> bool {
     match (access, attribute) {
         (Access::Provisioning(_), _) => true,
@@ -43,7 +43,7 @@ fn all<T>(fields: &Map<String, Value>, name: &str, one: impl Fn(&Map<String, Val
     values.into_iter().flatten().filter_map(Value::as_object).map(one).collect()
 }
 
-/// The fields of a whole resource: those it lacks are unset, except for `active`, which then stays.
+/// Converts a complete resource into a patch. Missing attributes are cleared, except `active`, which is left unchanged.
 pub(super) fn of(access: Access, resource: &Map<String, Value>) -> UserPatch {
     let own = UserPatch {
         name: Some(name(resource)),
@@ -104,13 +104,13 @@ fn enterprise(fields: &Map<String, Value>) -> Enterprise {
         organization: text(fields, "organization"),
         division: text(fields, "division"),
         department: text(fields, "department"),
-        // Without `value`, take the id from the end of the URI in `$ref`.
+        // If `value` is missing, take the ID from the end of the URI in `$ref`.
         manager: if id.is_empty() { at.rsplit('/').next().unwrap_or_default().to_owned() } else { id },
         manager_name: manager("displayName"),
     }
 }
 
-/// E-mail addresses from a provisioning client count as verified, as in INDIGO.
+/// Email addresses from a provisioning client are treated as verified, as in INDIGO IAM.
 fn email(fields: &Map<String, Value>) -> Email {
     Email {
         value: text(fields, "value"),

@@ -1,4 +1,4 @@
-//! Users: one file per operation. What the operations share is here.
+//! The `/Users` endpoints: one file per operation, with shared code in this module.
 
 mod change;
 mod create;
@@ -24,12 +24,12 @@ use crate::fault::Fault;
 use crate::me::is_told;
 use crate::one;
 
-/// The person whose record it is, and how much of it may be changed.
+/// The target user of a request, and how much of their record may be changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Access {
-    /// Anybody's, as a provisioning client changes it.
+    /// Any user's record, changed by a provisioning client.
     Provisioning(UserId),
-    /// The caller's own, without the attributes that say who they are or what they may.
+    /// The caller's own record, excluding the attributes that identify them or grant permissions.
     SelfService(UserId),
 }
 
@@ -40,7 +40,7 @@ impl Access {
         }
     }
 
-    /// The right that is needed to change the record.
+    /// Returns the permission required to change the record.
     const fn right(self) -> Right {
         match self {
             Self::Provisioning(_) => Right::Provision,
@@ -48,13 +48,14 @@ impl Access {
         }
     }
 
-    /// Whether the answer to a change shows an attribute. At `/Me` it shows no more than `GET /Me` with the same token.
+    /// Returns whether the response to a write includes an attribute. At `/Me` it includes no more than `GET /Me` with
+    /// the same token.
     fn tells(self, call: &Call, name: &str) -> bool {
         matches!(self, Self::Provisioning(_)) || is_told(call, name)
     }
 }
 
-/// The user in the path. If the id is malformed, the answer is 404, as for a user who does not exist.
+/// Parses the user ID in the path. A malformed ID yields 404, as does a user who does not exist.
 fn named(call: &Call) -> Result<Access, Fault> {
     UserId::parse(call.parameter()).map(Access::Provisioning).map_err(|_| Fault::not_found())
 }

@@ -1,4 +1,4 @@
-//! Passwords that come with a record. They are hashed before the transaction, on the bounded pool.
+//! Passwords sent as part of a user resource. They are hashed on the bounded pool before the transaction starts.
 
 use raft_store_core::{Freshness, Stored, Tx};
 use serde_json::Value;
@@ -15,24 +15,24 @@ use crate::call::Call;
 use crate::fault::Fault;
 use crate::input::InputError;
 
-/// What a request does with the user's password.
+/// The change that a request makes to the user's password.
 pub(super) enum NewPassword {
-    /// It stays as it is.
+    /// Leaves the password unchanged.
     Kept,
-    /// It is removed.
+    /// Removes the password.
     Removed,
-    /// It is set.
+    /// Sets a new password.
     Set {
-        /// For the realm's rules.
+        /// The plain text, for checking against the realm's password policy.
         plain: Zeroizing<String>,
-        /// What is stored.
+        /// The hash to store.
         hash: PasswordHash,
     },
 }
 
 impl NewPassword {
-    /// From the attribute's value; `Null` removes the password. Hashing is slow, so it is done only if the caller has
-    /// the right.
+    /// Builds the change from the attribute's value; `Null` removes the password. Hashing is slow, so it happens only
+    /// after the caller's permission has been checked.
     pub(super) async fn of(
         services: &Services,
         call: &Call,
@@ -43,7 +43,7 @@ impl NewPassword {
             None => return Ok(Self::Kept),
             Some(_) if call.manager().is_some_and(|manager| !manager.sets_passwords) => return Ok(Self::Kept),
             Some(Value::Null) => return Ok(Self::Removed),
-            // Services send every field that they have, filled in or not.
+            // Provisioning services send all their fields, even empty ones.
             Some(Value::String(plain)) if plain.is_empty() => return Ok(Self::Kept),
             Some(Value::String(plain)) => Zeroizing::new(plain),
             Some(_) => return Err(InputError::Type("password".into(), "text").into()),
@@ -54,7 +54,7 @@ impl NewPassword {
         Ok(Self::Set { plain, hash })
     }
 
-    /// The hash to create a new record with.
+    /// Returns the hash to store with a new user.
     pub(super) const fn hash(&self) -> Option<&PasswordHash> {
         match self {
             Self::Set { hash, .. } => Some(hash),
@@ -62,7 +62,7 @@ impl NewPassword {
         }
     }
 
-    /// Checks the password against the realm's rules for this user.
+    /// Checks the password against the realm's password policy for this user.
     pub(super) fn check(&self, realm: &Stored<Realms>, person: &Stored<Users>) -> Result<(), Fault> {
         match self {
             Self::Set { plain, .. } => Ok(check_policy(&realm.row, &person.row, plain).map_err(DomainError::from)?),

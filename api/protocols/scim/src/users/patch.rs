@@ -1,4 +1,4 @@
-//! `PATCH /Users/{id}` (RFC 7644 §3.5.2): all operations or none.
+//! `PATCH /Users/{id}` (RFC 7644 §3.5.2). The operations are applied atomically.
 
 use axum::response::Response;
 use serde_json::Value;
@@ -19,7 +19,7 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
     patch(&services, &call, access).await
 }
 
-/// Changes a record. Attributes that users may not change in their own record are refused to them like read-only ones.
+/// Patches a user. Attributes that users may not change in their own record are rejected as if they were read-only.
 pub(crate) async fn patch(services: &Services, call: &Call, access: Access) -> Result<Response, Fault> {
     let conditions = call.conditions()?;
     let projection = projection(call, &USERS)?;
@@ -44,8 +44,8 @@ pub(crate) async fn patch(services: &Services, call: &Call, access: Access) -> R
     changed(services, call, (&USERS, access.id().0), &projection, done.await?, is_told).await
 }
 
-/// The password that the last of these operations sets, or `Null` if it removes it. The target need not be checked: a
-/// password has no parts that a path could select.
+/// Returns the password that the last of these operations sets, or `Null` if it removes the password. The target need
+/// not be checked, because a password has no parts that a path could select.
 fn last(operations: Vec<Operation>) -> Option<Value> {
     let Operation { change, value, .. } = operations.into_iter().next_back()?;
     Some(if change == Change::Remove { Value::Null } else { value })

@@ -1,5 +1,5 @@
-//! `PUT /Users/{id}` (RFC 7644 §3.5.1). Attributes that are left out are unset, except for `active` and `password`,
-//! which stay: a request that leaves them out must neither reactivate a suspended user nor lock a user out.
+//! `PUT /Users/{id}` (RFC 7644 §3.5.1). Omitted attributes are cleared, except `active` and `password`: a request that
+//! omits them must neither reactivate a suspended user nor lock a user out.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -17,7 +17,7 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
     replace(&services, &call, access).await
 }
 
-/// Replaces a record. In their own record, attributes that users may not change stay as they are.
+/// Replaces a user. When users replace their own record, the attributes that they may not change keep their values.
 pub(crate) async fn replace(services: &Services, call: &Call, access: Access) -> Result<Response, Fault> {
     let conditions = call.conditions()?;
     let projection = projection(call, &USERS)?;

@@ -1,4 +1,4 @@
-//! Requests with a valid access token about a VO of the realm. What the token allows, [`access`] decides.
+//! Requests about one of the realm's VOs that carry a valid access token. [`access`] decides what the token permits.
 
 use http::StatusCode;
 use raft_store_core::{Abort, Freshness, Stored, View};
@@ -12,14 +12,14 @@ use woad_identity::{Caller, RealmId, VoName};
 
 use super::fault::HttpFault;
 
-/// A request and who makes it.
+/// A request about a VO, and its caller.
 pub(super) struct Call {
     caller: Caller,
     realm: RealmId,
     /// The VO's name in the path.
     vo: String,
     query: Form,
-    /// The parameters that the query names.
+    /// The names of the parameters in the query string.
     names: Vec<String>,
     context: RequestContext,
 }
@@ -37,23 +37,24 @@ impl Call {
         Ok(Self { caller, realm: realm.key, vo, query, names, context: incoming.context })
     }
 
-    /// The query, which may have these parameters alone: without a misspelt `issuer`, an answer would be about somebody else.
+    /// Returns the query, rejecting any parameter that is not in `known`. If a misspelt `issuer` were ignored, the
+    /// response could be about a different user.
     pub(super) fn query(&self, known: &[&str]) -> Result<&Form, HttpFault> {
         match self.names.iter().find(|name| !known.contains(&name.as_str())) {
             Some(name) => {
-                Err(HttpFault::bad(format!("There is no parameter {name:?}, but there is {}", known.join(", "))))
+                Err(HttpFault::bad(format!("Unknown parameter {name:?}; expected one of {}", known.join(", "))))
             }
             None => Ok(&self.query),
         }
     }
 
-    /// Reads what the caller may see of the VO, in the newest state.
+    /// Reads the VO linearizably, with the caller's read access.
     pub(super) async fn read<A: Send>(
         &self,
         services: &Services,
         read: impl Fn(&View<'_>, Seen<'_, View<'_>>, &Stored<Vos>) -> Result<Result<A, Problem>, Abort> + Send + Sync,
     ) -> Result<A, HttpFault> {
-        // Names have small letters only, so that case can't matter.
+        // VO names are all lower case, so the name in the path can be matched case-insensitively.
         let name = VoName::parse(&self.vo.to_ascii_lowercase()).ok();
         let look = |view: &View<'_>| {
             let seen = access::see(view, &self.realm, &self.caller, Right::ReadVos)?;
@@ -64,7 +65,7 @@ impl Call {
     }
 }
 
-/// 404 of a kind.
+/// Builds a 404 problem of the given kind.
 pub(super) fn not_found(detail: impl Into<String>, kind: &'static str) -> Problem {
     Problem::new(StatusCode::NOT_FOUND, detail).of_kind(kind)
 }

@@ -6,19 +6,19 @@ use raft_store_core::StoreError;
 use woad_http::form::FormError;
 use woad_http::{BearerError, Problem, RequestRejected, Shape};
 
-/// Why a request is refused.
+/// The reason that a request to the JSON routes failed.
 #[derive(Debug)]
 pub(super) enum HttpFault {
-    /// The access token is no longer valid, or does not allow the request.
+    /// The access token is no longer valid, or does not permit the request.
     Bearer(BearerError),
-    /// The HTTP request itself is at fault.
+    /// The HTTP request itself is invalid.
     Refused(RequestRejected),
-    /// Everything else.
+    /// Any other error.
     Problem(Problem),
 }
 
 impl HttpFault {
-    /// 400.
+    /// Builds a 400 error.
     pub(super) fn bad(detail: impl Into<String>) -> Self {
         Self::Problem(Problem::new(StatusCode::BAD_REQUEST, detail))
     }

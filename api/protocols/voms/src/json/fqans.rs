@@ -10,12 +10,12 @@ use woad_identity::voms::{self, Asked, GroupExplained, Kind, Refused};
 use super::call::{Call, not_found};
 use super::fault::HttpFault;
 
-/// A group or role that somebody has.
+/// A group or role that a user has.
 #[derive(Serialize)]
 struct Told {
-    /// As the VO's certificates spell it.
+    /// The FQAN, spelled as in the VO's certificates.
     fqan: String,
-    /// `group`: it is in every certificate. `optional_group` and `role`: when asked for.
+    /// `group` is included in every certificate; `optional_group` and `role` only on request.
     kind: &'static str,
     /// The group's full name.
     group: String,
@@ -23,12 +23,12 @@ struct Told {
     scope: String,
 }
 
-/// What somebody has in a VO.
+/// The groups and roles that a user has in a VO.
 #[derive(Serialize)]
 pub(super) struct Holder {
-    /// Their id, which is `sub` in tokens.
+    /// The user's ID, which is `sub` in tokens.
     user: String,
-    /// By full name of the group.
+    /// The FQANs, sorted by the group's full name.
     fqans: Vec<Told>,
 }
 
@@ -50,19 +50,19 @@ fn told(explained: GroupExplained, short: bool) -> Option<Told> {
     Some(Told { fqan: fqan.spelled(short), kind, group: explained.group, scope: explained.scope })
 }
 
-/// `subject` names the certificate, perhaps with `issuer`.
+/// Returns the FQANs of the user whose certificate has the given `subject` and, optionally, `issuer`.
 pub(super) async fn fqans(services: Services, call: Call) -> Result<Json<Holder>, HttpFault> {
     let query = call.query(&["subject", "issuer"])?;
-    let subject = name(query, "subject")?.ok_or_else(|| HttpFault::bad("subject: whose groups and roles?"))?;
+    let subject = name(query, "subject")?.ok_or_else(|| HttpFault::bad("subject: this parameter is required"))?;
     let issuer = name(query, "issuer")?.map(|issuer| issuer.usual());
     let holder = call.read(&services, |view, seen, vo| {
         let mut certificates = seen.certificates_of(&subject)?;
         certificates.retain(|(_, one)| issuer.as_ref().is_none_or(|issuer| one.issuer.usual() == *issuer));
         let Some((user, certificate)) = certificates.first() else {
-            return Ok(Err(not_found("Nobody has a certificate with this name", "no-such-member")));
+            return Ok(Err(not_found("No user has a certificate with this name", "no-such-member")));
         };
         if certificates.iter().any(|(other, _)| other != user) {
-            let detail = "Several people have a certificate with this subject: name its issuer, too";
+            let detail = "Several users have a certificate with this subject: specify its issuer too";
             return Ok(Err(Problem::new(StatusCode::CONFLICT, detail).of_kind("ambiguous-subject")));
         }
         if let Err(refused) = voms::attributes(view, vo, certificate, &Asked::default())? {

@@ -1,4 +1,4 @@
-//! The routes, as mapping services call them.
+//! Tests the JSON routes as mapping services call them.
 
 use serde_json::{Value, json};
 use woad_http::{Shape, edge};
@@ -13,7 +13,7 @@ fn encoded(text: &str) -> String {
 }
 
 impl World {
-    /// A world with a client that may hold `scopes`.
+    /// Creates a fixture with a client that may hold `scopes`.
     fn with_client(scopes: &str) -> Self {
         let world = Self::new();
         world.robot();
@@ -31,13 +31,13 @@ impl World {
         call(&router, "GET", &format!("{path}?{}", query.join("&")), headers, "").await
     }
 
-    /// As a mapping service.
+    /// Sends a request as a mapping service would.
     async fn ask(&self, path: &str, query: &[(&str, &str)]) -> Answer {
         self.get("voms:read", &format!("/voms/test.vo/{path}"), query).await
     }
 }
 
-/// Status and kind of a problem.
+/// Returns the status and kind of a problem response.
 fn problem(answer: &Answer) -> (u16, String) {
     assert_eq!(answer.header("content-type"), "application/problem+json", "{}", answer.text);
     let kind = answer.json()["type"].as_str().unwrap().replace("urn:woad:problem:", "");

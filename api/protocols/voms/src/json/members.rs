@@ -1,4 +1,4 @@
-//! `GET /voms/{vo}/members`: who has a group or role, in pages.
+//! `GET /voms/{vo}/members`: the paginated list of users who have a group or role.
 
 use axum::Json;
 use http::StatusCode;
@@ -10,28 +10,28 @@ use woad_identity::voms::Fqan;
 use super::call::{Call, not_found};
 use super::fault::HttpFault;
 
-/// People who are looked at for one page.
+/// The maximum number of users scanned for one page.
 const MAX_PAGE: usize = 1_000;
 
-/// Somebody in a VO.
+/// A member of a VO.
 #[derive(Serialize)]
 struct Member {
-    /// Their id, which is `sub` in tokens.
+    /// The user's ID, which is `sub` in tokens.
     user: String,
-    /// The subjects of their certificates, as grid-maps have them.
+    /// The subjects of the user's certificates, in grid-map format.
     subjects: Vec<String>,
 }
 
-/// Members of one page. There may be fewer than were asked for on every page: those who may not act are left out.
+/// One page of members. Any page may have fewer than were requested, because users whose access is blocked are omitted.
 #[derive(Serialize)]
 pub(super) struct Page {
     members: Vec<Member>,
-    /// What to ask for next, as `after`; absent on the last page.
+    /// The value of `after` for the next page; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
 }
 
-/// `fqan` names the group or role, by default the whole VO; `count` and `after` the page.
+/// Lists the members of the group or role `fqan`, which defaults to the whole VO. `count` and `after` select the page.
 pub(super) async fn members(services: Services, call: Call) -> Result<Json<Page>, HttpFault> {
     let query = call.query(&["fqan", "count", "after"])?;
     let fqan = query
@@ -40,7 +40,7 @@ pub(super) async fn members(services: Services, call: Call) -> Result<Json<Page>
         .transpose()
         .map_err(|fault| Problem::new(StatusCode::BAD_REQUEST, format!("fqan: {fault}")).of_kind("invalid-fqan"))?;
     let after = query.get("after").map(UserId::parse).transpose();
-    let after = after.map_err(|_| HttpFault::bad("after: not what an answer had as `next`"))?;
+    let after = after.map_err(|_| HttpFault::bad("after: must be the `next` value of a previous response"))?;
     let count = query.get("count").map_or(Some(MAX_PAGE), |count| count.parse().ok());
     let count = count.filter(|count| (1..=MAX_PAGE).contains(count));
     let count = count.ok_or_else(|| HttpFault::bad(format!("count: must be 1 to {MAX_PAGE}")))?;

@@ -1,8 +1,8 @@
-//! The groups and roles of attribute certificates as JSON, at the realm's https listeners: for services that map people
-//! to accounts and speak no VOMS.
+//! Serves the groups and roles of attribute certificates as JSON on the realm's HTTPS listeners, for services that map
+//! users to local accounts and do not speak VOMS.
 //!
-//! Both routes need a token with `voms:read`, or with a scope that shows all people and groups. They follow the same
-//! decisions as the VO's certificates, but show members whether or not the VO publishes its list to sites.
+//! Both routes require a token with `voms:read`, or with a scope that can read all users and groups. They apply the
+//! same rules as the VO's certificates, but list members whether or not the VO publishes its member list to sites.
 
 mod call;
 mod fault;

@@ -1,4 +1,4 @@
-//! Text and bytes in XML.
+//! Encodes text and bytes for XML.
 
 use std::fmt::Write as _;
 
@@ -7,11 +7,11 @@ use base64::prelude::BASE64_STANDARD;
 
 use crate::Alphabet;
 
-/// Characters in a line of base64.
+/// The number of characters in a line of base64.
 const LINE: usize = 64;
 
-/// Text inside an element. What is no ASCII is written by number, since the older protocol promises `US-ASCII`; what
-/// XML can't hold becomes a question mark.
+/// Escapes the text of an element. Non-ASCII characters become numeric references, since the legacy protocol declares
+/// `US-ASCII`; characters that XML cannot represent become question marks.
 pub(crate) fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -23,7 +23,7 @@ pub(crate) fn escaped(text: &str) -> String {
             '\n' | '\t' | ' '..='~' => out.push(c),
             '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}' => out.push('?'),
             _ => {
-                // Nothing can fail in a string.
+                // Writing to a string cannot fail.
                 let _ = write!(out, "&#{};", u32::from(c));
             }
         }
@@ -35,7 +35,7 @@ pub(super) fn base64(bytes: &[u8], alphabet: Alphabet) -> String {
     let text = BASE64_STANDARD.encode(bytes);
     let mut out = String::with_capacity(text.len() + text.len() / LINE + 1);
     match alphabet {
-        // Without a line end at the end, too, the C++ client takes it for the other alphabet.
+        // Without a trailing newline, the C++ client assumes the other alphabet.
         Alphabet::Standard => {
             for (place, c) in text.char_indices() {
                 if place > 0 && place % LINE == 0 {

@@ -1,4 +1,5 @@
-//! Answers, as bytes that are sent as they are. Then the connection is closed: the C++ client waits for that.
+//! Renders responses as the exact bytes to send. The connection is closed afterwards, because the C++ client waits for
+//! that.
 
 mod body;
 mod warning;
@@ -12,7 +13,7 @@ use crate::{Alphabet, Dialect, Fault};
 const OLD_HEAD: &str = "<?xml version=\"1.0\" encoding = \"US-ASCII\"?><vomsans><version>3</version>";
 const HEAD: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
 
-/// An attribute certificate, given as DER, with warnings that the client prints.
+/// Renders a DER-encoded attribute certificate, with warnings for the client to print.
 #[must_use]
 pub fn certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[Warning]) -> Vec<u8> {
     let Dialect::Xml { base64: alphabet, warnings: wanted } = dialect else {
@@ -26,19 +27,19 @@ pub fn certificate(dialect: Dialect, vo: &str, der: &[u8], warnings: &[Warning])
     format!("{OLD_HEAD}{error}<ac>{}</ac></vomsans>", base64(der, alphabet)).into_bytes()
 }
 
-/// The groups and roles of somebody, as the older protocol lists them.
+/// Renders a user's groups and roles as the legacy protocol lists them.
 #[must_use]
 pub fn list(alphabet: Alphabet, fqans: &[String]) -> Vec<u8> {
     let lines: String = fqans.iter().flat_map(|fqan| [fqan.as_str(), "\n"]).collect();
     format!("{OLD_HEAD}<bitstr>{}</bitstr></vomsans>", base64(lines.as_bytes(), alphabet)).into_bytes()
 }
 
-/// Why there is no certificate.
+/// Renders an error in the client's dialect.
 #[must_use]
 pub fn refusal(dialect: Dialect, fault: &Fault) -> Vec<u8> {
     let (reason, message) = (fault.reason, &fault.message);
     let old = |alphabet| {
-        // Clients of this protocol read the fault only when there is something in place of a certificate.
+        // Legacy clients read the error only if there is a placeholder instead of the certificate.
         let (item, nothing) = (item(reason.number(), message), base64(b"A", alphabet));
         format!("{OLD_HEAD}<error>{item}</error><ac>{nothing}</ac></vomsans>")
     };
@@ -58,7 +59,8 @@ fn item(number: u16, message: &str) -> String {
     format!("<item><number>{number}</number><message>{}</message></item>", escaped(message))
 }
 
-/// A whole HTTP answer. Debian's C++ client accepts version 1.1 alone, though it asks with 1.0, and no chunks.
+/// Renders a complete HTTP response. Debian's C++ client accepts only HTTP/1.1, although it sends HTTP/1.0, and does
+/// not support chunked encoding.
 pub(crate) fn http(status: &str, body: &str) -> Vec<u8> {
     format!(
         "HTTP/1.1 {status}\r\nContent-Type: text/xml; charset=utf-8\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\

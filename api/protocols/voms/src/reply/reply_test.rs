@@ -9,12 +9,12 @@ fn sample(name: &str) -> String {
     std::fs::read_to_string(format!("{}/testdata/{name}.response.xml", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
-/// The text between the first and the last of these.
+/// Returns the text between the first `from` and the last `to`.
 fn between<'a>(text: &'a str, from: &str, to: &str) -> &'a str {
     text.split_once(from).unwrap().1.rsplit_once(to).unwrap().0
 }
 
-/// What a base64 of either alphabet says.
+/// Decodes base64 in either alphabet.
 fn decoded(text: &str, alphabet: Alphabet) -> Vec<u8> {
     let text: String = match alphabet {
         Alphabet::Standard => text.replace('\n', ""),
@@ -77,7 +77,7 @@ fn warnings_stand_beside_a_certificate() {
     assert!(
         text(STANDARD).contains(&format!("<error><item><number>2</number><message>lab: {sentence}</message></item>"))
     );
-    // ARC sends no version, and takes a warning for a refusal.
+    // ARC sends no version, and mistakes a warning for an error.
     let arc = text(Dialect::Xml { base64: Alphabet::Voms, warnings: false });
     assert!(!arc.contains("error") && arc.ends_with("<ac>qum</ac></vomsans>"), "{arc}");
 }

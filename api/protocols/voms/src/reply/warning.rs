@@ -1,20 +1,20 @@
-//! Warnings that a client prints beside a certificate.
+//! Warnings that a client prints along with a certificate.
 
 use std::fmt;
 
-/// Something that the client did not get as it asked. The sentences are INDIGO IAM's, which scripts look for.
+/// A part of the request that could not be satisfied. The messages are INDIGO IAM's, because scripts search for them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Warning {
-    /// The group that was to be first is not.
+    /// The group that was requested first is not first.
     Order,
-    /// The certificate ends earlier: it is valid for so many seconds.
+    /// The certificate expires earlier than requested; holds its lifetime in seconds.
     Shortened(i64),
-    /// Not all groups and roles are in it.
+    /// Some requested groups or roles are missing from the certificate.
     Subset,
 }
 
 impl Warning {
-    /// Its number in the older protocol.
+    /// Returns the warning's code in the legacy protocol.
     pub(super) const fn number(self) -> u16 {
         match self {
             Self::Order => 1,

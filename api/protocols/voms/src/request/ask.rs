@@ -1,4 +1,4 @@
-//! The parameters of a request for a certificate.
+//! The parameters of an attribute certificate request.
 
 use woad_identity::voms::{Asked, Fqan};
 
@@ -8,15 +8,15 @@ use crate::Dialect;
 /// A request for an attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ask {
-    /// Groups and roles, as the client spells them.
+    /// The requested groups and roles, as the client spelled them.
     pub asked: Asked,
-    /// Seconds for which the certificate should be valid; `None`: as long as the VO allows.
+    /// The requested lifetime in seconds; `None` for the longest that the VO allows.
     pub lifetime: Option<u64>,
-    /// Hosts that alone may accept the certificate.
+    /// The only hosts that may accept the certificate.
     pub targets: Vec<String>,
-    /// Whether a list of groups and roles is wanted, and no certificate.
+    /// Whether the client wants a list of groups and roles instead of a certificate.
     pub list: bool,
-    /// How to answer.
+    /// The response format.
     pub dialect: Dialect,
 }
 
@@ -53,7 +53,8 @@ impl Ask {
         })
     }
 
-    /// A lifetime that is no positive number means "as long as possible", as it does to the servers that clients know.
+    /// Sets the lifetime. Anything but a positive number means "as long as possible", as it does on the servers that
+    /// clients are used to.
     pub(super) fn last(&mut self, lifetime: &str) {
         let is_number = !lifetime.is_empty() && lifetime.bytes().all(|byte| byte.is_ascii_digit());
         let seconds = if is_number { lifetime.parse().unwrap_or(u64::MAX) } else { 0 };
@@ -61,7 +62,7 @@ impl Ask {
     }
 }
 
-/// The parts of a list with commas. Java clients write one more at its end.
+/// Splits a comma-separated list. Java clients send a trailing comma.
 fn items<'a>(name: &str, list: &'a str) -> Result<impl Iterator<Item = &'a str>, String> {
     if list.len() > limits::LIST {
         return Err(format!("{name} has {} bytes, more than {}", list.len(), limits::LIST));
@@ -77,7 +78,7 @@ fn add(to: &mut Vec<String>, item: String) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks that this is a group or role as VOMS writes them.
+/// Checks that the text is a group or role in VOMS syntax.
 fn fqan(text: &str) -> Result<String, String> {
     match Fqan::parse(text) {
         Ok(_) => Ok(text.to_owned()),
@@ -85,7 +86,7 @@ fn fqan(text: &str) -> Result<String, String> {
     }
 }
 
-/// As much of a text as a message shows.
+/// Truncates text and replaces its control characters, for use in a message.
 pub(super) fn short(text: &str) -> String {
     text.chars().take(80).map(|c| if c.is_control() { '?' } else { c }).collect()
 }

@@ -1,13 +1,13 @@
-//! The first lines of an HTTP request.
+//! The request line and headers of an HTTP request.
 
 use percent_encoding::percent_decode_str;
 
 use super::{Refusal, members};
 use crate::{Dialect, Fault, Reason};
 
-/// Headers in a request; clients send five.
+/// The maximum number of headers in a request. Clients send five.
 const MAX_HEADERS: usize = 64;
-/// What the C++ client calls itself.
+/// The `User-Agent` of the C++ client.
 const CPP: &str = "voms APIs 2.0";
 
 /// The parts of a request's head that are used here.
@@ -15,15 +15,15 @@ const CPP: &str = "voms APIs 2.0";
 pub(super) struct Head {
     pub(super) method: String,
     pub(super) path: String,
-    /// Parameters, decoded. Clients write `/` and `=` as they are.
+    /// The decoded query parameters. Clients do not encode `/` and `=`.
     pub(super) query: Vec<(String, String)>,
     pub(super) dialect: Dialect,
-    /// Bytes that follow.
+    /// The length of the body in bytes.
     pub(super) body: usize,
 }
 
 impl Head {
-    /// `bytes` end with an empty line.
+    /// Parses a request head. `bytes` must end with the empty line.
     pub(super) fn read(bytes: &[u8]) -> Result<Self, Refusal> {
         let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
         let mut request = httparse::Request::new(&mut headers);
@@ -38,7 +38,7 @@ impl Head {
             return Err(refused(dialect, &format!("the request is not HTTP: {error}")));
         }
         let target = request.path.unwrap_or_default();
-        // A client may write the whole address.
+        // A client may send an absolute URL.
         let target = match target.split_once("://") {
             Some(("https" | "http", rest)) => rest.find('/').and_then(|at| rest.get(at..)).unwrap_or("/"),
             _ => target,
@@ -64,7 +64,7 @@ impl Head {
         Ok(Self { method, path, query, dialect, body })
     }
 
-    /// Refuses a path or method that is not offered.
+    /// Rejects an unsupported path or method.
     pub(super) fn check(&self) -> Result<(), Refusal> {
         let (reason, message) = match (self.path.as_str(), self.method.as_str()) {
             ("/generate-ac", "GET") => return Ok(()),

@@ -1,4 +1,4 @@
-//! A request while it arrives.
+//! Parses a request incrementally as its bytes arrive.
 
 use super::head::Head;
 use super::{Ask, Refusal, Request, limits, members, old};
@@ -6,40 +6,40 @@ use crate::Dialect;
 
 const XML_END: &[u8] = b"</voms";
 const MARK: &[u8] = b"\xef\xbb\xbf";
-/// White space before a request, or inside its last tag: more than anybody sends.
+/// The maximum whitespace before a request or inside its closing tag: more than any client sends.
 const MAX_SPACE: usize = 64;
 
-/// Collects the bytes that a client sends after the handshake, until they are a request.
+/// Collects the bytes that a client sends after the TLS handshake until they form a request.
 #[derive(Debug, Default)]
 pub struct Incoming {
     bytes: Vec<u8>,
-    /// How many of them were looked through for the end.
+    /// The number of bytes already scanned for the end of the request.
     seen: usize,
     stage: Stage,
 }
 
 #[derive(Debug, Default)]
 enum Stage {
-    /// Nothing that tells the protocol.
+    /// The protocol is not known yet.
     #[default]
     Start,
     Http,
-    /// The head was read; its body follows.
+    /// The head has been parsed, and the body follows.
     Body(Head),
     Xml,
 }
 
 impl Incoming {
-    /// Nothing has arrived.
+    /// Creates a parser that has received no bytes.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Takes more bytes, however they are cut. `None`: the request is not whole yet.
+    /// Appends bytes, which may be split anywhere. Returns `None` if the request is not complete yet.
     ///
     /// # Errors
-    /// When it is no request, or too long. The rest need not be read.
+    /// When the request is malformed or too long. The remaining bytes need not be read.
     pub fn push(&mut self, bytes: &[u8]) -> Result<Option<Request>, Refusal> {
         self.bytes.extend_from_slice(bytes);
         if matches!(self.stage, Stage::Start) {
@@ -66,7 +66,7 @@ impl Incoming {
         }
     }
 
-    /// The answer when no more bytes come, because the client stopped or took too long.
+    /// Returns the error to send when no more bytes arrive, because the client stopped sending or timed out.
     #[must_use]
     pub fn cut(&self) -> Refusal {
         let dialect = match &self.stage {
@@ -77,11 +77,11 @@ impl Incoming {
         Refusal::bad_request(dialect, "the request is not whole")
     }
 
-    /// Finds out which protocol it is.
+    /// Detects the protocol from the first bytes.
     fn begin(&mut self) -> Result<(), Refusal> {
         let spaces = |bytes: &[u8]| bytes.iter().take_while(|byte| byte.is_ascii_whitespace()).count();
         let mut before = spaces(&self.bytes);
-        // C++ clients begin with the byte by which GSI said "no delegation".
+        // C++ clients begin with the byte that meant "no delegation" in GSI.
         if self.bytes.get(before) == Some(&b'0') {
             before += 1;
             before += spaces(self.bytes.get(before..).unwrap_or_default());
@@ -111,7 +111,7 @@ impl Incoming {
         Ok(())
     }
 
-    /// Where the empty line ends. Line ends are LF or CR LF.
+    /// Returns the offset after the empty line that ends the head. Lines may end in LF or CR LF.
     fn end_of_head(&mut self) -> Result<Option<usize>, Refusal> {
         let from = self.seen.saturating_sub(2);
         let new = self.bytes.get(from..).unwrap_or_default();
@@ -125,7 +125,7 @@ impl Incoming {
         if end.unwrap_or(self.seen) > limits::HEAD { Err(too_long(Dialect::Rest, limits::HEAD)) } else { Ok(end) }
     }
 
-    /// The XML document, once its last tag has arrived.
+    /// Parses the XML document once its closing tag has arrived.
     fn document(&mut self) -> Result<Option<Request>, Refusal> {
         let from = self.seen.saturating_sub(XML_END.len() - 1);
         let new = self.bytes.get(from..).unwrap_or_default();
@@ -134,7 +134,7 @@ impl Incoming {
             let long = self.seen > limits::XML;
             return if long { Err(too_long(old::DIALECT, limits::XML)) } else { Ok(None) };
         };
-        // Stay before the tag as long as its last character is missing.
+        // Resume scanning at the tag for as long as its final character is missing.
         self.seen = tag;
         let last = self.bytes.get(tag..).unwrap_or_default();
         let end = last.iter().take(MAX_SPACE).position(|byte| *byte == b'>').map(|place| tag + place + 1);
@@ -151,7 +151,7 @@ fn too_long(dialect: Dialect, limit: usize) -> Refusal {
     Refusal::bad_request(dialect, format!("the request has more than {limit} bytes"))
 }
 
-/// The request of a head with its body.
+/// Builds the request from an HTTP head and body.
 fn rest(head: &Head, body: &[u8]) -> Result<Request, Refusal> {
     let refused = |fault: String| Refusal::bad_request(head.dialect, fault);
     if let Some(vo) = members::vo(&head.path) {
@@ -164,7 +164,7 @@ fn rest(head: &Head, body: &[u8]) -> Result<Request, Refusal> {
             "order" => ask.put_first(value).map_err(refused)?,
             "targets" => ask.aim(value).map_err(refused)?,
             "lifetime" => ask.last(value),
-            // ARC's library sends `principal`, and other servers ignore what they don't know, too.
+            // Ignore unknown parameters, as other servers do. ARC's library sends `principal`.
             _ => {}
         }
     }

@@ -1,10 +1,10 @@
-//! How much a client may ask for.
+//! Limits on the size of requests.
 
-/// Bytes of the first lines of an HTTP request.
+/// The maximum size of an HTTP request line and headers.
 pub const HEAD: usize = 16 * 1024;
-/// Bytes of a request in XML.
+/// The maximum size of an XML request.
 pub const XML: usize = 64 * 1024;
-/// Bytes of each list: of groups and roles, of the order, and of targets.
+/// The maximum size of each list: groups and roles, their order, and targets.
 pub const LIST: usize = 4 * 1024;
-/// Items in each list.
+/// The maximum number of items in each list.
 pub const ITEMS: usize = 100;

@@ -1,4 +1,4 @@
-//! Requests for the members of a VO, by SOAP or by a plain GET.
+//! Requests for the members of a VO, sent by SOAP or as a plain GET.
 
 use super::ask::short;
 use super::head::Head;
@@ -11,11 +11,11 @@ const METHOD: &str = "getGridmapUsers";
 pub struct MembersAsk {
     /// The VO in the path.
     pub vo: String,
-    /// A group or role whose members alone are wanted; `None`: the whole VO.
+    /// The group or role whose members to list; `None` for the whole VO.
     pub group: Option<String>,
 }
 
-/// The VO in `/voms/VO/services/VOMSCompatibility`.
+/// Extracts the VO name from `/voms/VO/services/VOMSCompatibility`.
 pub(super) fn vo(path: &str) -> Option<&str> {
     path.trim_end_matches('/').strip_prefix("/voms/")?.strip_suffix("/services/VOMSCompatibility")
 }

@@ -1,4 +1,4 @@
-//! Reads requests of VOMS clients.
+//! Parses the requests of VOMS clients.
 
 mod ask;
 mod head;
@@ -12,26 +12,26 @@ pub use self::incoming::Incoming;
 pub use self::members::MembersAsk;
 use crate::{Dialect, Fault, reply};
 
-/// A request that was understood.
+/// A parsed request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
-    /// For an attribute certificate, or a list of one's groups and roles.
+    /// A request for an attribute certificate, or for the list of the caller's groups and roles.
     Attributes(Ask),
-    /// For the members of a VO.
+    /// A request for the members of a VO.
     Members(MembersAsk),
 }
 
-/// A request that was not understood.
+/// A request that could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
-    /// How the client wants to be told.
+    /// The format in which the client expects the error.
     pub dialect: Dialect,
-    /// What is wrong.
+    /// The error to report.
     pub fault: Fault,
 }
 
 impl Request {
-    /// How the client wants to be answered.
+    /// Returns the format in which the client expects the response.
     #[must_use]
     pub const fn dialect(&self) -> Dialect {
         match self {
@@ -46,7 +46,7 @@ impl Refusal {
         Self { dialect, fault: Fault::bad_request(message) }
     }
 
-    /// The answer.
+    /// Renders the error response.
     #[must_use]
     pub fn reply(&self) -> Vec<u8> {
         reply::refusal(self.dialect, &self.fault)

@@ -1,10 +1,11 @@
-//! The older protocol: a request in XML, without HTTP.
+//! The legacy protocol: an XML request without HTTP.
 
 use super::ask::short;
 use super::{Ask, Refusal};
 use crate::{Alphabet, Dialect, xml};
 
-/// How to refuse a request that can't be read: with warnings and in the usual alphabet, as most clients ask.
+/// The dialect for rejecting a request that cannot be parsed: with warnings and the standard alphabet, as most clients
+/// request.
 pub(super) const DIALECT: Dialect = Dialect::Xml { base64: Alphabet::Standard, warnings: true };
 
 pub(super) fn read(document: &[u8]) -> Result<Ask, Refusal> {
@@ -33,8 +34,9 @@ pub(super) fn read(document: &[u8]) -> Result<Ask, Refusal> {
     Ok(ask)
 }
 
-/// `A`: all; `N`: list them; `G/vo/group`; `B/vo/group:role`; `Rrole`: a role in any group. Several may stand in one
-/// element, with commas.
+/// Applies a `command` element. `A` requests all attributes, `N` lists them, `G/vo/group` requests a group,
+/// `B/vo/group:role` a role in a group, and `Rrole` a role in any group. One element may hold several commands,
+/// separated by commas.
 fn command(ask: &mut Ask, text: &str) -> Result<(), String> {
     for one in text.split(',').map(str::trim).filter(|one| !one.is_empty()) {
         match one.split_at_checked(1) {

@@ -6,7 +6,7 @@ use crate::{Alphabet, Reason};
 
 const XML: Dialect = Dialect::Xml { base64: Alphabet::Standard, warnings: true };
 
-/// What a server makes of bytes that arrive in pieces of this size.
+/// Parses bytes that arrive in chunks of the given size.
 fn received(bytes: &[u8], piece: usize) -> Result<Request, Refusal> {
     let mut incoming = Incoming::new();
     for part in bytes.chunks(piece) {
@@ -36,12 +36,12 @@ fn texts(of: &[&str]) -> Vec<String> {
     of.iter().map(|text| (*text).to_owned()).collect()
 }
 
-/// Groups, roles and an order.
+/// Builds a request for groups and roles in a given order.
 fn asked(fqans: &[&str], all: bool, order: &[&str]) -> Asked {
     Asked { fqans: texts(fqans), all, order: texts(order), ..Asked::default() }
 }
 
-/// An HTTP request for this target.
+/// Builds an HTTP GET request for this target.
 fn get(target: &str) -> Vec<u8> {
     format!("GET {target} HTTP/1.1\r\nHost: voms.lab.example\r\n\r\n").into_bytes()
 }
@@ -227,7 +227,7 @@ fn scripts_ask_for_members_by_soap_and_by_get() {
 }
 
 proptest! {
-    /// However the bytes are cut, and whatever they are.
+    /// The result is the same for any bytes, however they are split.
     #[test]
     fn pieces_make_no_difference(
         piece in 1_usize..40,

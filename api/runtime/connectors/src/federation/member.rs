@@ -1,4 +1,5 @@
-//! A federation's relying parties become clients: at their first request, or when they ask for it (§12).
+//! Registers a federation's relying parties as clients, either automatically at their first request or explicitly
+//! (§12).
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
@@ -17,29 +18,30 @@ use woad_outgoing::Purpose;
 
 use super::resolver::{Resolved, Resolver, Wanted};
 
-/// Why an entity does not become a client.
+/// The reason that an entity could not be registered as a client.
 #[derive(Debug, thiserror::Error)]
 pub enum NoMember {
-    /// What it has sent is no request.
+    /// The entity did not send a valid registration request.
     #[error("{0}")]
     Request(String),
-    /// No chain makes it a relying party.
+    /// No trust chain establishes the entity as a relying party.
     #[error("{0}")]
     Chain(String),
-    /// Its metadata are not those of a client that we can have.
+    /// The entity's metadata does not describe an acceptable client.
     #[error(transparent)]
     Registration(#[from] RegistrationError),
-    /// Our store gave no answer.
+    /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// There is no randomness.
+    /// The random number generator failed.
     #[error(transparent)]
     Random(#[from] NoRandomness),
 }
 
 type Place<'a> = (&'a RequestContext, &'a Stored<Realms>);
 
-/// Resolves an entity's chain, and writes the client. `request` is its configuration and the name of that, if it has asked.
+/// Resolves an entity's trust chain and stores the client. For an explicit registration, `request` holds the entity
+/// configuration that was sent and its digest.
 async fn admit(
     services: &Services,
     (context, realm): Place<'_>,
@@ -47,7 +49,7 @@ async fn admit(
     request: Option<(Statement, String)>,
 ) -> Result<(Resolved, Registered, ClientSecret), NoMember> {
     let outgoing =
-        services.outgoing.as_deref().ok_or_else(|| NoMember::Chain("this node sends no requests".to_owned()))?;
+        services.outgoing.as_deref().ok_or_else(|| NoMember::Chain("outgoing requests are disabled on this node".to_owned()))?;
     let (anchors, (own, request)) =
         (Anchor::parse_all(&realm.row.federation_anchors).unwrap_or_default(), request.unzip());
     let wanted = Wanted { anchors: &anchors, kind: RELYING_PARTY, marks: &realm.row.federation_required_marks };
@@ -62,11 +64,11 @@ async fn admit(
         .and_then(Value::as_array)
         .is_some_and(|all| !all.contains(&way.into()))
     {
-        return Err(NoMember::Chain(format!("its client_registration_types lack {way}")));
+        return Err(NoMember::Chain(format!("the entity's client_registration_types do not include {way}")));
     }
     let metadata = serde_json::from_value(resolved.metadata.clone().into());
     let metadata =
-        metadata.map_err(|_| NoMember::Chain("a parameter of its metadata has the wrong type".to_owned()))?;
+        metadata.map_err(|_| NoMember::Chain("a parameter of the entity's metadata has the wrong type".to_owned()))?;
     let member =
         Member { id: id.clone(), metadata, anchor: resolved.chain.anchor().to_owned(), ends: resolved.ends, request };
     let (secret, caller) =
@@ -88,19 +90,19 @@ async fn renew(services: &Services, (context, realm): Place<'_>, id: &ClientId) 
     admit(services, (context, realm), (id, now.seconds()), None).await.map(|_| true)
 }
 
-/// Before a request in the name of a client is looked at: if that is the id of an entity which is no client yet, or whose chain is
-/// about to end, it is registered. If that fails, the log says why, and the request goes on as that of any such client.
-/// Returns whether it was registered now.
+/// Runs before a request on behalf of a client is processed. If the client ID is that of a federation entity that is
+/// not yet a client, or whose trust chain is about to expire, the entity is registered. A failure is logged, and the
+/// request continues as it would for any such client. Returns whether the entity was registered by this call.
 pub async fn meet(services: &Services, place: Place<'_>, client_id: &str) -> bool {
     let is_entity = !place.1.row.federation_anchors.is_empty() && is_entity_id(client_id);
     let Some(Ok(id)) = is_entity.then(|| ClientId::parse(client_id)) else { return false };
     Box::pin(renew(services, place, &id)).await.unwrap_or_else(|why| {
-        tracing::info!(client_id, reason = %why, "a federation's entity is not registered");
+        tracing::info!(client_id, reason = %why, "a federation entity could not be registered");
         false
     })
 }
 
-/// Registers the entity that has sent this configuration. Returns the claims of our answer.
+/// Registers the entity that sent this entity configuration. Returns the claims of the registration response.
 ///
 /// # Errors
 /// See [`NoMember`].
@@ -108,11 +110,11 @@ pub async fn register(services: &Services, (context, realm): Place<'_>, sent: &s
     let now = services.store.view(&context.request(), Freshness::Local, |view| Ok(view.now().seconds())).await?.answer;
     let (own, us) = (Statement::configuration(sent, now).map_err(NoMember::Request)?, &realm.row.issuer);
     if !own.is_request_to(us, now) {
-        return Err(NoMember::Request(format!("a request has {us} as its aud, and an iat in the last hour")));
+        return Err(NoMember::Request(format!("the request must have {us} as its aud, and an iat within the last hour")));
     }
     let id = ClientId::parse(own.subject())
-        .map_err(|_| NoMember::Request("its entity id is too long for a client's".to_owned()))?;
-    // Without the signature, of which ECDSA has two.
+        .map_err(|_| NoMember::Request("the entity ID is too long for a client ID".to_owned()))?;
+    // Exclude the signature, because each ECDSA signature has two valid forms.
     let name =
         BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, sent.rsplit_once('.').unwrap_or_default().0.trim().as_bytes()));
     let (resolved, registered, secret) = admit(services, (context, realm), (&id, now), Some((own, name))).await?;
@@ -133,7 +135,7 @@ pub async fn register(services: &Services, (context, realm): Place<'_>, sent: &s
     Ok(json!({
         "iss": us, "sub": id.as_str(), "aud": id.as_str(), "iat": now, "exp": ends, "metadata": { RELYING_PARTY: metadata },
         "trust_anchor": resolved.chain.anchor(), "authority_hints": [resolved.chain.superior()],
-        // As INDIGO IAM spells it.
+        // INDIGO IAM uses this spelling.
         "trust-anchor": resolved.chain.anchor(),
     }))
 }

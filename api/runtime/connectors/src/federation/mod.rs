@@ -1,4 +1,4 @@
-//! OpenID Federation: fetching trust chains, for clients that come to us and for providers to which we go.
+//! OpenID Federation: resolves trust chains, both for clients of this server and for upstream providers.
 
 mod member;
 mod resolver;

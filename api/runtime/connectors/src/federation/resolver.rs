@@ -1,4 +1,5 @@
-//! Looks for a trust chain, from an entity upwards, the shortest first (§10). Strangers say where to look, so there are limits.
+//! Searches for a trust chain from an entity upwards, shortest first (§10). Untrusted parties choose the URLs to fetch,
+//! so the search is bounded.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Duration;
@@ -11,41 +12,41 @@ use woad_identity::text::one_line;
 use woad_identity_sources::federation::{Chain, Members, Statement, configuration_url};
 use woad_outgoing::{Call, Outgoing, Purpose, Trust};
 
-/// Documents that are fetched for one entity, its trust marks included.
+/// The maximum number of documents fetched for one entity, including those for its trust marks.
 const MAX_FETCHED: usize = 32;
-/// Bytes of each.
+/// The maximum size of a document.
 const MAX_BYTES: usize = 64 * 1024;
-/// Superiors between an entity and its anchor.
+/// The maximum number of intermediates between an entity and its trust anchor.
 const MAX_INTERMEDIATES: usize = 4;
-/// Ways upwards that are tried. Superiors that name each other make many out of few documents.
+/// The maximum number of paths tried. Superiors that refer to each other can produce many paths from few documents.
 const MAX_WAYS: usize = 64;
-/// For all of it: somebody waits.
+/// The timeout of the whole resolution, which a request is waiting for.
 const LONGEST: Duration = Duration::from_secs(8);
-/// Reasons that are told.
+/// The maximum number of failure reasons reported.
 const MAX_REASONS: usize = 4;
 
-/// What an entity has to be.
+/// The requirements that an entity must meet.
 #[derive(Clone, Copy)]
 pub(crate) struct Wanted<'a> {
     pub(crate) anchors: &'a [Anchor],
-    /// Its type.
+    /// The required entity type.
     pub(crate) kind: &'a str,
-    /// The types of the trust marks that it needs, between blanks.
+    /// The required trust mark types, separated by spaces.
     pub(crate) marks: &'a str,
 }
 
-/// An entity that is what was wanted.
+/// An entity that meets the requirements, with its trust chain and resolved metadata.
 pub(crate) struct Resolved {
     pub(crate) chain: Chain,
     pub(crate) metadata: Members,
-    /// When the chain or one of the marks ends.
+    /// The time at which the chain or one of the trust marks expires.
     pub(crate) ends: u64,
 }
 
-/// The ways from one entity that are not tried yet.
+/// The paths from one entity that have not been tried yet.
 struct Search {
     own: Statement,
-    /// Each with the statements so far, and the superior to be asked next.
+    /// Each path holds the statements collected so far and the next superior to query.
     ways: VecDeque<(Vec<Statement>, String)>,
     tried: usize,
 }
@@ -57,15 +58,15 @@ impl Search {
     }
 }
 
-/// For one entity.
+/// Resolves the trust chain of a single entity.
 pub(crate) struct Resolver<'a> {
     outgoing: &'a Outgoing,
     purpose: Purpose,
-    /// Authorities for https beside the node's, in PEM.
+    /// CA certificates in PEM that are trusted for HTTPS in addition to the node's.
     certificates: &'a str,
     now: u64,
     fetched: HashMap<String, Result<String, String>>,
-    /// Why the ways so far have led nowhere.
+    /// The reasons that the paths tried so far failed.
     reasons: Vec<String>,
 }
 
@@ -87,11 +88,11 @@ impl<'a> Resolver<'a> {
         let call = Call { method: Method::GET, url, headers, body: Bytes::new(), longest: MAX_BYTES, trust };
         let got = match self.outgoing.call(self.purpose, call).await {
             Ok(answer) if answer.status == StatusCode::OK => Ok(String::from_utf8_lossy(&answer.body).into_owned()),
-            Ok(answer) => Err(format!("{url} answers {}", answer.status)),
-            // More would tell strangers what this node can reach.
+            Ok(answer) => Err(format!("{url} responded with {}", answer.status)),
+            // More detail would tell untrusted parties which hosts this node can reach.
             Err(error) => {
-                tracing::info!(reason = %error, "a statement of a federation can't be fetched");
-                Err(format!("{url} can't be fetched"))
+                tracing::info!(reason = %error, "a federation statement could not be fetched");
+                Err(format!("{url} could not be fetched"))
             }
         };
         self.fetched.insert(url.to_owned(), got.clone());
@@ -100,10 +101,10 @@ impl<'a> Resolver<'a> {
 
     async fn configuration(&mut self, id: &str) -> Result<Statement, String> {
         let read = Statement::configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
-        if read.subject() == id { Ok(read) } else { Err(format!("{id} calls itself {}", read.subject())) }
+        if read.subject() == id { Ok(read) } else { Err(format!("the entity configuration of {id} has the subject {}", read.subject())) }
     }
 
-    /// Goes one step up. Returns the chain, if it has reached an anchor.
+    /// Extends a path by one superior. Returns the chain if it has reached a trust anchor.
     async fn step(
         &mut self,
         search: &mut Search,
@@ -135,7 +136,8 @@ impl<'a> Resolver<'a> {
         None
     }
 
-    /// When the entity's mark of a type ends, if it has one whose issuer is under the same anchor.
+    /// Returns the expiry of the entity's trust mark of this type, if it has one whose issuer is under the same trust
+    /// anchor.
     async fn mark(&mut self, chain: &Chain, kind: &str, anchors: &[Anchor]) -> Option<u64> {
         for mark in chain.marks(kind, self.now) {
             if chain.has_issued(&mark) {
@@ -156,12 +158,13 @@ impl<'a> Resolver<'a> {
         for kind in wanted.marks.split_whitespace() {
             let until = self.mark(&chain, kind, wanted.anchors).await;
             ends = ends
-                .min(until.ok_or_else(|| format!("it has no trust mark {kind} that counts under {}", chain.anchor()))?);
+                .min(until.ok_or_else(|| format!("the entity has no trust mark {kind} that is valid under {}", chain.anchor()))?);
         }
         Ok(Resolved { chain, metadata, ends })
     }
 
-    /// The first chain under which an entity is what is wanted. `own` is its configuration, if it has sent one.
+    /// Returns the first trust chain under which the entity meets the requirements. `own` is the entity's
+    /// configuration, if it sent one.
     pub(crate) async fn resolve(
         mut self,
         id: &str,
@@ -178,14 +181,14 @@ impl<'a> Resolver<'a> {
             }
             self.reasons.truncate(MAX_REASONS);
             Err(if self.reasons.is_empty() {
-                "none of its superiors leads to a trust anchor of ours".to_owned()
+                "none of the entity's superiors leads to a trust anchor that is configured here".to_owned()
             } else {
                 self.reasons.join("; ")
             })
         };
         let done = tokio::time::timeout(LONGEST, Box::pin(look))
             .await
-            .unwrap_or_else(|_| Err("its federation is too slow".to_owned()));
+            .unwrap_or_else(|_| Err("resolving the entity's trust chain timed out".to_owned()));
         done.map_err(|why| one_line(&why, 1000))
     }
 }

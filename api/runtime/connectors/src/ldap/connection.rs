@@ -1,4 +1,4 @@
-//! One connection to a directory's server.
+//! A connection to one LDAP server.
 
 use std::time::Duration;
 
@@ -15,17 +15,18 @@ use super::entry::{Entry, malformed};
 use crate::fault::Fault;
 use crate::remote::Remote;
 
-/// The ports of directories on the internet: LDAP's and those of Active Directory's global catalogue.
+/// The ports allowed for directories on the public internet: those of LDAP and of Active Directory's global catalogue.
 const USUAL_PORTS: [u16; 4] = [389, 636, 3268, 3269];
-/// How long one operation may take: a page of a large search is the slowest.
+/// The timeout of one operation. A page of a large search is the slowest.
 const LONGEST: Duration = Duration::from_secs(60);
-/// Parts in which the values of one attribute are read, at most; Active Directory's have 1,500 each.
+/// The maximum number of ranges in which the values of one attribute are read. Active Directory returns 1,500 values
+/// per range.
 const MAX_RANGES: usize = 2000;
 
-/// It is bound, and encrypted.
+/// A bound, encrypted LDAP connection.
 pub(crate) struct Connection {
     ldap: Ldap,
-    /// Its address in the settings.
+    /// The server's URL as it appears in the settings.
     pub(crate) server: String,
     _driver: JoinSet<()>,
 }
@@ -36,7 +37,7 @@ impl From<LdapError> for Fault {
             LdapError::FilterParsing => Self::Answer("a filter can't be read (RFC 4515)".to_owned()),
             LdapError::LdapResult { result } => refused("STARTTLS", &result),
             LdapError::Io { source } => FetchError::from(source).into(),
-            _ => FetchError::from(std::io::Error::other("the connection broke off")).into(),
+            _ => FetchError::from(std::io::Error::other("the connection was lost")).into(),
         }
     }
 }
@@ -44,7 +45,7 @@ impl From<LdapError> for Fault {
 fn refused(what: &str, result: &LdapResult) -> Fault {
     let meaning = match result.rc {
         3 => "time limit exceeded",
-        4 => "size limit exceeded: let the account of bind_dn read all entries in pages",
+        4 => "size limit exceeded: allow the bind_dn account to read all entries with paged searches",
         10 => "a referral, which is not followed: check base",
         32 => "no such entry: check base and group_base",
         49 => "wrong bind_dn or bind_password",
@@ -64,7 +65,7 @@ async fn limited<T>(operation: impl Future<Output = Result<T, LdapError>>) -> Re
 }
 
 impl Connection {
-    /// Connects without binding. An `ldap` address must offer STARTTLS: nothing is ever sent in the clear.
+    /// Connects without binding. An `ldap` URL must support STARTTLS: nothing is ever sent in clear text.
     async fn unbound(remote: &Remote, server: &str) -> Result<Self, Fault> {
         let (outgoing, url) = (remote.outgoing()?, Url::parse(server).map_err(|_| FetchError::Address)?);
         let port = url.port().unwrap_or(if url.scheme() == "ldaps" { 636 } else { 389 });
@@ -76,12 +77,12 @@ impl Connection {
             LdapConnSettings::new().set_starttls(true).set_config(tls).set_std_stream(StdStream::Tcp(stream));
         let (connection, ldap) = limited(LdapConnAsync::from_url_with_settings(settings, &url)).await?;
         let mut driver = JoinSet::new();
-        // Whoever uses the connection sees why it has ended.
+        // The users of the connection see the error that ended it.
         driver.spawn(async { drop(connection.drive().await) });
         Ok(Self { ldap, server: server.to_owned(), _driver: driver })
     }
 
-    /// Connects as the account that searches.
+    /// Connects and binds with the bind DN.
     pub(crate) async fn open(remote: &Remote, server: &str) -> Result<Self, Fault> {
         let (mut connection, source) = (Self::unbound(remote, server).await?, remote.source());
         let dn = source.text(setting::BIND_DN);
@@ -90,7 +91,7 @@ impl Connection {
         if result.rc == 0 { Ok(connection) } else { Err(refused("the bind", &result)) }
     }
 
-    /// Whether this is the password of an entry, on a connection of its own to the same server.
+    /// Returns whether this is the entry's password, by binding on a separate connection to the same server.
     pub(super) async fn accepts(&self, remote: &Remote, dn: &str, password: &str) -> Result<bool, Fault> {
         if dn.is_empty() || password.is_empty() {
             return Ok(false);
@@ -98,30 +99,30 @@ impl Connection {
         let result = limited(Self::unbound(remote, &self.server).await?.ldap.simple_bind(dn, password)).await?;
         match result.rc {
             0 => Ok(true),
-            // Also what servers say of locked and disabled accounts.
+            // Servers also return these codes for locked and disabled accounts.
             19 | 48 | 49 | 53 => {
                 if ["data 532", "data 773"].iter().any(|code| result.text.contains(code)) {
-                    tracing::info!(manager = %remote.source().id, "a password has expired, and has to be changed in the directory");
+                    tracing::info!(manager = %remote.source().id, "a password has expired and must be changed in the directory");
                 }
                 Ok(false)
             }
-            _ => Err(refused("a person's bind", &result)),
+            _ => Err(refused("a user's bind", &result)),
         }
     }
 
-    /// Whether the server still answers on it.
+    /// Returns whether the server still responds on this connection.
     pub(super) async fn is_alive(&mut self) -> bool {
         limited(self.ldap.search("", Scope::Base, "(objectClass=*)", ["1.1"])).await.is_ok()
     }
 
-    /// When the server's certificate ends, in ms; zero: not known.
+    /// Returns the expiry of the server's certificate in ms, or zero if it is unknown.
     pub(crate) async fn certificate_ends_ms(&mut self) -> u64 {
         let der = limited(self.ldap.get_peer_certificate()).await.ok().flatten().unwrap_or_default();
         let ends = x509_parser::parse_x509_certificate(&der).map(|(_, it)| it.validity().not_after.timestamp());
         ends.ok().and_then(|ends| u64::try_from(ends).ok()).unwrap_or_default().saturating_mul(1000)
     }
 
-    /// The entries of a search that has ended well, and its controls.
+    /// Runs a search and, if it succeeds, returns its entries and response controls.
     async fn search(
         &mut self,
         (base, scope): (&str, Scope),
@@ -138,7 +139,7 @@ impl Connection {
         ))
     }
 
-    /// Reads the rest of the attributes of which the server has sent a part.
+    /// Fetches the remaining values of attributes that the server returned only in part.
     async fn complete(&mut self, entry: &mut Entry) -> Result<(), Fault> {
         for _ in 0..MAX_RANGES {
             let Some((name, next)) = entry.unfinished.pop() else { return Ok(()) };
@@ -146,20 +147,20 @@ impl Connection {
             let (parts, _) = self.search((&entry.dn, Scope::Base), "(objectClass=*)", &asked).await?;
             let part = parts.into_iter().next().filter(|part| part.has(&name));
             entry.extend(
-                part.ok_or_else(|| Fault::Answer(format!("the values of {name} from number {next} on are missing")))?,
+                part.ok_or_else(|| Fault::Answer(format!("the values of {name} from index {next} onwards are missing")))?,
             );
         }
-        Err(Fault::Answer("the values of an attribute don't come to an end".to_owned()))
+        Err(Fault::Answer("an attribute has too many ranges of values".to_owned()))
     }
 }
 
-/// A search below an entry, in pages (RFC 2696).
+/// A paged subtree search (RFC 2696).
 pub(crate) struct Pages<'a> {
     base: &'a str,
     filter: &'a str,
     attributes: &'a [String],
     size: i32,
-    /// `None`: the last page was read.
+    /// The paging cookie; `None` after the last page has been read.
     cookie: Option<Vec<u8>>,
 }
 
@@ -169,7 +170,7 @@ impl<'a> Pages<'a> {
         Self { base, filter, attributes, size, cookie: Some(Vec::new()) }
     }
 
-    /// The next page; `None`: the last one has ended with success.
+    /// Returns the next page, or `None` once the last page has completed successfully.
     pub(crate) async fn next(&mut self, connection: &mut Connection) -> Result<Option<Vec<Entry>>, Fault> {
         let Some(cookie) = self.cookie.take() else { return Ok(None) };
         connection.ldap.with_controls(PagedResults { size: self.size, cookie });
@@ -184,7 +185,7 @@ impl<'a> Pages<'a> {
         Ok(Some(entries))
     }
 
-    /// Pages until there are `enough` entries, or no more. Says which.
+    /// Reads pages until there are `enough` entries or none remain. Also returns whether more pages remain.
     pub(crate) async fn up_to(
         mut self,
         connection: &mut Connection,

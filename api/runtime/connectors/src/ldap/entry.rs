@@ -1,4 +1,4 @@
-//! An entry of a directory.
+//! LDAP entries and distinguished names.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -9,28 +9,28 @@ use woad_identity_sources::Claims;
 
 use crate::fault::Fault;
 
-/// Begins a value that is no text.
+/// The prefix of a hex-encoded value that is not text.
 pub(super) const BINARY: &str = "hex:";
-/// Active Directory's lasting id. It is shown as its own tools show it.
+/// Active Directory's immutable ID, which is formatted as Active Directory's own tools show it.
 pub(super) const GUID: &str = "objectguid";
-/// Its security identifier, whose last four bytes are the number within the domain.
+/// Active Directory's security identifier, whose last four bytes are the relative ID within the domain.
 pub(super) const SID: &str = "objectsid";
 /// The bit of `userAccountControl` that disables an account.
 const DISABLED: i64 = 0x2;
-/// From 1601, when Windows begins to count, to 1970, in ms.
+/// The milliseconds from the Windows epoch (1601) to the Unix epoch (1970).
 const WINDOWS_EPOCH_MS: u64 = 11_644_473_600_000;
 
 pub(super) fn malformed() -> Fault {
-    Fault::Answer("the directory's answer is malformed".to_owned())
+    Fault::Answer("the directory's response is malformed".to_owned())
 }
 
-/// See the module's documentation.
+/// An entry returned by an LDAP search.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Entry {
     pub(crate) dn: String,
-    /// By their names in lower case.
+    /// The attribute values, keyed by lower-case name.
     attributes: BTreeMap<String, Vec<String>>,
-    /// Attributes of which only a part has come, each with the number of its next value.
+    /// The attributes that were returned only in part, each with the index of its next value.
     pub(super) unfinished: Vec<(String, u64)>,
 }
 
@@ -50,7 +50,7 @@ fn text(name: &str, value: Vec<u8>) -> String {
 }
 
 impl Entry {
-    /// Reads a `SearchResultEntry` (RFC 4511 §4.5.2).
+    /// Parses a `SearchResultEntry` (RFC 4511 §4.5.2).
     pub(super) fn parse(tag: StructureTag) -> Option<Self> {
         let mut parts = tag.match_id(4)?.expect_constructed()?.into_iter();
         let mut entry = Self { dn: String::from_utf8(parts.next()?.expect_primitive()?).ok()?, ..Self::default() };
@@ -75,7 +75,7 @@ impl Entry {
         Some(entry)
     }
 
-    /// Adds a further part of its values.
+    /// Appends a further range of attribute values.
     pub(super) fn extend(&mut self, part: Self) {
         self.unfinished.extend(part.unfinished);
         for (name, values) in part.attributes {
@@ -95,16 +95,16 @@ impl Entry {
         self.all(name).first().map(String::as_str)
     }
 
-    /// Whether Active Directory lets this account in no more.
+    /// Returns whether the Active Directory account is disabled or has expired.
     pub(super) fn is_disabled(&self, now_ms: u64) -> bool {
         let flags = self.first("userAccountControl").and_then(|flags| flags.parse::<i64>().ok());
-        // In steps of 100 ns; zero: never.
+        // In units of 100 ns; zero means that the account never expires.
         let ends = self.first("accountExpires").and_then(|ends| ends.parse::<u64>().ok()).filter(|ends| *ends != 0);
         flags.is_some_and(|flags| flags & DISABLED != 0)
             || ends.is_some_and(|ends| ends / 10_000 <= now_ms + WINDOWS_EPOCH_MS)
     }
 
-    /// The security identifier of its primary group, whose members Active Directory does not list.
+    /// Returns the security identifier of the entry's primary group, whose members Active Directory does not list.
     pub(super) fn primary_group(&self) -> Option<String> {
         let (own, number) = (self.first(SID)?, self.first("primaryGroupID")?.parse::<u32>().ok()?);
         Some(format!("{}{}", own.get(..own.len().checked_sub(8)?)?, hex(&number.to_le_bytes())))
@@ -115,7 +115,7 @@ impl Entry {
     }
 }
 
-/// The parts of a distinguished name (RFC 4514), each as `type=value` without escapes and needless blanks.
+/// Splits a distinguished name (RFC 4514) into `type=value` components, without escapes or insignificant spaces.
 pub(super) fn parts_of(dn: &str) -> Vec<String> {
     let (mut parts, mut part, mut rest) = (Vec::new(), Vec::new(), dn.as_bytes());
     let digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());

@@ -1,4 +1,4 @@
-//! Search filters (RFC 4515). Every value that comes from a person or from the directory is escaped here.
+//! LDAP search filters (RFC 4515). Every value that comes from a user or from the directory is escaped here.
 
 use std::fmt::Write as _;
 
@@ -19,12 +19,13 @@ fn escaped(bytes: &[u8]) -> String {
     })
 }
 
-/// That an attribute has this text.
+/// Builds a filter that matches an attribute against a string.
 pub(super) fn equal(name: &str, value: &str) -> String {
     format!("({name}={})", escaped(value.as_bytes()))
 }
 
-/// That an attribute has a value as an entry shows it, which may stand for bytes.
+/// Builds a filter that matches an attribute against a value read from an entry, which may be a textual encoding of
+/// bytes.
 pub(super) fn equal_to_read(name: &str, value: &str) -> String {
     let guid =
         Uuid::parse_str(value).ok().filter(|_| name.eq_ignore_ascii_case(GUID)).map(|guid| guid.to_bytes_le().to_vec());
@@ -33,12 +34,12 @@ pub(super) fn equal_to_read(name: &str, value: &str) -> String {
     format!("({name}={})", escaped(bytes.as_deref().unwrap_or(value.as_bytes())))
 }
 
-/// That an entry meets a filter of the settings, and one of these.
+/// Builds a filter that requires a configured filter and any one of the alternatives.
 pub(super) fn and_any(filter: &str, any: impl IntoIterator<Item = String>) -> String {
     format!("(&{filter}(|{}))", any.into_iter().collect::<String>())
 }
 
-/// That an entry meets a filter of the settings, and was changed since a time.
+/// Builds a filter that requires a configured filter and a modification since the given time.
 pub(crate) fn changed_since(source: &Source, filter: &str, ms: u64) -> String {
     let at = i64::try_from(ms / 1000).ok().and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
     let at = at.unwrap_or(OffsetDateTime::UNIX_EPOCH);

@@ -1,4 +1,4 @@
-//! All groups of a directory and who is in them, for a synchronisation.
+//! All groups of a directory and their members, loaded for a sync.
 
 use std::collections::BTreeSet;
 
@@ -11,15 +11,15 @@ use super::person::{as_member, group_base, lists_names};
 use crate::fault::Fault;
 use crate::remote::Remote;
 
-/// Stands for a member: a hash, so that a membership takes 24 bytes however long the names are.
+/// A hash that identifies a member, so that a membership takes 24 bytes however long the names are.
 type Member = [u8; 16];
 
-/// See the module's documentation.
+/// The groups of a directory and their direct memberships.
 #[derive(Default)]
 pub(crate) struct Graph {
-    /// Each group's name, and the group as a member of others.
+    /// Each group's name, and its key as a member of other groups.
     groups: Vec<(Option<String>, Member)>,
-    /// Each member with the place of a group of theirs, sorted.
+    /// Sorted pairs of a member and the index of one of its groups.
     memberships: Vec<(Member, usize)>,
 }
 
@@ -30,7 +30,7 @@ fn hashed(kind: &str, text: &str) -> Member {
 }
 
 fn by_dn(dn: &str) -> Member {
-    // `uniqueMember` may have a number behind the name (RFC 4517 §3.3.21).
+    // `uniqueMember` may have a unique identifier after the name (RFC 4517 §3.3.21).
     let dn = dn.rsplit_once("#'").filter(|_| dn.ends_with("'B")).map_or(dn, |(dn, _)| dn);
     hashed("dn", &parts_of(dn).join("\0").to_lowercase())
 }
@@ -40,7 +40,7 @@ fn member(source: &Source, listed: &str) -> Member {
 }
 
 impl Graph {
-    /// Reads all groups.
+    /// Loads all groups from the directory.
     pub(crate) async fn read(remote: &Remote, connection: &mut Connection) -> Result<Self, Fault> {
         let (source, mut graph) = (remote.source(), Self::default());
         let filter = source.text(setting::GROUP_FILTER);
@@ -65,7 +65,7 @@ impl Graph {
         Ok(graph)
     }
 
-    /// The names of all groups.
+    /// Returns the names of all groups.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.groups.iter().filter_map(|(name, _)| name.as_deref())
     }
@@ -76,7 +76,7 @@ impl Graph {
         rest.iter().take_while(move |(other, _)| *other == member).map(|(_, place)| *place)
     }
 
-    /// The names of somebody's groups, and of the groups that these are in.
+    /// Returns the names of a user's groups, including the groups that those are nested in.
     pub(crate) fn groups_of(&self, source: &Source, person: &Entry) -> Vec<String> {
         let mut level = vec![member(source, as_member(source, person))];
         level.extend(person.primary_group().map(|sid| hashed(SID, &sid)));

@@ -1,6 +1,6 @@
-//! Directories: LDAP version 3 over TLS, with what Active Directory does differently.
+//! LDAP directories: LDAP version 3 over TLS, including Active Directory's peculiarities.
 //!
-//! `ldap3` panics at malformed answers, so all of it runs in tasks of their own. Referrals are never followed.
+//! `ldap3` panics on malformed responses, so every call into it runs in a separate task. Referrals are never followed.
 
 mod connection;
 mod entry;
@@ -19,7 +19,7 @@ pub(crate) use pool::{Pool, connect};
 
 use crate::fault::Fault;
 
-/// Runs something in a task of its own, which ends when nobody waits for it any more.
+/// Runs a future in a separate task, which is aborted when the caller stops waiting for it.
 pub(crate) async fn apart<T: Send + 'static>(
     work: impl Future<Output = Result<T, Fault>> + Send + 'static,
 ) -> Result<T, Fault> {

@@ -1,4 +1,4 @@
-//! Looking one person up, with their groups.
+//! Looks up a single user and their groups.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,24 +17,24 @@ use super::{apart, connect};
 use crate::fault::Fault;
 use crate::remote::Remote;
 
-/// How long all of it may take, with the wait for a connection.
+/// The timeout of a whole lookup, including the wait for a connection.
 const LONGEST: Duration = Duration::from_secs(10);
-/// Groups whose parents are asked for by one filter.
+/// The number of groups whose parents are queried with one filter.
 const PER_FILTER: usize = 50;
-/// Groups of one person that are read.
+/// The maximum number of groups read for one user.
 const MAX_GROUPS: usize = 10_000;
 
-/// Who is looked for.
+/// The key by which a user is looked up.
 #[derive(Clone, Debug)]
 pub(crate) enum Wanted {
-    /// Whoever signs in by this name.
+    /// The name that the user signs in with.
     Login(String),
-    /// Whoever has this lasting id.
+    /// The user's external ID.
     Id(String),
 }
 
 impl Wanted {
-    /// Somebody who has an account.
+    /// Returns the key for a user who already has an account.
     pub(crate) fn known(source: &Source, managed: &Managed) -> Self {
         if source.kind == Kind::Ldap && !managed.external_id.is_empty() {
             Self::Id(managed.external_id.clone())
@@ -44,14 +44,14 @@ impl Wanted {
     }
 }
 
-/// What was found.
+/// The result of looking up a user.
 pub(crate) enum Looked {
     Nobody,
     WrongPassword,
     Found(Said),
 }
 
-/// The attributes of people that are read.
+/// Returns the names of the user attributes to read.
 pub(crate) fn attributes(remote: &Remote) -> Vec<String> {
     let mut names = remote.mapping.names();
     if remote.source().is_on(setting::ACTIVE_DIRECTORY) {
@@ -60,22 +60,23 @@ pub(crate) fn attributes(remote: &Remote) -> Vec<String> {
     names.into_iter().map(str::to_owned).collect()
 }
 
-/// Below which entry groups are.
+/// Returns the base DN for group searches.
 pub(crate) fn group_base(source: &Source) -> &str {
     Some(source.text(setting::GROUP_BASE)).filter(|base| !base.is_empty()).unwrap_or(source.text(setting::BASE))
 }
 
-/// Whether groups list their members by user name, as POSIX has it, and not by distinguished name.
+/// Returns whether groups list their members by user name, as in POSIX, rather than by distinguished name.
 pub(super) fn lists_names(source: &Source) -> bool {
     source.text(setting::GROUP_MEMBER).eq_ignore_ascii_case("memberUid")
 }
 
-/// By what groups list this person.
+/// Returns the value by which groups list this user.
 pub(super) fn as_member<'a>(source: &Source, entry: &'a Entry) -> &'a str {
     if lists_names(source) { entry.first("uid").unwrap_or_default() } else { &entry.dn }
 }
 
-/// What an entry says, with the groups that a search has found; without a search, those that it names itself.
+/// Converts an entry into source attributes, combining the groups that a search found with those that the entry itself
+/// names.
 pub(crate) fn said(source: &Source, entry: Entry, mut groups: Vec<String>, now_ms: u64) -> Said {
     let name = |dn: &String| Some(parts_of(dn).first()?.split_once('=')?.1.to_owned());
     groups.extend(entry.all(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
@@ -94,18 +95,19 @@ async fn find(remote: &Remote, connection: &mut Connection, wanted: &Wanted) -> 
     let (mut found, _) =
         Pages::new(remote, (source.text(setting::BASE), &filter), &attributes).up_to(connection, 2).await?;
     if let Wanted::Login(login) = wanted {
-        // Servers ignore blanks and more. Each such spelling would have a count of wrong passwords of its own.
+        // Servers ignore spaces and other differences, and each such spelling would get its own count of wrong
+        // passwords.
         let is_it = |value: &String| fold::user_name(value) == fold::user_name(login);
         found.retain(|entry| logins().any(|name| entry.all(name).iter().any(is_it)));
     }
     if found.len() > 1 {
-        tracing::warn!(manager = %source.id, "several entries of a directory have the same name or id, so none of them counts");
+        tracing::warn!(manager = %source.id, "several directory entries have the same name or ID, so none of them is used");
         return Ok(None);
     }
     Ok(found.pop())
 }
 
-/// The names of somebody's groups, and of the groups that these are in.
+/// Returns the names of a user's groups, including the groups that those are nested in.
 async fn groups(remote: &Remote, connection: &mut Connection, person: &Entry) -> Result<Vec<String>, Fault> {
     let source = remote.source();
     let (filter, member) = (source.text(setting::GROUP_FILTER), source.text(setting::GROUP_MEMBER));
@@ -128,7 +130,7 @@ async fn groups(remote: &Remote, connection: &mut Connection, person: &Entry) ->
                 }
             }
             if found.len() >= MAX_GROUPS {
-                return Err(Fault::Answer(format!("somebody is in more than {MAX_GROUPS} groups")));
+                return Err(Fault::Answer(format!("a user is in more than {MAX_GROUPS} groups")));
             }
         }
         level = above;
@@ -153,7 +155,7 @@ async fn look(remote: &Remote, wanted: &Wanted, password: Option<&str>, now_ms: 
     Ok(looked)
 }
 
-/// Finds somebody and, if one is given, checks their password.
+/// Looks up a user and, if a password is given, verifies it.
 pub(crate) async fn look_up(
     remote: &Arc<Remote>,
     wanted: Wanted,

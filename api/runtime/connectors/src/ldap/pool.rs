@@ -1,4 +1,4 @@
-//! Which of a directory's servers is asked, and the connections that are kept open to it.
+//! Failover between a directory's servers, and the pool of open connections.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -12,19 +12,19 @@ use super::connection::Connection;
 use crate::fault::Fault;
 use crate::remote::Remote;
 
-/// How long a server may take to accept us before the next one is tried.
+/// How long a server may take to accept a connection before the next one is tried.
 const FAILOVER: Duration = Duration::from_millis(1500);
-/// The same for the last one.
+/// The connection timeout for the last server.
 const LAST_SERVER: Duration = Duration::from_secs(5);
-/// People who are looked up at once.
+/// The maximum number of concurrent user lookups.
 const AT_ONCE: usize = 16;
-/// Connections that stay open while nobody needs them.
+/// The maximum number of idle connections kept open.
 const IDLE: usize = 4;
 
-/// See the module's documentation.
+/// The idle connections to a directory, and the server to try first.
 pub(crate) struct Pool {
     idle: Mutex<Vec<Connection>>,
-    /// The place in the settings of the server that answered last.
+    /// The index, in the settings, of the server that responded last.
     preferred: AtomicUsize,
     pub(super) places: Semaphore,
 }
@@ -36,7 +36,7 @@ impl Default for Pool {
 }
 
 impl Pool {
-    /// Keeps a connection on which nothing is under way.
+    /// Returns a connection to the pool. No operation may be in progress on it.
     pub(super) fn keep(&self, connection: Connection) {
         let mut idle = self.idle.lock();
         idle.retain(|other| other.server == connection.server);
@@ -56,7 +56,7 @@ async fn to_server(remote: &Remote, server: &str) -> Result<Connection, Fault> {
     Connection::open(remote, server).await
 }
 
-/// A connection to the server that answered last or, if it does not now, to the next one that does.
+/// Connects to the server that responded last or, if that fails, to the next one that responds.
 pub(crate) async fn connect(remote: &Remote) -> Result<Connection, Fault> {
     let servers: Vec<(usize, &str)> = remote.source().words(setting::SERVERS).enumerate().collect();
     let (earlier, later) = servers.split_at(remote.pool.preferred.load(Ordering::Relaxed).min(servers.len()));

@@ -1,4 +1,4 @@
-//! What becomes of somebody who comes back from a provider with a code.
+//! Handles a user who returns from a provider with an authorization code.
 
 use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::presented::Presented;
@@ -12,41 +12,42 @@ use crate::fault::Fault;
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// Somebody who has proved an account at the provider.
+/// The outcome for a user who has authenticated at the provider.
 pub enum Welcome {
-    /// It is linked to an account here, which is up to date.
+    /// The upstream identity is linked to a local account, which is up to date.
     Known(Box<Vouched>),
-    /// It is linked to none, or is to be linked to the account that they are signed in to.
+    /// The upstream identity is not linked to any account, or is to be linked to the account that the user is signed in
+    /// to.
     Stranger(Arrival),
 }
 
-/// Why somebody gets no further.
+/// The reason that a sign-in at an upstream provider failed.
 #[derive(Debug, thiserror::Error)]
 pub enum NotWelcome {
-    /// The answer is not the one that this browser went for.
+    /// The response does not belong to the request that this browser started.
     #[error(transparent)]
     Answer(#[from] WrongAnswer),
-    /// The ID token proves nothing.
+    /// The ID token is invalid.
     #[error(transparent)]
     Token(#[from] TokenFault),
-    /// What the provider says is not enough.
+    /// The provider's claims are insufficient.
     #[error(transparent)]
     Claims(#[from] NotAdmitted),
-    /// They don't meet the manager's rule of who may come in.
-    #[error("the rule of who may come in is not met")]
+    /// The user does not meet the identity source's admission rule.
+    #[error("the user does not meet the admission rule")]
     Rule,
-    /// Their directory or endpoint does not list them.
+    /// The user's directory or endpoint does not list them.
     #[error("the user's directory or endpoint does not list them")]
     NotListed,
-    /// Their identifiers at an institute are those of different people.
-    #[error("the identifiers lead to different people: the audit log names the accounts")]
+    /// The user's identifiers at a SAML IdP belong to different accounts.
+    #[error("the identifiers belong to different users: the audit log names the accounts")]
     Ambiguous,
-    /// The provider, or our own store, failed.
+    /// The provider or the store failed.
     #[error(transparent)]
     Fault(#[from] Fault),
 }
 
-/// Writes what a provider says of somebody, unless they only want to link their account there.
+/// Stores the attributes that a provider returned for a user, unless the user only wants to link the upstream identity.
 pub(crate) async fn receive(
     asker: &Asker<'_>,
     remote: &Remote,
@@ -79,7 +80,7 @@ pub(crate) async fn receive(
             return Err(NotWelcome::NotListed);
         }
         if let Outcome::LeftOut(why) = asker.write(source, (&person, Some(account)), true, read_ms).await?.outcome {
-            tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account is made at a first sign-in");
+            tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account was created at a first sign-in");
             reception = Reception::Stranger;
         } else if remote.mapping.lacks_groups(&said) {
             note_groups(false).await?;
@@ -92,7 +93,8 @@ pub(crate) async fn receive(
     }
 }
 
-/// Redeems the code of an answer that its departure has [checked](Departure::check), and writes what the provider says.
+/// Redeems the code of a callback that has been [checked](Departure::check) against its login state, and stores the
+/// attributes that the provider returns.
 ///
 /// # Errors
 /// See [`NotWelcome`].
@@ -115,7 +117,7 @@ pub async fn arrive(
 }
 
 impl Remote {
-    /// Counts how a sign-in there went.
+    /// Records the outcome of an upstream sign-in in the metrics.
     pub(crate) fn counted(&self, welcome: Result<Welcome, NotWelcome>) -> Result<Welcome, NotWelcome> {
         match &welcome {
             Ok(_) => self.count("sign_in", "done"),

@@ -1,4 +1,4 @@
-//! Posting to a provider as its client.
+//! Sends requests to a provider, authenticated as its client.
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, RSA_PKCS1_SHA256, RsaKeyPair};
@@ -17,12 +17,12 @@ use zeroize::Zeroizing;
 use crate::fault::Fault;
 use crate::remote::{Https, Remote};
 
-/// For how many seconds what we sign counts.
+/// The lifetime of the JWTs that we sign, in seconds.
 const LIFE: u64 = 300;
 
 type Parameters = Vec<(&'static str, String)>;
 
-/// A JWT with these claims, signed by our private key: RS256 or ES256, whichever the key is for.
+/// Signs a JWT with these claims using our private key: RS256 or ES256, depending on the key.
 fn signed(source: &Source, claims: &Value) -> Option<String> {
     if own::is_federated(source) {
         return own::client_key(source)?.sign("JWT", claims);
@@ -50,7 +50,7 @@ fn signed(source: &Source, claims: &Value) -> Option<String> {
     Some(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature)))
 }
 
-/// The header and the parameters by which we prove who we are. `now` is in seconds.
+/// Returns the `Authorization` header and the form parameters for client authentication. `now` is in seconds.
 fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Parameters), Fault> {
     let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
     let why = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
@@ -85,12 +85,13 @@ fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Par
 }
 
 impl Remote {
-    /// Checks that our credentials can be put together.
+    /// Checks that the client credentials can be built.
     pub(crate) fn try_credentials(&self) -> Result<(), Fault> {
         credentials(self.source(), "", 0).map(drop)
     }
 
-    /// Posts a form with our credentials, and reads the answer to a request that succeeded. `audience` is for an assertion.
+    /// Posts a form with our client credentials and parses a successful response. `audience` is used for a client
+    /// assertion.
     pub(super) async fn post(
         &self,
         (url, audience): (&str, &str),
@@ -105,12 +106,12 @@ impl Remote {
         let answer =
             self.https(Https { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" }).await?;
         let body: Option<Map<String, Value>> = serde_json::from_slice(&answer.body).ok();
-        // GitHub answers errors with 200.
+        // GitHub returns errors with status 200.
         let error = body.as_ref().and_then(|body| body.get("error")?.as_str()).map(|error| one_line(error, 80));
         match (body, error) {
             (Some(body), None) if answer.status == StatusCode::OK => Ok(body),
             (_, error) => Err(Fault::Answer(format!(
-                "{url} answers {}: {}",
+                "{url} responded with {}: {}",
                 answer.status,
                 error.as_deref().unwrap_or("no JSON")
             ))),

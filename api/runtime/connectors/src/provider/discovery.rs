@@ -1,4 +1,4 @@
-//! A provider's addresses and keys. They are fetched when somebody needs them, never when a node starts.
+//! Discovers a provider's endpoints and keys. They are fetched on demand, never when a node starts.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant, UNIX_EPOCH};
@@ -17,9 +17,9 @@ use crate::fault::Fault;
 use crate::federation::{Resolver, Wanted};
 use crate::remote::{Https, Remote};
 
-/// How long addresses and keys are kept.
+/// How long metadata and keys are cached.
 const KEPT: Duration = Duration::from_secs(300);
-/// How long a provider that gave no answer is left alone.
+/// How long a provider is not queried after it failed to respond.
 const REST: Duration = Duration::from_secs(10);
 
 fn now() -> u64 {
@@ -32,9 +32,9 @@ fn has_ended(metadata: &Metadata) -> bool {
 
 #[derive(Clone, Default)]
 struct Known {
-    /// The last that came.
+    /// The most recently fetched metadata.
     metadata: Option<Arc<Metadata>>,
-    /// When it was last asked, and whether it answered.
+    /// When the provider was last queried, and whether it responded.
     asked: Option<(Instant, bool)>,
 }
 
@@ -46,11 +46,11 @@ impl Known {
     }
 }
 
-/// What this node knows of one provider.
+/// This node's cached metadata and keys for one provider.
 #[derive(Default)]
 pub(crate) struct Discovered {
     known: Mutex<Known>,
-    /// Held while it is asked, so that others wait for the same answer.
+    /// Held during a fetch, so that concurrent requests share the response.
     asking: tokio::sync::Mutex<()>,
     keys: Mutex<Option<(Instant, Arc<KeySet>)>>,
 }
@@ -61,11 +61,11 @@ impl Remote {
         if answer.status == StatusCode::OK {
             Ok(answer.body)
         } else {
-            Err(Fault::Answer(format!("{url} answers {}", answer.status)))
+            Err(Fault::Answer(format!("{url} responded with {}", answer.status)))
         }
     }
 
-    /// Its addresses, as its trust chain leaves them.
+    /// Resolves the provider's metadata through its trust chain.
     async fn resolve(&self) -> Result<Metadata, Fault> {
         let (source, now) = (self.source(), now());
         let anchors = Anchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
@@ -79,7 +79,7 @@ impl Remote {
         Ok(metadata)
     }
 
-    /// Its addresses, as it tells them now.
+    /// Fetches the provider's current metadata, bypassing the cache.
     pub(crate) async fn discover(&self) -> Result<Metadata, Fault> {
         if own::is_federated(self.source()) {
             return self.resolve().await;
@@ -88,10 +88,11 @@ impl Remote {
         Metadata::parse(self.source(), &self.document(&url).await?).map_err(Fault::Answer)
     }
 
-    /// Its addresses. The last ones count while it tells none, but not past their trust chain.
+    /// Returns the provider's metadata. While the provider is unavailable, the last metadata is used, but not after its
+    /// trust chain expires.
     ///
     /// # Errors
-    /// When it has never told any.
+    /// When there is no metadata: none was ever fetched, or its trust chain has expired.
     pub async fn metadata(&self) -> Result<Arc<Metadata>, Fault> {
         let known = || self.discovered.known.lock().clone();
         if known().is_due() {
@@ -107,7 +108,8 @@ impl Remote {
         known().metadata.filter(|metadata| !has_ended(metadata)).ok_or(Fault::Resting)
     }
 
-    /// Whether it failed when it was last asked. Nobody waits for this: if that was long ago, it is asked again meanwhile.
+    /// Returns whether the last request to the provider failed. Never waits: if that was long ago, the provider is
+    /// queried again in the background.
     #[must_use]
     pub fn seems_down(self: &Arc<Self>) -> bool {
         let known = self.discovered.known.lock().clone();
@@ -118,12 +120,12 @@ impl Remote {
         known.asked.is_some_and(|(_, answered)| !answered)
     }
 
-    /// The keys that it published lately.
+    /// Returns the provider's keys if they were fetched recently.
     pub(super) fn kept_keys(&self) -> Option<Arc<KeySet>> {
         self.discovered.keys.lock().clone().filter(|(at, _)| at.elapsed() < KEPT).map(|(_, keys)| keys)
     }
 
-    /// The keys that it publishes now.
+    /// Fetches and caches the provider's current keys.
     pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Arc<KeySet>, Fault> {
         let keys = KeySet::parse(&String::from_utf8_lossy(&self.document(&metadata.jwks_uri).await?));
         let keys = Arc::new(keys.map_err(|why| Fault::Answer(format!("the key set at {} {why}", metadata.jwks_uri)))?);

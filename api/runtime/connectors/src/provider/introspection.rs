@@ -1,4 +1,4 @@
-//! Asking a trusted provider about one of its own tokens (AARC-G052).
+//! Introspects a token at the trusted provider that issued it (AARC-G052).
 
 use std::sync::Arc;
 
@@ -20,15 +20,16 @@ struct Issued {
     iss: String,
 }
 
-/// A provider that is asked about its tokens, and its issuer as a token names it.
+/// A provider that introspects its own tokens, and its issuer as the token spells it.
 pub struct Trusted {
     remote: Arc<Remote>,
     issuer: String,
-    /// In seconds.
+    /// The current time, in seconds.
     now: u64,
 }
 
-/// Whom to ask about a token that is not ours. What the token says of itself only decides that.
+/// Finds the provider at which to introspect a token that we did not issue. The token's unverified claims are used only
+/// to choose the provider.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -49,10 +50,11 @@ pub fn trusted_for(
     Ok(remote.map(|remote| Trusted { remote, issuer, now: read.now().0 / 1000 }))
 }
 
-/// What the provider says of an active token; `None`: it is inactive, or not for `audience`.
+/// Returns the provider's introspection response for an active token, or `None` if the token is inactive or not meant
+/// for `audience`.
 ///
 /// # Errors
-/// When the provider does not tell.
+/// When the provider gives no usable response.
 pub async fn introspect(
     trusted: Trusted,
     token: &str,
@@ -62,7 +64,7 @@ pub async fn introspect(
     let answer = async {
         let metadata = remote.metadata().await?;
         if metadata.introspection_endpoint.is_empty() {
-            return Err(Fault::Answer("its discovery document has no introspection_endpoint".to_owned()));
+            return Err(Fault::Answer("the provider's discovery document has no introspection_endpoint".to_owned()));
         }
         remote.post((&metadata.introspection_endpoint, &metadata.token_endpoint), &[("token", token)], now).await
     };
@@ -71,7 +73,7 @@ pub async fn introspect(
         |audience: &str| Claims::of_json(&said).all("aud").unwrap_or_default().iter().any(|one| one == audience);
     let is_active = said.get("active") == Some(&Value::Bool(true)) && audience.is_none_or(is_for);
     remote.count("introspection", if is_active { "done" } else { "refused" });
-    // No provider can make its token pass for ours, or for another's.
+    // Overwrite `iss`, so that no provider can pass its token off as ours or as another provider's.
     said.insert("iss".to_owned(), issuer.into());
     Ok(is_active.then_some(said))
 }

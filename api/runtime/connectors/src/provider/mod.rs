@@ -1,4 +1,4 @@
-//! OpenID Connect and OAuth 2 providers, as their client.
+//! The client side of upstream OpenID Connect and OAuth 2 providers.
 
 mod arrive;
 mod client;

@@ -1,4 +1,4 @@
-//! From a provider's code to whom it vouches for.
+//! Exchanges a provider's authorization code for the user's upstream identity.
 
 use http::StatusCode;
 use serde_json::{Map, Value};
@@ -14,22 +14,22 @@ fn member<'a>(tokens: &'a Map<String, Value>, name: &str) -> Result<&'a str, Fau
     tokens
         .get(name)
         .and_then(Value::as_str)
-        .ok_or_else(|| Fault::Answer(format!("the provider's answer has no {name}")))
+        .ok_or_else(|| Fault::Answer(format!("the provider's response has no {name}")))
 }
 
 impl Remote {
-    /// What the provider tells the holder of an access token; `None`: it refuses to.
+    /// Fetches the userinfo claims with the access token. Returns `None` if the provider denies access.
     async fn userinfo(&self, url: &str, tokens: &Map<String, Value>) -> Result<Option<Map<String, Value>>, Fault> {
         let authorization = Zeroizing::new(format!("Bearer {}", member(tokens, "access_token")?));
         let answer = self.https(Https { url, authorization: &authorization, ..Https::default() }).await?;
         match (answer.status, serde_json::from_slice(&answer.body)) {
             (StatusCode::OK, Ok(claims)) => Ok(Some(claims)),
             (StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN, _) => Ok(None),
-            (status, _) => Err(Fault::Answer(format!("{url} answers {status}, and no claims in JSON"))),
+            (status, _) => Err(Fault::Answer(format!("{url} responded with {status} and no JSON claims"))),
         }
     }
 
-    /// Redeems a code. `now` is in seconds.
+    /// Redeems an authorization code. `now` is in seconds.
     pub(super) async fn redeem(
         &self,
         metadata: &Metadata,
@@ -51,12 +51,12 @@ impl Remote {
                 .await?
                 .and_then(|claims| Vouched::of_claims(source, claims));
             return Ok(
-                vouched.ok_or_else(|| Fault::Answer("userinfo_url does not tell what id_from names".to_owned()))?
+                vouched.ok_or_else(|| Fault::Answer("userinfo_url does not return the claim that id_from names".to_owned()))?
             );
         }
         let token = member(&tokens, "id_token")?;
         let mut vouched = match self.kept_keys().map(|keys| id_token(source, departure, (token, &keys), now)) {
-            // It may have a new key.
+            // The provider may have rotated its keys.
             None | Some(Err(TokenFault::Signature)) => {
                 id_token(source, departure, (token, &*self.keys(metadata).await?), now)?
             }

@@ -1,4 +1,4 @@
-//! What becomes of somebody who comes back from an institute.
+//! Handles a user who returns from a SAML IdP.
 
 use raft_store_core::{Freshness, Read as _, View};
 use woad_identity::realm::Realm;
@@ -10,7 +10,8 @@ use crate::provider::{NotWelcome, Welcome, receive};
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// Checks that a verified answer is the one that this browser went for, and writes what the institute says.
+/// Checks that a verified response belongs to the request that this browser started, and stores the attributes that the
+/// IdP asserts.
 ///
 /// # Errors
 /// See [`NotWelcome`].

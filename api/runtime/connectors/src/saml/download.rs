@@ -1,4 +1,4 @@
-//! Fetching metadata: into a file for a load, or their beginning for a test.
+//! Downloads SAML metadata: completely into a file for a load, or only its beginning for a connection test.
 
 use std::fs::File;
 use std::path::Path;
@@ -16,11 +16,11 @@ use woad_saml::metadata;
 use crate::fault::Fault;
 use crate::remote::Remote;
 
-/// Bytes of a document: several times those of eduGAIN.
+/// The maximum size of a metadata document: several times that of eduGAIN.
 const MAX_DOCUMENT: usize = 512 * 1024 * 1024;
-/// Bytes that a test looks at.
+/// The number of bytes that a connection test examines.
 const BEGINNING: usize = 256 * 1024;
-/// Pieces that wait to be written.
+/// The number of chunks that may be queued for writing.
 const WAITING: usize = 4;
 
 impl Remote {
@@ -30,7 +30,8 @@ impl Remote {
     }
 }
 
-/// A document in a file without a name: nothing can change it between its verification and its reading, and it goes with the process.
+/// Downloads a document into an anonymous temporary file. Nothing can modify the file between verification and parsing,
+/// and it disappears with the process.
 pub(super) async fn into_file(remote: &Remote, url: &str, folder: &Path) -> Result<File, Fault> {
     let mut file = tokio::fs::File::from_std(tempfile::tempfile_in(folder)?);
     let (sender, mut pieces) = mpsc::channel::<Bytes>(WAITING);
@@ -39,7 +40,7 @@ pub(super) async fn into_file(remote: &Remote, url: &str, folder: &Path) -> Resu
         while let Some(piece) = pieces.recv().await {
             bytes += piece.len();
             if bytes > MAX_DOCUMENT {
-                return Err(Fault::Answer("the metadata have more than 512 MiB".to_owned()));
+                return Err(Fault::Answer("the metadata is larger than 512 MiB".to_owned()));
             }
             file.write_all(&piece).await?;
         }
@@ -72,7 +73,7 @@ async fn test_one(remote: &Remote, feed: &FeedSetting, now: u64) -> Result<(), F
     metadata::single(&beginning, now).map(drop).map_err(Fault::Answer)
 }
 
-/// Checks that each source answers with metadata under the right signature. Of a large one only the beginning is fetched.
+/// Checks that each feed returns metadata with the expected signature. Only the beginning of a large feed is fetched.
 pub(crate) async fn test(remote: &Remote, now: u64) -> Result<(), Fault> {
     let feeds = feeds::of(remote.source())?;
     let mut tests = Vec::new();

@@ -1,4 +1,4 @@
-//! What a node keeps of a SAML manager between requests: our keys, and the index of its institutes.
+//! The state that a node keeps for a SAML identity source between requests: our keys, and the search index of its IdPs.
 
 use std::sync::{Arc, OnceLock};
 
@@ -12,35 +12,35 @@ use crate::fault::Fault;
 use crate::remote::Remote;
 use crate::write::Asker;
 
-/// An index, with the [version](institutes::version) of the institutes in it.
+/// A search index with the [version](institutes::version) of the IdPs in it.
 type Versioned = ((u64, usize), Arc<Search>);
 
-/// See the module.
+/// The parsed key pairs and the IdP search index of a SAML identity source.
 #[derive(Default)]
 pub(crate) struct Kept {
     keys: OnceLock<Option<KeyPairs>>,
-    /// Held while it is made, so that others wait for the same.
+    /// Locked while the index is built, so that concurrent requests share the result.
     search: Mutex<Option<Versioned>>,
 }
 
 impl Remote {
-    /// We, towards its institutes; `None`: it is no SAML manager.
+    /// Returns the service provider that we act as towards the source's IdPs, or `None` if it is not a SAML source.
     #[must_use]
     pub fn service_provider(&self, realm: &Realm) -> Option<ServiceProvider<'_>> {
         let keys = self.saml.keys.get_or_init(|| KeyPairs::parse(self.source().secret(setting::SAML_KEY)).ok());
         Some(saml::service_provider(realm, self.source(), keys.as_ref()?))
     }
 
-    /// Our SAML metadata under the organisation's name; `None`: it is no SAML manager.
+    /// Returns our service provider metadata with the organisation's name, or `None` if this is not a SAML source.
     #[must_use]
     pub fn own_metadata(&self, realm: &Realm, organisation: &str) -> Option<String> {
         Some(saml::metadata(&self.service_provider(realm)?, realm, &self.mapping, organisation))
     }
 
-    /// The index of its institutes, as this replica has them.
+    /// Returns the search index of the source's IdPs, as this replica has them.
     ///
     /// # Errors
-    /// When the store gives no answer.
+    /// When the store fails.
     pub async fn search(&self, asker: &Asker<'_>) -> Result<Arc<Search>, Fault> {
         let mut kept = self.saml.search.lock().await;
         let look = |view: &View<'_>| {

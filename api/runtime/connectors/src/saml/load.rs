@@ -1,6 +1,7 @@
-//! Loading a manager's metadata: each source is fetched, verified, and only then read. One that fails harms no other.
+//! Loads the metadata of a SAML identity source. Each feed is fetched and verified before it is parsed, and a failing
+//! feed does not affect the others.
 //!
-//! A load writes only what differs, so one that broke off with its node is simply made again by the next leader.
+//! A load writes only differences, so the next leader can simply repeat a load that was interrupted by a node failure.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -23,16 +24,16 @@ use crate::fault::Fault;
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// Institutes of one source: several times those of eduGAIN.
+/// The maximum number of IdPs in one feed: several times as many as eduGAIN has.
 const MAX_INSTITUTES: u64 = 50_000;
-/// Institutes that one transaction compares, and their bytes.
+/// The maximum number of IdPs that one transaction compares, and their maximum total size in bytes.
 const AT_ONCE: (usize, usize) = (200, 256 * 1024);
 
 fn from_start(mut file: &File) -> io::Result<BufReader<&File>> {
     file.rewind().map(|()| BufReader::with_capacity(64 * 1024, file))
 }
 
-/// Verifies a document, and that it has as many institutes as the manager can take. Returns when it ends.
+/// Verifies a document and checks that the source can accept its number of IdPs. Returns the document's expiry.
 fn verify(file: &File, source: &Source, feed: &FeedSetting, now: u64) -> Result<Option<u64>, Fault> {
     let valid_until = metadata::verify(from_start(file)?, &feed.certificates, now)?;
     let (mut usable, mut unusable) = (0, None);
@@ -44,23 +45,23 @@ fn verify(file: &File, source: &Source, feed: &FeedSetting, now: u64) -> Result<
         true
     })?;
     let why = match usable {
-        0 => unusable.map_or("they describe no listed identity provider of SAML 2".to_owned(), |why| why.to_string()),
+        0 => unusable.map_or("the metadata describes no listed SAML 2 identity provider".to_owned(), |why| why.to_string()),
         2.. if !source.is_on(setting::FEDERATION) => {
-            format!("they describe {usable} institutes: name one in institutes, or use the preset edugain")
+            format!("the metadata describes {usable} identity providers: name one in institutes, or use the preset edugain")
         }
-        _ if usable > MAX_INSTITUTES => format!("they describe more than {MAX_INSTITUTES} institutes"),
+        _ if usable > MAX_INSTITUTES => format!("the metadata describes more than {MAX_INSTITUTES} identity providers"),
         _ => return Ok(valid_until),
     };
     Err(Fault::Answer(why))
 }
 
-/// One load of all sources.
+/// The state of one load of all feeds.
 struct Loader<'a> {
     asker: &'a Asker<'a>,
     remote: &'a Remote,
     mode: Mode,
     report: Report,
-    /// When the last certificate of the one institute ends, in ms; zero: it is a federation.
+    /// The expiry in ms of the single IdP's last certificate; zero for a federation.
     certificate_ends_ms: u64,
 }
 
@@ -74,7 +75,7 @@ impl Loader<'_> {
         Ok(())
     }
 
-    /// Writes the institutes as they come; returns the hashes of their entity ids.
+    /// Writes the IdPs as they are parsed. Returns the hashes of their entity IDs.
     async fn take(
         &mut self,
         url: &str,
@@ -99,7 +100,7 @@ impl Loader<'_> {
                     }
                     continue;
                 }
-                Ok(one) => format!("{}: it stands twice, and the first counts", one.entity_id),
+                Ok(one) => format!("{}: appears twice; the first entry is used", one.entity_id),
                 Err(unusable) => unusable.to_string(),
             };
             self.report.left_out += 1;
@@ -131,7 +132,7 @@ impl Loader<'_> {
             Ok::<_, Fault>(metadata::read(from_start(&file)?, now, |one| sender.blocking_send(one).is_ok())?)
         });
         let seen = self.take(&feed.url, found).await?;
-        // Only a document that was read to its end takes anything away.
+        // IdPs are removed only after the document has been read completely.
         reading.await.map_err(io::Error::other)??;
         self.remove_others(&feed.url, &seen).await?;
         self.report.read += seen.len() as u64;
@@ -140,10 +141,11 @@ impl Loader<'_> {
     }
 }
 
-/// Loads all sources of a manager, through files in `folder`.
+/// Loads all metadata feeds of an identity source, using temporary files in `folder`.
 ///
 /// # Errors
-/// When our own store fails, or the settings were changed: the load is due again then. What a source did wrong is in the report.
+/// When the store fails or the settings have changed; the load is then due again. Failures of a feed are recorded in
+/// the report instead.
 pub async fn load(asker: &Asker<'_>, remote: &Remote, plan: &Plan, folder: &Path) -> Result<Report, Fault> {
     let began_ms = asker.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
     let report = Report { began_ms, dry_run: plan.dry_run, full: true, ..Report::default() };

@@ -1,4 +1,4 @@
-//! SAML institutes: fetching their metadata, and receiving people from them.
+//! Upstream SAML IdPs: fetches their metadata and handles the users who sign in through them.
 
 mod arrive;
 mod download;

@@ -1,4 +1,4 @@
-//! Suspending those who are gone from a directory or disabled there, after a search that has ended well.
+//! Suspends users who were removed from a directory or disabled there, once a search has completed successfully.
 
 use raft_store_core::{Freshness, Stored, Tx};
 use woad_identity::realm::Realms;
@@ -8,12 +8,13 @@ use woad_identity_sources::runs::{self, Plan};
 use super::writer::Writer;
 use crate::fault::Fault;
 
-/// Accounts that are read at once.
+/// The number of accounts read at a time.
 const PAGE: usize = 500;
-/// People who are suspended in one transaction.
+/// The number of users suspended in one transaction.
 const BATCH: usize = 16;
 
-/// Counts the manager's people who are not suspended. After a full search, those whom it did not list are leaving.
+/// Counts the source's users who are not suspended. After a full search, also marks those that the search did not list
+/// as leaving.
 async fn count(writer: &mut Writer<'_>) -> Result<u64, Fault> {
     let (source, began_ms) = (writer.source, writer.report.began_ms);
     let (mut after, mut all) = (None, 0);
@@ -24,7 +25,7 @@ async fn count(writer: &mut Writer<'_>) -> Result<u64, Fault> {
         for Stored { key: (_, id), row, .. } in page {
             let Some(managed) = row.managed.filter(|managed| !managed.suspended) else { continue };
             all += 1;
-            // Somebody may have signed in for the first time while the directory was read.
+            // A user may have signed in for the first time while the directory was being read.
             let is_newer = managed.vouched_ms.max(managed.read_ms) > began_ms;
             if writer.report.full && !is_newer && !writer.listed.contains(&id) {
                 writer.leaving.push(id);
@@ -33,7 +34,7 @@ async fn count(writer: &mut Writer<'_>) -> Result<u64, Fault> {
     }
 }
 
-/// Suspends them, unless they are so many that somebody has to agree first.
+/// Suspends the leaving users, unless there are so many that approval is required first.
 pub(super) async fn suspend(writer: &mut Writer<'_>, plan: &Plan) -> Result<(), Fault> {
     if !writer.report.full && writer.leaving.is_empty() {
         return Ok(());

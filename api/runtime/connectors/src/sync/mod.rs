@@ -1,6 +1,6 @@
-//! Reading a directory, and bringing all its people's accounts up to date.
+//! Directory sync: reads a directory and updates the accounts of all its users.
 //!
-//! A run writes only what differs, so one that broke off with its node is simply made again by the next leader.
+//! A sync writes only differences, so the next leader can simply repeat a sync that was interrupted by a node failure.
 
 mod leavers;
 mod reader;
@@ -21,7 +21,7 @@ use reader::Read;
 use writer::Writer;
 
 async fn read_and_write(writer: &mut Writer<'_>, remote: &Arc<Remote>, plan: &Plan) -> Result<Read, Fault> {
-    // One page is read while the one before is written.
+    // Read the next page while the previous one is written.
     let (sender, mut pages) = mpsc::channel(1);
     let reading = ldap::apart(reader::read(Arc::clone(remote), plan.clone(), writer.report.began_ms, sender));
     let writing = async {
@@ -36,10 +36,11 @@ async fn read_and_write(writer: &mut Writer<'_>, remote: &Arc<Remote>, plan: &Pl
     Ok(read)
 }
 
-/// Makes a run, and keeps its report.
+/// Runs a sync and stores its report.
 ///
 /// # Errors
-/// When our own store fails, or the settings were changed: the run is due again then. What the directory did wrong is in the report.
+/// When the store fails or the settings have changed; the sync is then due again. Failures of the directory are
+/// recorded in the report instead.
 pub async fn run(asker: &Asker<'_>, remote: &Arc<Remote>, plan: &Plan) -> Result<Report, Fault> {
     let began_ms = asker.view(Freshness::Linearizable, |view| Ok(view.now().0)).await?;
     let report = Report { began_ms, dry_run: plan.dry_run, full: plan.changes.is_none(), ..Report::default() };

@@ -1,4 +1,4 @@
-//! The half of a run that reads the directory.
+//! The part of a sync that reads the directory.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,21 +12,21 @@ use crate::fault::Fault;
 use crate::ldap::{self, Connection, Graph, Pages, changed_since};
 use crate::remote::Remote;
 
-/// What is to be written next.
+/// A batch of groups and users to write.
 #[derive(Default)]
 pub(super) struct Page {
-    /// Groups that are to exist, whoever is in them.
+    /// The groups that must exist, regardless of their members.
     pub(super) groups: BTreeSet<GroupPath>,
     pub(super) people: Vec<Person>,
-    /// Entries that are of no use.
+    /// The number of entries that could not be mapped to users.
     pub(super) unusable: u64,
     pub(super) notes: Vec<String>,
 }
 
-/// A search that has ended well.
+/// The summary of a successful search.
 #[derive(Default)]
 pub(super) struct Read {
-    /// Whether it listed everybody.
+    /// Whether the search listed all users.
     pub(super) is_full: bool,
     pub(super) server: String,
     pub(super) certificate_ends_ms: u64,
@@ -45,14 +45,14 @@ async fn has_changed(
     Ok(!Pages::new(remote, (base, &filter), &none).up_to(connection, 1).await?.0.is_empty())
 }
 
-/// Sends the groups, then the people page by page.
+/// Sends the groups, and then the users page by page.
 pub(super) async fn read(remote: Arc<Remote>, plan: Plan, now_ms: u64, pages: Sender<Page>) -> Result<Read, Fault> {
     let (source, mut connection) = (remote.source(), ldap::connect(&remote).await?);
     let people = (source.text(setting::BASE), source.text(setting::FILTER));
-    // Each server of Active Directory has its own times of change.
+    // Modification times in Active Directory are specific to each server.
     let mut since = plan.changes.filter(|(_, server)| *server == connection.server).map(|(since, _)| since);
     let groups = (ldap::group_base(source), source.text(setting::GROUP_FILTER));
-    // Who joins or leaves a group is not changed by that.
+    // Joining or leaving a group does not modify the user's entry, so a changed group requires a full search.
     if let Some(ms) = since
         && has_changed(&remote, &mut connection, groups, ms).await?
     {
@@ -82,7 +82,7 @@ pub(super) async fn read(remote: Arc<Remote>, plan: Plan, now_ms: u64, pages: Se
                 Ok(person) => page.people.push(person),
                 Err(why) => {
                     page.unusable += 1;
-                    page.notes.push(format!("an entry is left out: {why}"));
+                    page.notes.push(format!("an entry was skipped: {why}"));
                 }
             }
         }

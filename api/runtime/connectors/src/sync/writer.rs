@@ -1,4 +1,4 @@
-//! The half of a run that writes accounts, many in one transaction.
+//! The part of a sync that writes accounts, many per transaction.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,31 +15,31 @@ use crate::fault::Fault;
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// People in one transaction, at first. It is halved whenever that is too much.
+/// The initial number of users per transaction. It is halved whenever a transaction is too large.
 const BATCH: usize = 32;
-/// Transactions that are under way at once.
+/// The maximum number of concurrent transactions.
 const IN_FLIGHT: usize = 4;
 
-/// See the module's documentation.
+/// Writes the pages of a sync and accumulates its report.
 pub(super) struct Writer<'a> {
     pub(super) asker: &'a Asker<'a>,
     pub(super) source: &'a Source,
     pub(super) report: Report,
-    /// Where each group is; `None`: it can't be had.
+    /// The local group for each path; `None` if it can be neither found nor created.
     placed: BTreeMap<GroupPath, Option<Placed>>,
     batch: usize,
-    /// The accounts of those whom the directory has listed.
+    /// The accounts of the users that the directory has listed.
     pub(super) listed: BTreeSet<UserId>,
-    /// Those of them who are disabled there, and not suspended yet.
+    /// The listed users who are disabled in the directory and not yet suspended.
     pub(super) leaving: Vec<UserId>,
 }
 
-/// Somebody whose groups were looked up.
+/// A user whose groups have been resolved.
 struct Ready {
     person: Person,
     groups: Option<Vec<Placed>>,
     fresh_id: UserId,
-    /// In a dry run: whether they would join a group that is not made.
+    /// In a dry run, whether the user would join a group that does not exist yet.
     joins_new: bool,
 }
 
@@ -60,7 +60,7 @@ impl<'a> Writer<'a> {
         if self.report.dry_run { Mode::DryRun } else { Mode::Write }
     }
 
-    /// Writes a page.
+    /// Writes a page of groups and users.
     pub(super) async fn take(&mut self, page: Page) -> Result<(), Fault> {
         let Page { mut groups, people, unusable, notes } = page;
         for note in &notes {
@@ -92,13 +92,13 @@ impl<'a> Writer<'a> {
                     }
                     Err(Fault::Store(StoreError::TooLarge)) => {
                         return Err(Fault::Answer(
-                            "somebody has more groups and attributes than an account holds".to_owned(),
+                            "a user has more groups and attributes than an account can hold".to_owned(),
                         ));
                     }
                     Err(fault) => return Err(fault),
                 }
             }
-            // Transactions that write nothing may not wait for anything.
+            // Yield, because transactions that write nothing may complete without ever waiting.
             tokio::task::yield_now().await;
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! The proof that goes with a bound access token.
+//! Proof of possession for sender-constrained access tokens.
 
 use raft_store_core::{StoreError, Stored, TxDecision};
 use woad_identity::binding::{Confirmation, Possession};
@@ -10,7 +10,8 @@ use crate::context::RequestContext;
 use crate::dpop;
 use crate::services::Services;
 
-/// Checks that a request has proved what its valid token is bound to, if it is. The proof of a key is used up, which is a write.
+/// Verifies that the request proves possession of the key or certificate that its valid token is bound to, if any. A
+/// `DPoP` proof is consumed, which requires a write.
 pub(super) async fn check(
     services: &Services,
     (context, parts): (&RequestContext, &http::request::Parts),
@@ -37,6 +38,6 @@ pub(super) async fn check(
             Err(fault) => TxDecision::NoWrite(Err(fault.into())),
         })
     });
-    // On the heap, so that other requests don't have to have room for it.
+    // Boxed, so that this future does not enlarge the futures of all other requests.
     Ok(Box::pin(taken).await?.answer)
 }

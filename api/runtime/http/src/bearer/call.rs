@@ -1,4 +1,4 @@
-//! The requirement that a caller presents an access token.
+//! The route requirement for a valid access token.
 
 use std::sync::Arc;
 
@@ -21,35 +21,34 @@ use crate::media::Media;
 use crate::route::{Requirement, Requires};
 use crate::services::Services;
 
-/// Where a token may be.
+/// The parts of a request in which an access token is accepted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepts {
-    /// In the `Authorization` header alone; the body is left as it is.
+    /// Only the `Authorization` header. The body is left unread.
     Header,
-    /// In the header, or in a posted form (RFC 6750 §2.2).
+    /// The header or a posted form (RFC 6750 §2.2).
     HeaderOrForm,
 }
 
-/// Which audience a token must have.
+/// The audience that a token must have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum For {
-    /// The realm's issuer, WLCG's value for any audience, or none at all.
+    /// The realm's issuer, WLCG's wildcard audience, or no audience at all.
     Us,
-    /// Any.
+    /// Any audience.
     Anyone,
 }
 
-/// A verified token with its client and its user, all read from the same view. Only a [`BearerCall`] can make one.
+/// A verified token with its client and its user, all read from the same view. Only a [`BearerCall`] can create one.
 #[derive(Clone, Debug)]
 pub struct Bearer {
-    /// The token.
+    /// The verified access token.
     pub token: Arc<VerifiedToken>,
-    /// The client it was issued to.
+    /// The client that the token was issued to.
     pub client: Stored<Clients>,
-    /// The user it was issued for; `None` for a token of the client credentials grant.
+    /// The user that the token was issued for, or `None` for a token from the client credentials grant.
     pub user: Option<Stored<Users>>,
-    /// The scopes that it still allows: its client must still hold them, and policies must still grant them to its
-    /// user.
+    /// The token's effective scopes: those that its client still holds and that scope policies still grant to its user.
     pub scopes: ScopeList,
 }
 
@@ -80,7 +79,7 @@ impl Bearer {
         Ok(Ok(Self { token: Arc::new(token), client: live.client, user: live.user, scopes }))
     }
 
-    /// The user that the token was issued for.
+    /// Returns the user that the token was issued for.
     ///
     /// # Errors
     /// [`BearerError::NoUser`].
@@ -89,46 +88,46 @@ impl Bearer {
     }
 }
 
-/// See [`For::Us`].
+/// Returns whether the token's audience satisfies [`For::Us`].
 fn is_for_us(token: &VerifiedToken, realm: &Stored<Realms>) -> bool {
     let audiences = token.claims.aud.as_ref().map_or(&[][..], |aud| aud.values());
     audiences.is_empty() || audiences.iter().any(|aud| *aud == realm.row.issuer || aud == WLCG_ANY_AUDIENCE)
 }
 
-/// Why a token is refused, for logs.
+/// The reason why a token is rejected. It is only logged.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 enum Refusal {
     #[error(transparent)]
     Fault(TokenFault),
     #[error(transparent)]
     Inactive(Inactive),
-    #[error("token of another audience")]
+    #[error("token is for another audience")]
     Audience,
-    /// Our APIs name people by their own ids.
-    #[error("token with a pairwise subject")]
+    /// Our APIs identify users by their real IDs.
+    #[error("token has a pairwise subject")]
     Pairwise,
-    #[error("realm is gone")]
+    #[error("realm no longer exists")]
     RealmGone,
 }
 
 /// A request with a valid access token.
 pub struct BearerCall {
-    /// The request: its context, its head, and its body unless the token was in it.
+    /// The request, with its body still unread unless it was searched for the token.
     pub incoming: Incoming,
-    /// The realm that its host names. An operation reads it again in its own view.
+    /// The realm for the request's host. An operation reads it again in its own view.
     pub realm: Stored<Realms>,
-    /// The token.
+    /// The verified token, with its client and user.
     pub bearer: Bearer,
     /// The posted form, if it was searched for the token; otherwise empty.
     pub form: Form,
 }
 
 impl BearerCall {
-    /// Admits a request by its token. The token is verified in a linearizable view, so that no replica accepts a token
-    /// that was ended at another.
+    /// Authenticates a request by its access token. The token is verified in a linearizable view, so that no replica
+    /// accepts a token that was revoked on another.
     ///
     /// # Errors
-    /// The answer in the endpoint's shape.
+    /// The error response, in the endpoint's format.
     pub async fn take(
         services: &Services,
         incoming: Incoming,
@@ -163,7 +162,7 @@ impl BearerCall {
         let (realm, bearer) = match verified.await.map_err(|error| unavailable(error.into(), shape))?.answer {
             Ok(verified) => verified,
             Err(reason) => {
-                tracing::info!(%reason, "access token refused");
+                tracing::info!(%reason, "access token rejected");
                 if matches!(reason, Refusal::Inactive(_) | Refusal::Audience | Refusal::Pairwise) {
                     incoming.context.presented.is_genuine();
                 }
@@ -173,14 +172,14 @@ impl BearerCall {
         let (head, token) = ((&incoming.context, &incoming.parts), (text, bearer.token.confirmation.as_ref()));
         let proved = bound::check(services, head, &realm, token).await;
         if let Err(reason) = proved.map_err(|error| unavailable(error.into(), shape))? {
-            tracing::info!(%reason, "access token refused");
+            tracing::info!(%reason, "access token rejected");
             incoming.context.presented.is_genuine();
             return Err(refused(reason));
         }
         Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming })
     }
 
-    /// The person or client that acts: the token's user, or its client if it has no user.
+    /// Returns the caller: the token's user, or its client if it has no user.
     #[must_use]
     pub fn caller(&self) -> Caller {
         let context = &self.incoming.context;
@@ -188,7 +187,7 @@ impl BearerCall {
     }
 }
 
-/// The posted form, if there is one. A body of another media type can't hold a token, and is left unread.
+/// Reads the posted form, if there is one. A body of another media type cannot contain a token, and is left unread.
 async fn form(incoming: &mut Incoming, shape: Shape) -> Result<Option<Form>, Rejection> {
     if incoming.parts.method != http::Method::POST || Media::Form.check(&incoming.parts.headers).is_err() {
         return Ok(None);
@@ -209,9 +208,9 @@ fn unavailable(why: Unavailable, shape: Shape) -> Rejection {
     }
 }
 
-/// A [`BearerCall`] at userinfo, with OAuth's errors; the token is in the header or in a posted form. The token's
-/// audience does not matter (OpenID Connect Core §5.3): userinfo tells no more than the token's scopes allow, and
-/// changes nothing.
+/// A [`BearerCall`] for the userinfo endpoint, with errors in OAuth format. The token is in the header or in a posted
+/// form. Any audience is accepted (OpenID Connect Core §5.3), because userinfo returns only what the token's scopes
+/// allow and changes nothing.
 pub struct UserinfoCall(pub BearerCall);
 
 impl<S: AsRef<Services> + Sync> Requirement<S> for UserinfoCall {
@@ -223,7 +222,8 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for UserinfoCall {
     }
 }
 
-/// A [`BearerCall`] with SCIM's errors; the token is in the header, and the body is left for the operation to read.
+/// A [`BearerCall`] with errors in SCIM format. The token is in the header, and the body is left for the operation to
+/// read.
 pub struct ScimCall(pub BearerCall);
 
 impl<S: AsRef<Services> + Sync> Requirement<S> for ScimCall {

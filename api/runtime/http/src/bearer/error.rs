@@ -1,4 +1,4 @@
-//! Errors about access tokens, in each protocol's format (RFC 6750 §3.1).
+//! Access token errors, in each protocol's error format (RFC 6750 §3.1).
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -11,8 +11,8 @@ use woad_identity::session::Acr;
 
 use crate::error::{Problem, ScimError, Shape};
 
-/// Why a request is refused for its access token, or for having none. What is wrong with a token is only logged: the
-/// caller learns just that it is invalid.
+/// A missing, invalid or insufficient access token. The exact problem with an invalid token is only logged: the caller
+/// just learns that it is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BearerError {
     /// The request has no token.
@@ -21,42 +21,46 @@ pub enum BearerError {
     /// The request has more than one token, or has it in two places.
     #[error("More than one access token in the request")]
     Several,
-    /// The text can't be a token, or the form that may hold one can't be parsed.
+    /// The value is not a syntactically valid token, or the form that may contain one cannot be parsed.
     #[error("Malformed access token")]
     Malformed,
     /// The token is longer than any that we issue.
     #[error("Access token too long")]
     TooLong,
-    /// The token is not one of ours, is no longer valid, or has another audience. The message never repeats the token.
+    /// The token was not issued here, is no longer valid, or is for another audience. The message never repeats the
+    /// token.
     #[error("Invalid access token")]
     Invalid,
-    /// The token is presented as one that is bound to a key and is not, or the other way round, or with another key's proof.
+    /// The authorization scheme does not match whether the token is bound to a key, or the proof was signed with
+    /// another key.
     #[error(
-        "A token that is bound to a key needs the scheme DPoP and a proof of that key, any other the scheme Bearer"
+        "A token that is bound to a key requires the DPoP scheme and a proof of that key; any other token \
+         requires the Bearer scheme"
     )]
     Key,
-    /// The token is bound to another certificate than that of the connection.
-    #[error("The access token is bound to a certificate that this connection does not have")]
+    /// The token is bound to a certificate other than the connection's.
+    #[error("The access token is bound to a certificate that was not presented on this connection")]
     Certificate,
-    /// The proof that goes with the token counts for nothing.
+    /// The `DPoP` proof sent with the token is invalid.
     #[error(transparent)]
     Proof(#[from] DpopFault),
-    /// The token is valid, but lacks the scope that is needed.
+    /// The token is valid, but lacks the required scope.
     #[error("Insufficient scope for this resource")]
     Scope {
-        /// The scope that is needed.
+        /// The required scope.
         needed: &'static str,
     },
-    /// The token is valid, but whom or what the request is about has more rights than the token's person or client.
+    /// The token is valid, but the target of the request has more permissions than the token's user or client.
     #[error(
-        "The target has more rights than the caller, or the change would extend the caller's own role: ask an administrator"
+        "The target has more permissions than the caller, or the change would extend the caller's own role: \
+         ask an administrator"
     )]
     Outranked,
     /// An MFA rule covers the user, who signed in with a single factor (RFC 9470 §3).
-    #[error("This permission needs a sign-in with a second factor: sign in again with a browser or the device flow")]
+    #[error("This permission requires a sign-in with a second factor: sign in again with a browser or the device flow")]
     StepUpRequired,
-    /// The token was issued to a client for itself, where a user's token is needed.
-    #[error("A token of a user is required")]
+    /// The token was issued to a client on its own behalf, but a user's token is required.
+    #[error("An access token issued for a user is required")]
     NoUser,
 }
 
@@ -72,7 +76,7 @@ impl From<Denied> for BearerError {
 }
 
 impl BearerError {
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {
         match self {
@@ -84,7 +88,7 @@ impl BearerError {
         }
     }
 
-    /// RFC 6750's error code, or INDIGO's where the RFC has none.
+    /// Returns the RFC 6750 error code, or INDIGO's where the RFC has none.
     const fn code(&self) -> &'static str {
         match self {
             Self::Missing => "unauthorized",
@@ -96,7 +100,7 @@ impl BearerError {
         }
     }
 
-    /// The value of `WWW-Authenticate`. For a request without a token it has no error code (RFC 6750 §3.1).
+    /// Returns the value of `WWW-Authenticate`. It has no error code if the request had no token (RFC 6750 §3.1).
     fn challenge(&self) -> String {
         let error = match self {
             Self::Missing => return "Bearer realm=\"woad\"".to_owned(),
@@ -111,7 +115,7 @@ impl BearerError {
         format!("{scheme} realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{requirement}")
     }
 
-    /// The answer in an endpoint's shape.
+    /// Builds the error response in the given format.
     #[must_use]
     pub fn respond(&self, shape: Shape) -> Response {
         let (status, text) = (self.status(), self.to_string());

@@ -1,4 +1,4 @@
-//! Callers that present an access token (RFC 6750).
+//! Authentication with access tokens (RFC 6750).
 
 mod bound;
 mod call;

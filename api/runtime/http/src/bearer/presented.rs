@@ -1,4 +1,4 @@
-//! The token in a request.
+//! Extracts the access token from a request.
 
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
@@ -7,19 +7,20 @@ use super::error::BearerError;
 use crate::form::Form;
 use crate::limits::MAX_BEARER_BYTES;
 
-/// The field of a form that may hold a token (RFC 6750 §2.2).
+/// The form field that may contain a token (RFC 6750 §2.2).
 pub(super) const FIELD: &str = "access_token";
 
-/// Whether the `Authorization` header presents its token as one that is bound to a key (RFC 9449 §7.1).
+/// Returns whether the `Authorization` header uses the `DPoP` scheme, for tokens bound to a key (RFC 9449 §7.1).
 pub(super) fn is_dpop(headers: &HeaderMap) -> bool {
     let scheme = headers.get(AUTHORIZATION).and_then(|value| value.as_bytes().get(..5));
     scheme.is_some_and(|scheme| scheme.eq_ignore_ascii_case(b"dpop "))
 }
 
-/// The token of the `Authorization` header. Another scheme than `Bearer` and `DPoP` presents none.
+/// Returns the token in the `Authorization` header, or `None` if the header is absent or its scheme is neither `Bearer`
+/// nor `DPoP`.
 ///
 /// # Errors
-/// When there are several such headers, or what stands in it can't be a token.
+/// When the header is repeated, or its value is not a syntactically valid token.
 pub fn in_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
     let mut all = headers.get_all(AUTHORIZATION).iter();
     let Some(value) = all.next() else { return Ok(None) };
@@ -41,7 +42,7 @@ pub fn in_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
     check(token.trim_start_matches(' ')).map(Some)
 }
 
-/// The one token of a request: in the header or in the form, never in both.
+/// Returns the request's only token, which must be in the header or in the form, but not in both.
 pub(super) fn one<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) -> Result<&'a str, BearerError> {
     let header = in_header(headers)?;
     let in_form = form.and_then(|form| form.get(FIELD));
@@ -54,7 +55,7 @@ pub(super) fn one<'a>(headers: &'a HeaderMap, form: Option<&'a Form>) -> Result<
     }
 }
 
-/// RFC 6750 §2.1 `b64token`.
+/// Validates the `b64token` syntax of RFC 6750 §2.1.
 fn check(token: &str) -> Result<&str, BearerError> {
     let allowed =
         |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~' | b'+' | b'/' | b'=');

@@ -1,4 +1,4 @@
-//! Access tokens at endpoints that use `UserinfoCall`, and at one that uses `ScimCall`.
+//! Tests of access token handling at endpoints that use `UserinfoCall` or `ScimCall`.
 
 use axum::Router;
 use raft_store_core::Stored;

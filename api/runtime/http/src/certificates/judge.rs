@@ -1,4 +1,4 @@
-//! The judgement over presented certificates, by the authorities that are installed now.
+//! Validates client certificates against the currently installed CAs.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,25 +6,25 @@ use std::sync::Arc;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use woad_grid_certificates::{Presented, Refused, Trust};
 
-/// Why a client's certificate does not count.
+/// A missing or invalid client certificate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateFault {
-    /// None was presented.
+    /// No certificate was presented.
     #[error("no client certificate was presented")]
     Missing,
-    /// This node knows no authorities.
+    /// This node has no CAs installed.
     #[error("this server has no certificate authorities installed")]
     NoAuthorities,
-    /// The certificate that a proxy passed on can't be read.
-    #[error("the certificate that a proxy sent in X-SSL-Client-Cert can't be read: {0}")]
+    /// The certificate forwarded by a proxy cannot be parsed.
+    #[error("cannot parse the certificate that a proxy sent in X-SSL-Client-Cert: {0}")]
     Forwarded(&'static str),
-    /// See [`Refused`].
+    /// The certificate failed validation: see [`Refused`].
     #[error(transparent)]
     Refused(#[from] Refused),
 }
 
 impl CertificateFault {
-    /// The reason in one word, for metrics.
+    /// Returns the reason as a metric label.
     #[must_use]
     pub fn reason(&self) -> &'static str {
         match self {
@@ -36,7 +36,7 @@ impl CertificateFault {
     }
 }
 
-/// Judges the certificates that clients present, whatever protocol they speak.
+/// The validator of client certificates, for all protocols.
 #[derive(Clone)]
 pub struct Judge {
     trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>,
@@ -50,7 +50,8 @@ impl fmt::Debug for Judge {
 }
 
 impl Judge {
-    /// `trust` gives the installed authorities, if there are any; `refused` counts refusals by reason.
+    /// Creates a validator. `trust` returns the installed CAs, if there are any, and `refused` counts rejections by
+    /// reason.
     #[must_use]
     pub fn new(
         trust: Arc<dyn Fn() -> Option<Arc<Trust>> + Send + Sync>,
@@ -59,7 +60,7 @@ impl Judge {
         Self { trust, refused }
     }
 
-    /// Somebody with a certificate for clients, or a proxy of it.
+    /// Validates a client certificate, or a proxy certificate derived from one.
     ///
     /// # Errors
     /// See [`CertificateFault`].
@@ -67,7 +68,7 @@ impl Judge {
         self.counted(chain, |trust| trust.authorities().judge(chain, UnixTime::now()))
     }
 
-    /// A host, whose certificate may be for servers only.
+    /// Validates a host's certificate, which may be issued for server authentication only.
     ///
     /// # Errors
     /// See [`CertificateFault`].

@@ -1,4 +1,4 @@
-//! The certificate that a request brings.
+//! Authenticates a request by its client certificate.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use crate::error::RequestRejected;
 use crate::services::Services;
 
 impl Services {
-    /// The certificate that a request brings.
+    /// Validates and returns the request's client certificate.
     ///
-    /// Call it only where the person has asked for it, to sign in for example: browsers send a certificate with every request
-    /// to a listener that asks for one.
+    /// Call this only when the user has asked to use the certificate, for example to sign in: browsers send a
+    /// certificate with every request to a listener that asks for one.
     ///
     /// # Errors
     /// See [`NoCertificate`].
@@ -22,7 +22,8 @@ impl Services {
         self.judged(context, Judge::client)
     }
 
-    /// The same for a program, whose certificate may be for servers only, as those of many hosts are.
+    /// Validates and returns a service's certificate, which may be issued for server authentication only, as many host
+    /// certificates are.
     pub(crate) fn host_certificate_of(&self, context: &RequestContext) -> Result<Presented, NoCertificate> {
         self.judged(context, Judge::host)
     }
@@ -42,7 +43,7 @@ impl Services {
                 })?;
         }
         judge(&certificates.judge, chain).map_err(|fault| {
-            // It is not the client's fault that this node knows no authorities.
+            // Missing CAs on this node do not count as a failed attempt by the client.
             if matches!(fault, CertificateFault::Refused(_)) {
                 context.presented.is_wrong();
             }
@@ -50,7 +51,7 @@ impl Services {
         })
     }
 
-    /// With people's certificates; `None`: nobody's count.
+    /// Enables client certificates. With `None`, no certificate is accepted.
     #[must_use]
     pub fn with_certificates(mut self, certificates: Option<Arc<ClientCertificates>>) -> Self {
         self.certificates = certificates;

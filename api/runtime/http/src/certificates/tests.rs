@@ -1,4 +1,4 @@
-//! What a trusted proxy sends, and whom it is believed from.
+//! Tests of forwarded certificates, and of which proxies are trusted to send them.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -16,7 +16,7 @@ fn headers(values: &[&str]) -> HeaderMap {
     for value in values {
         headers.append(HEADER, HeaderValue::from_str(value).unwrap());
     }
-    // Nobody's word for it counts.
+    // The proxy's own verification result must be ignored.
     headers.insert("x-ssl-client-verify", HeaderValue::from_static("SUCCESS"));
     headers
 }

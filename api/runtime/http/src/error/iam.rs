@@ -1,4 +1,4 @@
-//! Errors of INDIGO IAM's own APIs: `{"error": "<text>"}` under `/iam`, its own form of SCIM's errors under `/scim`.
+//! Errors of INDIGO IAM's APIs: `{"error": "<text>"}` under `/iam`, and its variant of SCIM errors under `/scim`.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -14,39 +14,39 @@ use crate::bearer::BearerError;
 use crate::passwords::PoolError;
 use crate::services::NoRandomness;
 
-/// Why a call is refused. What it looks like depends on the operation.
+/// An error of the INDIGO IAM API. The response format depends on the operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum IamError {
-    /// Its access token, or that it has none.
+    /// The access token is missing, invalid or insufficient.
     Bearer(BearerError),
-    /// Somebody who is signed in at our own pages may not do this.
+    /// A user with a browser session lacks the required permission.
     Denied,
-    /// Any other reason. The text must hold no secret.
+    /// Any other error, as a status and a message. The message must not contain secrets.
     Said(StatusCode, String),
-    /// The node or the store can't serve it.
+    /// The node or the store cannot serve the request.
     Unavailable(Unavailable),
-    /// The HTTP request.
+    /// The HTTP request itself is invalid.
     Refused(RequestRejected),
 }
 
 impl IamError {
-    /// 400.
+    /// Creates a 400 error.
     pub fn bad(text: impl Into<String>) -> Self {
         Self::Said(StatusCode::BAD_REQUEST, text.into())
     }
 
-    /// 404.
+    /// Creates a 404 error.
     pub fn not_found(text: impl Into<String>) -> Self {
         Self::Said(StatusCode::NOT_FOUND, text.into())
     }
 
-    /// 409.
+    /// Creates a 409 error.
     pub fn conflict(text: impl Into<String>) -> Self {
         Self::Said(StatusCode::CONFLICT, text.into())
     }
 
-    /// The answer in an operation's shape: [`Shape::Scim`] or, for all others, `{"error": …}`. What is wrong with the
-    /// credentials is told in one form everywhere.
+    /// Builds the error response in the operation's format: [`Shape::Scim`] or, for all others, `{"error": …}`.
+    /// Credential errors have the same format everywhere.
     #[must_use]
     pub fn respond(self, shape: Shape) -> Response {
         let said = |status: StatusCode, text: &str| {
@@ -126,7 +126,7 @@ impl From<StoreError> for IamError {
     }
 }
 
-/// For refusals that INDIGO IAM has no words of its own for.
+/// For domain errors for which INDIGO IAM has no message of its own.
 impl From<DomainError> for IamError {
     fn from(refused: DomainError) -> Self {
         let status = match refused.class {

@@ -1,9 +1,10 @@
-//! What callers see when something goes wrong.
+//! The error responses that callers receive.
 //!
-//! Each operation has its own error enum and maps it, in one `match`, to one of the formats here: [`OAuthError`]
-//! (RFC 6749 §5.2, RFC 6750) for OAuth endpoints, [`ScimError`] (RFC 7644 §3.12) for SCIM, [`IamError`] for INDIGO IAM's
-//! APIs, [`Problem`] (RFC 9457) for our own. Browsers get pages ([`crate::page`]). A failure of the store is never the caller's fault; its answer
-//! says whether the change may have happened. No answer repeats a secret or token that the caller sent.
+//! Each operation has its own error enum and maps it, in one `match`, to one of the formats here: [`OAuthError`] (RFC
+//! 6749 §5.2, RFC 6750) for OAuth endpoints, [`ScimError`] (RFC 7644 §3.12) for SCIM, [`IamError`] for INDIGO IAM's
+//! APIs, and [`Problem`] (RFC 9457) for our own. Browsers get error pages ([`crate::page`]). A store failure is never
+//! reported as a client error, and its response says whether the change may have been applied. No response repeats a
+//! secret or token that the caller sent.
 
 mod iam;
 mod oauth;
@@ -20,33 +21,33 @@ pub use store::Unavailable;
 use crate::limits::MAX_DESCRIPTION;
 use http::StatusCode;
 
-/// How an endpoint's errors look.
+/// The format of an endpoint's error responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// `{"error", "error_description"}`.
+    /// OAuth: `{"error", "error_description"}`.
     OAuth,
-    /// RFC 9457.
+    /// Problem details (RFC 9457).
     Problem,
-    /// RFC 7644 §3.12.
+    /// SCIM (RFC 7644 §3.12).
     Scim,
-    /// INDIGO IAM's own: `{"error"}`.
+    /// INDIGO IAM's format: `{"error"}`.
     Iam,
 }
 
-/// Why a request is refused before any operation sees it.
+/// An HTTP-level error that rejects a request before it reaches an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestRejected {
-    /// Longer than [`crate::limits::MAX_URI_BYTES`].
+    /// The URI is longer than [`crate::limits::MAX_URI_BYTES`].
     #[error("the URI is too long")]
     UriTooLong,
-    /// More than [`crate::limits::MAX_HEADER_BYTES`] or [`crate::limits::MAX_HEADERS`].
+    /// The headers exceed [`crate::limits::MAX_HEADER_BYTES`] or [`crate::limits::MAX_HEADERS`].
     #[error("the header fields are too large")]
     HeadersTooLarge,
-    /// Larger than the endpoint takes.
+    /// The body is larger than the endpoint accepts.
     #[error("the body is too large")]
     BodyTooLarge,
-    /// The body did not arrive in time, or broke off.
-    #[error("the body did not arrive")]
+    /// The body did not arrive in time, or was truncated.
+    #[error("the body was not received completely")]
     BodyMissing,
     /// A header that may occur only once is repeated, or two headers contradict each other.
     #[error("conflicting header fields")]
@@ -54,31 +55,31 @@ pub enum RequestRejected {
     /// The path has an encoded slash, an empty segment or the like.
     #[error("the path is not in canonical form")]
     Path,
-    /// A token or secret in the query, where logs would keep it.
+    /// The query contains a token or secret, which logs would retain.
     #[error("parameters of this kind must not be in the query")]
     Query,
-    /// Another media type or character set than the endpoint takes.
+    /// The endpoint does not accept this media type or character set.
     #[error("unsupported media type")]
     MediaType,
-    /// A compressed body.
+    /// The body is compressed.
     #[error("content encodings are not supported")]
     ContentEncoding,
-    /// No such route.
-    #[error("there is nothing here")]
+    /// No route matches the path.
+    #[error("not found")]
     NotFound,
-    /// The route exists, for other methods.
+    /// The route exists, but not for this method.
     #[error("method not allowed")]
     Method,
-    /// The host is not one of ours.
+    /// No realm is served on this host.
     #[error("this host is not served here")]
     Misdirected,
-    /// This node already handles as many requests, or bytes of them, as it has memory for.
-    #[error("too many requests at once, nothing happened")]
+    /// This node is already handling as many requests, or bytes, as its memory allows.
+    #[error("too many concurrent requests, nothing happened")]
     Busy,
-    /// Too many wrong credentials came from the same address.
+    /// Too many invalid credentials came from the same IP address.
     #[error("too many failed authentications from this address")]
     Throttled {
-        /// After how many seconds to try again.
+        /// Seconds to wait before retrying.
         seconds: u64,
     },
     /// The handler panicked.
@@ -87,7 +88,7 @@ pub enum RequestRejected {
 }
 
 impl RequestRejected {
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(self) -> StatusCode {
         match self {
@@ -106,7 +107,8 @@ impl RequestRejected {
         }
     }
 
-    /// Whether the connection must be closed: what follows on it may be the rest of this request instead of a new one.
+    /// Returns whether the connection must be closed, because the next bytes on it may be the rest of this request
+    /// instead of a new one.
     #[must_use]
     const fn closes(self) -> bool {
         matches!(
@@ -115,7 +117,7 @@ impl RequestRejected {
         )
     }
 
-    /// The answer in an endpoint's shape.
+    /// Builds the error response in the given format.
     #[must_use]
     pub fn respond(self, shape: Shape) -> axum::response::Response {
         use axum::response::IntoResponse;
@@ -137,7 +139,7 @@ impl RequestRejected {
         response
     }
 
-    /// Adds `Connection: close` if the connection must be closed, and `Retry-After` if it helps to try again.
+    /// Adds `Connection: close` if the connection must be closed, and `Retry-After` if retrying may help.
     pub(crate) fn close(self, response: &mut axum::response::Response) {
         if self.closes() {
             response.headers_mut().insert(http::header::CONNECTION, http::HeaderValue::from_static("close"));
@@ -147,7 +149,7 @@ impl RequestRejected {
         }
     }
 
-    /// After how many seconds to try again, where that helps.
+    /// Returns the seconds to wait before retrying, if retrying may help.
     #[must_use]
     pub const fn retry_after(self) -> Option<u64> {
         match self {
@@ -158,7 +160,8 @@ impl RequestRejected {
     }
 }
 
-/// `text` as RFC 6749 §5.2 lets a description be: printable ASCII without `"` and `\`, and not too long.
+/// Converts `text` to a valid error description (RFC 6749 §5.2): printable ASCII without `"` and `\`, of limited
+/// length.
 pub(crate) fn describe(text: &str) -> String {
     let printable = |c: char| if matches!(c, ' '..='!' | '#'..='[' | ']'..='~') { c } else { '?' };
     let quoted = |c: char| if c == '"' { '\'' } else { c };

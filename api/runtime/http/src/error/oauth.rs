@@ -9,9 +9,9 @@ use serde_json::json;
 use super::{Unavailable, describe};
 use crate::counted::TooMany;
 
-/// The `error` member.
+/// The `error` member of an OAuth error response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each is the error code of that name")]
+#[expect(missing_docs, reason = "each variant is the error code of the same name")]
 pub enum Code {
     InvalidRequest,
     InvalidClient,
@@ -38,7 +38,7 @@ pub enum Code {
 }
 
 impl Code {
-    /// As it stands in the body.
+    /// Returns the code as it appears in the response body.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -79,7 +79,8 @@ impl Code {
     }
 }
 
-/// An error answer. `invalid_client` carries the challenge that RFC 6749 asks for, `unauthorized` that of RFC 6750.
+/// An OAuth error response. `invalid_client` carries the challenge that RFC 6749 requires, and `unauthorized` that of
+/// RFC 6750.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OAuthError {
     code: Code,
@@ -89,28 +90,29 @@ pub struct OAuthError {
 }
 
 impl OAuthError {
-    /// With the code's own status. The description must hold no secret; characters it may not have are replaced.
+    /// Creates an error with the code's default status. The description must not contain secrets; characters that are
+    /// not allowed in it are replaced.
     #[must_use]
     pub fn new(code: Code, description: impl AsRef<str>) -> Self {
         let description = describe(description.as_ref());
         Self { code, status: code.status(), description, retry_after: None }
     }
 
-    /// With another status.
+    /// Overrides the HTTP status.
     #[must_use]
     pub const fn with_status(mut self, status: StatusCode) -> Self {
         self.status = status;
         self
     }
 
-    /// With the seconds after which to try again.
+    /// Sets `Retry-After`, in seconds.
     #[must_use]
     pub const fn with_retry_after(mut self, seconds: u64) -> Self {
         self.retry_after = Some(seconds);
         self
     }
 
-    /// The `error` member.
+    /// Returns the `error` member.
     #[must_use]
     pub const fn code(&self) -> Code {
         self.code

@@ -10,7 +10,7 @@ use woad_identity::{Class, DomainError};
 use super::Unavailable;
 use crate::idempotency::Reused;
 
-/// An error answer of the administration API.
+/// An error response of the admin API.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     status: StatusCode,
@@ -20,26 +20,26 @@ pub struct Problem {
 }
 
 impl Problem {
-    /// A problem that has no kind beside its status. The detail must hold no secret.
+    /// Creates a problem that is identified only by its status. The detail must not contain secrets.
     #[must_use]
     pub fn new(status: StatusCode, detail: impl Into<String>) -> Self {
         Self { status, kind: None, detail: detail.into(), retry_after: None }
     }
 
-    /// A problem of a named kind, for callers that act on it; the `type` is `urn:woad:problem:<kind>`.
+    /// Sets the problem's kind, for callers that act on it. The `type` becomes `urn:woad:problem:<kind>`.
     #[must_use]
     pub const fn of_kind(mut self, kind: &'static str) -> Self {
         self.kind = Some(kind);
         self
     }
 
-    /// What it says.
+    /// Returns the `detail` message.
     #[must_use]
     pub fn detail(&self) -> &str {
         &self.detail
     }
 
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {
         self.status

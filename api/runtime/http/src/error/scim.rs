@@ -12,7 +12,7 @@ const SCHEMA: &str = "urn:ietf:params:scim:api:messages:2.0:Error";
 
 /// The `scimType` member (RFC 7644 §3.12, RFC 9865 §2.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each is the keyword of that name")]
+#[expect(missing_docs, reason = "each variant is the keyword of the same name")]
 pub enum ScimType {
     InvalidFilter,
     TooMany,
@@ -30,7 +30,7 @@ pub enum ScimType {
 }
 
 impl ScimType {
-    /// The keyword in the answer's body.
+    /// Returns the keyword as it appears in the response body.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl ScimType {
     }
 }
 
-/// An error answer of SCIM.
+/// A SCIM error response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScimError {
     status: StatusCode,
@@ -61,7 +61,7 @@ pub struct ScimError {
 }
 
 impl ScimError {
-    /// An error without a `scimType`. The detail must hold no secret.
+    /// Creates an error without a `scimType`. The detail must not contain secrets.
     #[must_use]
     pub fn new(status: StatusCode, detail: impl Into<String>) -> Self {
         Self { status, kind: None, detail: detail.into(), retry_after: None }
@@ -74,7 +74,7 @@ impl ScimError {
         self
     }
 
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {
         self.status

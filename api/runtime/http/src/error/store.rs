@@ -1,11 +1,11 @@
-//! Failures of the store, as callers see them.
+//! Store failures and other temporary errors, as reported to callers.
 
 use std::time::Duration;
 
 use http::StatusCode;
 use raft_store_core::{Denied, StoreError};
 
-/// The answer for a request that the store did not serve. Its text says whether a change may have happened.
+/// The error for a request that the store did not serve. Its message says whether a change may have been applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unavailable {
     pub(super) status: StatusCode,
@@ -19,46 +19,47 @@ impl Unavailable {
         Self { status: StatusCode::SERVICE_UNAVAILABLE, kind, text, retry_after: Some(1) }
     }
 
-    /// This node is already busy with as many requests of this kind as it handles at once.
-    pub const BUSY: Self = Self::new("busy", "Too many requests of this kind at once, nothing happened");
-    /// This node is still building its lists of users and groups: 10⁶ users take some ten seconds.
+    /// This node has reached its limit of concurrent requests of this kind.
+    pub const BUSY: Self = Self::new("busy", "Too many concurrent requests of this kind, nothing happened");
+    /// This node is still building its user and group listings, which takes about ten seconds for 10⁶ users.
     pub const STARTING: Self = Self {
         retry_after: Some(5),
-        ..Self::new("starting", "This node is still making its lists of people and groups; ask again in some seconds")
+        ..Self::new("starting", "This node is still building its user and group listings; retry in a few seconds")
     };
-    /// An identity manager has to be asked, and gives no answer.
+    /// An identity source must be queried, but does not respond.
     pub const MANAGER: Self = Self {
         retry_after: Some(10),
-        ..Self::new("identity-manager", "The identity manager does not answer, nothing happened")
+        ..Self::new("identity-manager", "The identity source is not responding, nothing happened")
     };
-    /// A resource that should always be available is not: randomness, a thread.
-    pub const NOT_NOW: Self = Self::new("unavailable", "Not possible now, nothing happened");
+    /// A resource that should always be available, such as randomness or a thread, is not.
+    pub const NOT_NOW: Self = Self::new("unavailable", "Temporarily unavailable, nothing happened");
 }
 
 impl Unavailable {
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {
         self.status
     }
 
-    /// The text for the caller.
+    /// Returns the message for the caller.
     #[must_use]
     pub const fn text(&self) -> &'static str {
         self.text
     }
 
-    /// After how many seconds to try again, where that may help.
+    /// Returns the seconds to wait before retrying, if retrying may help.
     #[must_use]
     pub const fn retry_after(&self) -> Option<u64> {
         self.retry_after
     }
 }
 
-/// Longest `Retry-After`: a client that had to wait longer would give up.
+/// Maximum `Retry-After`: a client that had to wait longer would give up.
 const LONGEST_RETRY_SECONDS: u64 = 60;
 
-/// The value of `Retry-After`: whole seconds, rounded up. It is never zero, since all clients would then retry at once.
+/// Returns the value of `Retry-After`: whole seconds, rounded up. It is never zero, since all clients would then retry
+/// at the same time.
 fn seconds(retry: Duration) -> u64 {
     let started = u64::from(retry.subsec_nanos() > 0);
     retry.as_secs().saturating_add(started).clamp(1, LONGEST_RETRY_SECONDS)
@@ -69,7 +70,7 @@ impl From<StoreError> for Unavailable {
         match error {
             StoreError::NotDone { retry } => Self {
                 retry_after: Some(seconds(retry)),
-                ..Self::new("unavailable", "No quorum answers, nothing happened")
+                ..Self::new("unavailable", "No quorum is reachable, nothing happened")
             },
             StoreError::Contended => Self::new("contended", "Too much contention, nothing happened"),
             StoreError::Sealed => Self::new("sealed", "This node is sealed, nothing happened"),
@@ -97,13 +98,13 @@ impl From<StoreError> for Unavailable {
                 retry_after: None,
                 ..Self::new(
                     "level",
-                    "Not at this cluster's level yet, nothing happened: run `woadctl upgrade finalise`",
+                    "Not available at the current cluster level, nothing happened: run `woadctl upgrade finalise`",
                 )
             },
             StoreError::TooLarge => Self {
                 status: StatusCode::PAYLOAD_TOO_LARGE,
                 retry_after: None,
-                ..Self::new("too-large", "Too much for one transaction, nothing happened")
+                ..Self::new("too-large", "The change is too large for one transaction, nothing happened")
             },
         }
     }

@@ -1,4 +1,4 @@
-//! Successful answers, each with its status and its schema in the OpenAPI document.
+//! Successful responses, each with its status and its schema in the OpenAPI document.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -6,23 +6,23 @@ use http::StatusCode;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 
-/// What an operation answers.
+/// The successful response of an operation.
 pub trait Answer: 'static {
-    /// The status.
+    /// The HTTP status.
     const STATUS: StatusCode;
-    /// Whether the answer can also be 204.
+    /// Whether the response can also be 204.
     const CAN_BE_EMPTY: bool = false;
     /// The media type of the body.
     const MEDIA: &'static str = "application/json";
 
-    /// The answer itself.
+    /// Converts the value to an HTTP response.
     fn response(self) -> Response;
 
-    /// The schema of the answer's body, if it has one.
+    /// Returns the schema of the response body, if there is a body.
     fn schema(generator: &mut SchemaGenerator) -> Option<Schema>;
 }
 
-/// 204.
+/// 204 No Content.
 impl Answer for () {
     const STATUS: StatusCode = StatusCode::NO_CONTENT;
 

@@ -1,4 +1,4 @@
-//! The OpenAPI document (3.1) of an API, from the types that its operations take and answer with.
+//! Generates an API's OpenAPI 3.1 document from the request and response types of its operations.
 
 use std::collections::BTreeSet;
 
@@ -9,22 +9,22 @@ use serde_json::{Map, Value, json};
 
 use super::Answer;
 
-/// Where and how an operation is called.
+/// The description of an operation for the OpenAPI document.
 #[derive(Clone, Copy, Debug)]
 pub struct Described<'a> {
-    /// The method.
+    /// The HTTP method.
     pub method: &'a Method,
-    /// The path, with a `{name}` for each part that a request fills in.
+    /// The path template, with a `{name}` for each path parameter.
     pub path: &'a str,
-    /// What it does, in a few words.
+    /// A short summary of the operation.
     pub summary: &'a str,
-    /// The query parameters that it accepts.
+    /// The accepted query parameters.
     pub query: &'a [&'a str],
-    /// The media type of the body, and whether a request without one is refused; `None`: it takes none.
+    /// The media type of the request body and whether a body is required, or `None` if the operation takes no body.
     pub body: Option<(&'a str, bool)>,
 }
 
-/// A document in the making.
+/// An OpenAPI document under construction.
 #[derive(Debug)]
 pub struct Document {
     schemas: SchemaGenerator,
@@ -42,7 +42,7 @@ impl Default for Document {
 }
 
 impl Document {
-    /// Adds an operation whose body is `B` and whose answer `A`. Errors are those of `responses/Error`.
+    /// Adds an operation with request body `B` and response `A`. Errors refer to `responses/Error`.
     pub fn add<B: JsonSchema, A: Answer>(&mut self, described: &Described<'_>) {
         let parameter = |name: &str, place: &str| json!({ "name": name, "in": place, "required": place == "path", "schema": { "type": "string" } });
         let parts = described.path.split('{').skip(1).filter_map(|rest| rest.split('}').next());
@@ -73,7 +73,7 @@ impl Document {
         }
     }
 
-    /// The document. `error` is what every error answer looks like, `security` the ways in which callers say who they are.
+    /// Serializes the document. `error` describes every error response, and `security` the authentication schemes.
     #[must_use]
     pub fn finish(mut self, title: &str, error: &Value, security: &Value) -> String {
         let schemes: BTreeSet<&String> = security.as_object().into_iter().flat_map(Map::keys).collect();

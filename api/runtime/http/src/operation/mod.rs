@@ -1,4 +1,4 @@
-//! What an operation answers, and the OpenAPI document that comes from the types which operations take and answer with.
+//! Operation responses, and the OpenAPI document generated from the operations' request and response types.
 
 mod answer;
 mod document;

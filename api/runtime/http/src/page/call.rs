@@ -1,4 +1,4 @@
-//! The requests that handlers of pages receive.
+//! The request types that page handlers receive.
 
 use http::Method;
 use raft_store_core::{Abort, Freshness, Read, Stored};
@@ -19,25 +19,25 @@ use crate::route::{Requirement, Requires};
 use crate::services::Services;
 use crate::session_cookie;
 
-/// A browser's request for a page. A form that it posts may come from another site: use [`OwnFormCall`] for forms that
-/// change something.
+/// A browser's request for a page. A posted form may come from another site: use [`OwnFormCall`] for forms that change
+/// state.
 pub struct PageCall {
-    /// Its context.
+    /// The request context.
     pub context: RequestContext,
-    /// The realm that its host names, as this replica knows it. An operation reads it again in its own view.
+    /// The realm for the request's host, as known to this replica. An operation reads it again in its own view.
     pub realm: Stored<Realms>,
-    /// Its method, URI and headers.
+    /// The method, URI and headers.
     pub parts: http::request::Parts,
-    /// The parameters of the path, decoded, in their order.
+    /// The decoded path parameters, in order.
     pub path: Vec<String>,
-    /// The query's parameters.
+    /// The query parameters.
     pub query: Form,
-    /// What was posted; empty for other methods.
+    /// The posted form. It is empty for methods other than `POST`.
     pub form: Form,
-    /// The hash of the session's token, if the request has one that passes the [`SessionCheck`](crate::SessionCheck). Only
-    /// [`woad_identity::session::live`] tells whether the session is valid.
+    /// The hash of the session token, if the request has one that passes the [`SessionCheck`](crate::SessionCheck).
+    /// Only [`woad_identity::session::live`] determines whether the session is valid.
     pub session: Option<TokenHash>,
-    /// The hash of the session's token without that check, to terminate the session.
+    /// The hash of the session token without that check, used to terminate the session.
     pub presented_session: Option<TokenHash>,
 }
 
@@ -69,26 +69,27 @@ impl PageCall {
         }
     }
 
-    /// The value of a cookie.
+    /// Returns the value of a cookie.
     #[must_use]
     pub fn cookie(&self, cookie: Cookie) -> Option<&str> {
         cookie.of(&self.parts.headers)
     }
 
-    /// What a form's CSRF proof is bound to: the session's token, or before sign-in the token in a cookie. If the
-    /// browser has neither, the page must first set [`cookie::PRE_LOGIN`] to a fresh token.
+    /// Returns the token hash that a form's CSRF proof is bound to: the session token or, before sign-in, the token in
+    /// the pre-login cookie. If the browser has neither, the page must first set [`cookie::PRE_LOGIN`] to a fresh
+    /// token.
     #[must_use]
     pub fn browser(&self) -> Option<TokenHash> {
         self.presented_session.or_else(|| self.cookie(cookie::PRE_LOGIN).and_then(TokenHash::of_presented))
     }
 
-    /// The hash of the token by which this browser has opened pushed requests.
+    /// Returns the hash of the token with which this browser has opened pushed requests.
     #[must_use]
     pub fn opener(&self) -> Option<TokenHash> {
         self.cookie(cookie::REQUEST).and_then(TokenHash::of_presented)
     }
 
-    /// Whether the posted form was shown to this browser by one of our own pages.
+    /// Returns whether the posted form was shown to this browser by one of our own pages.
     ///
     /// # Errors
     /// When storage fails.
@@ -96,14 +97,14 @@ impl PageCall {
         self.browser().map_or(Ok(false), |browser| self.is_own_form_of(read, &browser))
     }
 
-    /// Whether the browser itself says that one of this realm's own pages sent the form. That it was shown to this very session,
-    /// only [`is_own_form`](Self::is_own_form) tells.
+    /// Returns whether the browser's headers confirm that one of this realm's pages sent the form. Only
+    /// [`is_own_form`](Self::is_own_form) confirms that it was shown to this particular session.
     #[must_use]
     pub fn is_from_own_page(&self) -> bool {
         origin::is_surely_own(&self.parts.headers, &self.realm.row)
     }
 
-    /// Whether one of our own pages showed the posted form to whoever has this token.
+    /// Returns whether one of our own pages showed the posted form to the holder of this token.
     ///
     /// # Errors
     /// When storage fails.
@@ -112,13 +113,13 @@ impl PageCall {
         Ok(origin::is_own(&self.parts.headers, &self.realm.row) && csrf::proves(read, &self.realm.key, token, proof)?)
     }
 
-    /// An error page in this request's realm and language.
+    /// Creates an error page in this request's realm and language.
     #[must_use]
     pub fn error(&self, fault: PageFault) -> ErrorPage {
         ErrorPage::new(fault, &self.context, &self.parts.headers, Some(&self.realm)).opened_by(&self.parts)
     }
 
-    /// Who acts: the session's user, or an anonymous caller if there is no valid session.
+    /// Returns the caller: the session's user, or an anonymous caller if there is no valid session.
     #[must_use]
     pub fn caller(&self, session: Option<&LiveSession>) -> Caller {
         let (address, request) = (self.context.client(), self.context.id.as_ref());
@@ -148,11 +149,11 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for SessionlessCall {
     }
 }
 
-/// A form with files or long texts. As with [`PageCall`], it may come from another site.
+/// A form with files or long text. As with [`PageCall`], it may come from another site.
 pub struct UploadCall {
-    /// The request, with the form's texts.
+    /// The request, with the form's text fields.
     pub page: PageCall,
-    /// Its files, each with its field's name.
+    /// The uploaded files, each with its field name.
     pub files: Vec<(String, bytes::Bytes)>,
 }
 
@@ -169,7 +170,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for UploadCall {
     }
 }
 
-/// A form that one of our own pages showed to this browser. Any other is answered 403.
+/// A form that one of our own pages showed to this browser. Any other form is rejected with 403.
 pub struct OwnFormCall(pub PageCall);
 
 impl<S: AsRef<Services> + Sync> Requirement<S> for OwnFormCall {
@@ -191,12 +192,12 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for OwnFormCall {
     }
 }
 
-/// A browser's request from any site, with all parameters of query and posted form as they were sent: for an endpoint
-/// that answers repeated parameters in its own way.
+/// A browser's request from any site, with all query and form parameters exactly as sent. For endpoints that handle
+/// repeated parameters themselves.
 pub struct ParametersCall {
-    /// The request; its own query and form are empty.
+    /// The request. Its own query and form are empty.
     pub page: PageCall,
-    /// Name and value, in their order.
+    /// The name and value pairs, in order.
     pub parameters: Vec<(String, String)>,
 }
 
@@ -224,7 +225,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for ParametersCall {
     }
 }
 
-/// The realm and the path's parameters of a request for a page.
+/// Returns the realm and the path parameters of a page request.
 async fn head(services: &Services, incoming: &mut Incoming) -> Result<(Stored<Realms>, Vec<String>), Rejection> {
     let pages = services.pages.as_ref();
     let realm = match host::realm(services, &incoming.context, &incoming.parts).await {
@@ -237,7 +238,7 @@ async fn head(services: &Services, incoming: &mut Incoming) -> Result<(Stored<Re
     }
 }
 
-/// The fault that an error page shows for parameters that can't be read.
+/// Returns the error page kind for parameters that cannot be read.
 const fn fault(error: &BodyError) -> PageFault {
     match error {
         BodyError::Refused(refused) => PageFault::Refused(*refused),

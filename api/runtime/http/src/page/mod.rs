@@ -1,4 +1,4 @@
-//! What the pages of all protocols share: error pages, and the requests that handlers of pages receive.
+//! Page support shared by all protocols: error pages, and the request types that page handlers receive.
 
 mod call;
 mod origin;
@@ -24,41 +24,42 @@ pub use call::{OwnFormCall, PageCall, ParametersCall, SessionlessCall, UploadCal
 
 pub(crate) use origin::{is_own, is_surely_own};
 
-/// The form field with the CSRF proof: it proves that we showed the form to this browser (see [`woad_identity::csrf`]).
+/// The form field with the CSRF token, which proves that we showed the form to this browser (see
+/// [`woad_identity::csrf`]).
 pub const CSRF_FIELD: &str = "csrf";
 
-/// What went wrong, as an error page tells the user.
+/// The kind of error that an error page reports to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PageFault {
-    /// An authorization request names no client, or one that is unknown.
+    /// An authorization request has no client ID, or an unknown one.
     UnknownClient,
-    /// An authorization request names a client that is suspended.
+    /// An authorization request is for a suspended client.
     SuspendedClient,
-    /// An authorization request names a redirect URI that the client has not registered.
+    /// An authorization request has a redirect URI that the client has not registered.
     RedirectUri,
-    /// An authorization request names no redirect URI, and the client has not registered exactly one.
+    /// An authorization request has no redirect URI, and the client has not registered exactly one.
     RedirectMissing,
-    /// The request is malformed, and there is no client that could be told of the error instead of the user.
+    /// The request is malformed, and there is no client to return the error to.
     BadRequest,
-    /// The session or sign-in that the request belongs to has ended, or was begun in another browser.
+    /// The request's session or sign-in is no longer valid, or was started in another browser.
     Stale,
-    /// A form that was not shown to this browser by us (CSRF).
+    /// The form was not one that we showed to this browser (CSRF).
     Forged,
-    /// A one-time link that was used, has expired or never existed.
+    /// A one-time link was already used, has expired or never existed.
     LinkGone,
-    /// The user who is signed in may not do this.
+    /// The signed-in user lacks the required permission.
     Forbidden,
     /// The user may do this only after presenting a second factor.
     StepUpRequired,
-    /// Nothing here.
+    /// The page does not exist.
     NotFound,
-    /// Too many attempts.
+    /// There were too many attempts.
     Throttled,
-    /// No quorum answers, or this node is too busy: the user can try again.
+    /// No quorum is reachable, or this node is too busy. The user can try again.
     Unavailable,
-    /// A change whose outcome is not known: it may have happened.
+    /// The outcome of a change is unknown: it may have been applied.
     Unknown,
-    /// The request was refused before any handler saw it: too large, a wrong method.
+    /// The request was rejected before it reached a handler, for example for its size or method.
     Refused(RequestRejected),
 }
 
@@ -76,7 +77,7 @@ impl From<authorize::PageFault> for PageFault {
 }
 
 impl PageFault {
-    /// Its status.
+    /// Returns the HTTP status.
     #[must_use]
     pub const fn status(self) -> StatusCode {
         match self {
@@ -95,7 +96,7 @@ impl PageFault {
         }
     }
 
-    /// Its name, for choosing the text in a language.
+    /// Returns the name that selects the localised message.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -123,22 +124,22 @@ impl PageFault {
 /// An error page to be shown.
 #[derive(Clone, Debug)]
 pub struct ErrorPage {
-    /// What went wrong.
+    /// The kind of error.
     pub fault: PageFault,
-    /// The realm that was called, if any answers under the host.
+    /// The realm for the request's host, if there is one.
     pub realm: Option<Stored<Realms>>,
-    /// The request's id in our logs, which the user may quote when asking for help.
+    /// The request's ID in our logs, which the user can quote when asking for help.
     pub reference: Arc<str>,
-    /// The person's languages, as in `Accept-Language`: the one they chose on our pages first, then their browser's.
+    /// The user's languages in `Accept-Language` format: first the one they chose on our pages, then their browser's.
     pub languages: String,
-    /// After how many seconds to try again.
+    /// Seconds to wait before retrying.
     pub retry_after: Option<u64>,
-    /// The page's own address, where the person can try again; `None` if it can't be opened there.
+    /// The page's own URL, at which the user can try again, or `None` if it cannot be reopened.
     pub address: Option<String>,
 }
 
 impl ErrorPage {
-    /// A page about a request.
+    /// Creates an error page for a request.
     #[must_use]
     pub fn new(
         fault: PageFault,
@@ -158,7 +159,7 @@ impl ErrorPage {
         }
     }
 
-    /// With its address, if the request was one to open a page.
+    /// Sets the retry URL, if the request was a `GET`.
     #[must_use]
     pub fn opened_by(mut self, parts: &Parts) -> Self {
         let address = parts.uri.path_and_query().filter(|_| parts.method == Method::GET);
@@ -166,14 +167,14 @@ impl ErrorPage {
         self
     }
 
-    /// With the time after which to try again.
+    /// Sets the seconds to wait before retrying.
     #[must_use]
     pub const fn with_retry_after(mut self, seconds: u64) -> Self {
         self.retry_after = Some(seconds);
         self
     }
 
-    /// Turns this into the page for a failure of the store.
+    /// Turns this into the page for a store failure.
     #[must_use]
     pub fn of_store(mut self, error: StoreError) -> Self {
         self.fault = match error {
@@ -190,15 +191,15 @@ impl ErrorPage {
 
 /// Renders the pages that any protocol may have to show.
 pub trait PageRenderer: Send + Sync {
-    /// An error page, with its status. `Retry-After` is added by [`error_page`].
+    /// Renders an error page, with its status. `Retry-After` is added by [`error_page`].
     fn error(&self, page: &ErrorPage) -> Response;
 
-    /// The page that posts an answer to a client.
+    /// Renders the page that posts an authorization response to a client.
     fn form_post(&self, call: &PageCall, answer: &PostedAnswer) -> Response;
 }
 
-/// Sends the browser to a client with the answer to its request. 303: the browser follows by `GET`, and does not send a posted
-/// form again (RFC 9700 §4.12).
+/// Sends the browser to a client with the response to its request. The redirect is a 303, so that the browser follows
+/// it with `GET` and does not resend a posted form (RFC 9700 §4.12).
 #[must_use]
 pub fn to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl) -> Response {
     if let Some(answer) = url.posted() {
@@ -211,7 +212,7 @@ pub fn to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl
     )
 }
 
-/// Shows an error page.
+/// Renders an error page, and sets its status and `Retry-After`.
 #[must_use]
 pub fn error_page(renderer: &dyn PageRenderer, page: &ErrorPage) -> Response {
     let mut response = renderer.error(page);
@@ -222,7 +223,7 @@ pub fn error_page(renderer: &dyn PageRenderer, page: &ErrorPage) -> Response {
     response
 }
 
-/// Pages in plain text, for services without another renderer.
+/// A renderer of plain-text pages, used when no other renderer is configured.
 #[derive(Clone, Copy, Debug)]
 pub struct PlainPages;
 

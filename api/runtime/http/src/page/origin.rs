@@ -1,4 +1,4 @@
-//! Whether a form was sent by one of our own pages, as far as the browser says.
+//! Checks a browser's origin headers to determine whether one of our own pages sent a request.
 
 use http::header::ORIGIN;
 use http::{HeaderMap, HeaderName};
@@ -8,9 +8,9 @@ use woad_identity::realm::{HostName, Realm};
 /// Fetch metadata (W3C).
 const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
-/// Whether the headers that browsers add, where they are there, name this realm's own pages. A request without them is
-/// not refused here, nor one with the origin `null`, which a page that sends no referrer (as ours) sends even to itself:
-/// the proof in the form decides.
+/// Returns whether the origin headers, if present, refer to this realm's own pages. A request without them passes, and
+/// so does the origin `null`, which a page without a referrer (like ours) sends even to itself. The form's CSRF proof
+/// decides in those cases.
 pub(crate) fn is_own(headers: &HeaderMap, realm: &Realm) -> bool {
     let site = headers.get(FETCH_SITE).is_none_or(|site| site == "same-origin" || site == "none");
     let mut origins = headers.get_all(ORIGIN).iter();
@@ -22,15 +22,16 @@ pub(crate) fn is_own(headers: &HeaderMap, realm: &Realm) -> bool {
     site && origin
 }
 
-/// Whether the browser itself says that one of this realm's own pages sends the request. That is needed where no proof in a form
-/// decides: silence and the origin `null` are also what older browsers send for pages elsewhere.
+/// Returns whether the browser positively confirms that one of this realm's pages sent the request. This is required
+/// when there is no CSRF proof: older browsers also send no headers, or the origin `null`, for pages on other sites.
 pub(crate) fn is_surely_own(headers: &HeaderMap, realm: &Realm) -> bool {
     let same_origin = headers.get(FETCH_SITE).is_some_and(|site| site == "same-origin");
     let named = headers.get(ORIGIN).and_then(|origin| origin.to_str().ok()).is_some_and(|origin| names(origin, realm));
     is_own(headers, realm) && (same_origin || named)
 }
 
-/// Whether an origin is one of the realm's hosts. Where TLS ends before us the port is not ours to know.
+/// Returns whether an origin is one of the realm's hosts. The port is ignored, because it is unknown when a proxy
+/// terminates TLS.
 fn names(origin: &str, realm: &Realm) -> bool {
     let Ok(origin) = Url::parse(origin) else { return false };
     let host = origin.host_str().and_then(|host| HostName::parse(host).ok());
@@ -38,10 +39,10 @@ fn names(origin: &str, realm: &Realm) -> bool {
         && host.is_some_and(|host| realm.hosts.iter().any(|own| without_port(own) == host.as_str()))
 }
 
-/// A host name as a realm has it, without its port.
+/// Removes the port from one of a realm's host names.
 fn without_port(host: &str) -> &str {
     match host.rsplit_once(':') {
-        // The colons of an IPv6 address stand in brackets.
+        // The colons of an IPv6 address are inside brackets.
         Some((name, port)) if !port.ends_with(']') => name,
         _ => host,
     }

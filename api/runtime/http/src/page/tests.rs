@@ -1,4 +1,4 @@
-//! Requests for pages: what their handlers receive, and which forms are refused before that.
+//! Tests of page requests: the input that handlers receive, and the forms that are rejected beforehand.
 
 use axum::Router;
 use http::header::{RETRY_AFTER, SET_COOKIE};
@@ -68,7 +68,7 @@ async fn a_page_knows_its_session_and_its_parameters() {
     assert_ne!(get(&cookie).await, "anna|a b|1|");
 }
 
-/// A form needs a CSRF proof that was made for this browser, and must not come from another site.
+/// A form needs a CSRF proof that was issued for this browser, and must not come from another site.
 #[tokio::test]
 async fn only_a_form_that_this_browser_was_shown_acts() {
     let world = World::new();

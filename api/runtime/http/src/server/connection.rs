@@ -1,4 +1,4 @@
-//! One connection.
+//! Serves a single connection.
 
 use std::net::IpAddr;
 use std::pin::pin;
@@ -31,7 +31,7 @@ use crate::limits::{
 };
 use crate::load::Load;
 
-/// What a TLS client says in ALPN when it speaks HTTP/2.
+/// The ALPN identifier of HTTP/2.
 const H2: &[u8] = b"h2";
 
 const PACE: Pace = Pace { silence: IDLE_TIMEOUT, bytes: ANSWER_BYTES, within: ANSWER_WINDOW };
@@ -42,12 +42,12 @@ enum Version {
     Http2,
 }
 
-/// A connection that has its place.
+/// An accepted connection that holds a connection slot.
 pub(super) struct Connection {
     pub(super) place: Arc<Place>,
     pub(super) metrics: DoorMetrics,
     pub(super) peer: Peer,
-    /// Who sends the requests, by the PROXY protocol; `None`: the peer.
+    /// The sender according to the PROXY protocol, or `None` if the peer itself is the client.
     pub(super) client: Option<IpAddr>,
     pub(super) load: Option<Arc<Load>>,
     pub(super) proxies: Option<Arc<Proxies>>,
@@ -58,7 +58,7 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Answers until the other side is done, or its place is needed, or it is too slow.
+    /// Serves requests until the peer closes the connection, its slot is needed for another one, or it is too slow.
     pub(super) async fn answer(self, accepted: Accepted, tls: Option<TlsProvider>) {
         let (place, crowd) = (Arc::clone(&self.place), self.crowd.clone());
         tokio::select! {
@@ -87,7 +87,7 @@ impl Connection {
                     Ok(Err(error)) => {
                         let refused = error.get_ref().and_then(|error| error.downcast_ref());
                         if let Some(refused) = refused.and_then(refused_handshake) {
-                            tracing::info!(target: "woad::refused", "client certificate refused: {refused}");
+                            tracing::info!(target: "woad::refused", "client certificate rejected: {refused}");
                         } else {
                             tracing::debug!(%error, "TLS handshake failed");
                         }
@@ -131,17 +131,17 @@ impl Connection {
             },
             () = patrol(&place) => {
                 metrics.slow();
-                tracing::debug!("a connection is closed: it asks too slowly, or takes its answers too slowly");
+                tracing::debug!("closing a connection that sends requests or reads responses too slowly");
             }
         }
     }
 }
 
-/// Returns when the node stops and nothing more is to be asked on this connection. A new one gets a moment: whoever opened it
-/// may have sent a request already, which would be lost.
+/// Returns when the node is stopping and no further request is expected on this connection. A new connection gets a
+/// short grace period, because the client may already have sent a request that would otherwise be lost.
 async fn last_call(place: &Place, mut stopping: watch::Receiver<()>) {
     const LOOK: Duration = Duration::from_millis(10);
-    // Fails when the sender is gone, which is the signal.
+    // Fails when the sender is dropped, which is the shutdown signal.
     while stopping.changed().await.is_ok() {}
     let end = Instant::now() + LAST_CALL;
     while place.silent_for(Duration::ZERO) && !place.silent_for(YOUNG) && Instant::now() < end {
@@ -149,7 +149,7 @@ async fn last_call(place: &Place, mut stopping: watch::Receiver<()>) {
     }
 }
 
-/// Returns when the peer keeps the connection without a request, or does not take an answer.
+/// Returns when the peer holds the connection without sending a request, or does not read a response.
 async fn patrol(place: &Place) {
     loop {
         tokio::time::sleep(PATROL).await;
@@ -159,7 +159,7 @@ async fn patrol(place: &Place) {
     }
 }
 
-/// Whether a connection ended because nothing moved on it, or its head did not come.
+/// Returns whether a connection failed because it stalled, or its request head did not arrive in time.
 fn timed_out(error: &(dyn std::error::Error + 'static)) -> bool {
     let mut cause = Some(error);
     while let Some(error) = cause {

@@ -1,4 +1,4 @@
-//! Says in the log that connections are closed without an answer. The other side sees only that they are gone.
+//! Logs connections that are closed without a response. The peer only sees the connection drop.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -6,19 +6,19 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use woad_admission::Refusal;
 
-/// How often each reason is told at most: the metrics count them all.
+/// Minimum interval between log lines for the same reason. The metrics count every occurrence.
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Why a connection is closed that asked for nothing, or got no answer.
+/// The reason for closing a connection without a request or a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Closed {
-    /// Its address has as many as it may.
+    /// Its IP address has reached the connection limit.
     Source,
-    /// There is no place for anybody.
+    /// All connection slots are in use.
     Full,
-    /// Another one needs its place.
+    /// A new connection needs its slot.
     Replaced,
-    /// Its TLS handshake took too long.
+    /// Its TLS handshake timed out.
     Handshake,
 }
 
@@ -28,16 +28,17 @@ impl Closed {
     const fn text(self) -> &'static str {
         match self {
             Self::Source => {
-                "connections are turned away: their address has as many as it may, and all are being answered \
-                 (limits.connections_per_source)"
+                "rejecting connections: their IP address has reached its limit, and all of its connections are \
+                 busy (limits.connections_per_source)"
             }
-            Self::Full => "connections are turned away: all places are taken by others (limits.connections)",
+            Self::Full => "rejecting connections: all connection slots are in use (limits.connections)",
             Self::Replaced => {
-                "connections on which nothing is asked are closed for new ones (limits.connections, \
+                "closing idle connections to make room for new ones (limits.connections, \
                  limits.connections_per_source)"
             }
             Self::Handshake => {
-                "connections are closed whose TLS handshake takes too long: is this machine, or the client's, busy?"
+                "closing connections whose TLS handshake timed out: check whether this machine or the client \
+                 is overloaded"
             }
         }
     }
@@ -52,7 +53,7 @@ impl From<Refusal> for Closed {
     }
 }
 
-/// When each reason was told last, for all connections of a listener.
+/// The time at which each reason was last logged, shared by all connections of a listener.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Crowd(Arc<Mutex<[Option<Instant>; Closed::ALL.len()]>>);
 

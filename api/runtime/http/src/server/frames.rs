@@ -1,7 +1,8 @@
-//! HTTP/2 frames that cost the server work and the sender nothing: counted, and cut off when there are too many.
+//! Limits HTTP/2 frames that cost the server work and the sender nothing, and closes the connection when there are too
+//! many.
 //!
-//! The HTTP library bounds empty DATA, CONTINUATION and header lists itself. What it answers without a count are PING and
-//! SETTINGS; requests that are reset at once (CVE-2023-44487) it counts only until they are accepted.
+//! The HTTP library bounds empty DATA frames, CONTINUATION frames and header lists itself. It responds to PING and
+//! SETTINGS without a limit, and counts immediately reset requests (CVE-2023-44487) only until they are accepted.
 
 use std::io;
 use std::pin::Pin;
@@ -13,9 +14,9 @@ use woad_admission::DoorMetrics;
 
 use crate::limits::{FRAME_CREDIT, FRAME_CREDIT_PER_REQUEST, FRAME_CREDIT_PER_SECOND, RESET_COST};
 
-/// Bytes of the client's preface (RFC 9113 §3.4).
+/// Length of the client's connection preface in bytes (RFC 9113 §3.4).
 const PREFACE: usize = 24;
-/// Bytes of a frame's head (RFC 9113 §4.1).
+/// Length of a frame header in bytes (RFC 9113 §4.1).
 const HEAD: usize = 9;
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
@@ -31,7 +32,7 @@ struct Credit {
 }
 
 impl Credit {
-    /// Notes a frame; `false`: it can't be paid.
+    /// Charges for a frame, and returns false if the credit is exhausted.
     fn pay(&mut self, kind: u8) -> bool {
         let cost = match kind {
             DATA | CONTINUATION => return true,
@@ -57,12 +58,12 @@ impl Credit {
     }
 }
 
-/// Wraps a connection that speaks HTTP/2, above TLS.
+/// Wraps an HTTP/2 connection, above TLS, to detect frame floods.
 pub(super) struct Frames<I> {
     io: I,
     metrics: DoorMetrics,
     credit: Credit,
-    /// Bytes until the next frame's head.
+    /// Number of bytes until the next frame header.
     skip: usize,
     head: [u8; HEAD],
     have: usize,
@@ -74,7 +75,7 @@ impl<I> Frames<I> {
         Self { io, metrics, credit, skip: PREFACE, head: [0; HEAD], have: 0 }
     }
 
-    /// Looks at what arrived; `false`: it is a flood.
+    /// Inspects received bytes, and returns false if they are a flood.
     fn admits(&mut self, mut bytes: &[u8]) -> bool {
         while !bytes.is_empty() {
             let skipped = self.skip.min(bytes.len());
@@ -116,10 +117,10 @@ impl<I: AsyncRead + AsyncWrite + Unpin> AsyncRead for Frames<I> {
             return polled;
         }
         self.metrics.flooded();
-        // The connection ends either way: whether the peer reads why is its own affair.
+        // Best effort: the connection is closed whether or not the peer reads the reason.
         let _ = Pin::new(&mut self.io).poll_write(cx, &CALM);
         let _ = Pin::new(&mut self.io).poll_flush(cx);
-        Poll::Ready(Err(io::Error::new(io::ErrorKind::ConnectionAborted, "a flood of HTTP/2 frames")))
+        Poll::Ready(Err(io::Error::new(io::ErrorKind::ConnectionAborted, "HTTP/2 frame flood")))
     }
 }
 
@@ -158,7 +159,7 @@ mod tests {
         kinds.iter().flat_map(frame).collect()
     }
 
-    /// How many bytes are admitted, given in pieces of that size.
+    /// Returns how many bytes are admitted when they are fed in chunks of this size.
     fn admitted(bytes: &[u8], piece: usize) -> usize {
         let mut frames = Frames::new((), DoorMetrics::new("test").unwrap());
         let all = [&[b'P'; PREFACE], bytes].concat();

@@ -1,4 +1,4 @@
-//! An answer that counts as under way until its last byte was handed to the connection.
+//! A response body that counts as in flight until its last byte has been handed to the connection.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -8,11 +8,12 @@ use axum::body::Body;
 use bytes::Bytes;
 use hyper::body::{Body as HttpBody, Frame, SizeHint};
 
-/// A body and what must live as long as any of its bytes.
+/// A body with a guard that must live as long as any of its bytes.
 pub(super) struct Held<T> {
     body: Body,
     kept: Arc<T>,
-    /// Called with each piece that the connection takes. It asks for the next one only when it has room for it.
+    /// Called for each chunk that the connection takes. The connection polls for the next chunk only when it has room
+    /// for it.
     goes_on: fn(&T),
 }
 
@@ -22,8 +23,8 @@ impl<T> Held<T> {
     }
 }
 
-/// Bytes that the HTTP library may keep long after it has let go of their body: a peer that opens no window for them,
-/// or reads a byte a minute.
+/// Bytes that the HTTP library may retain long after it has dropped their body, if the peer opens no window for them or
+/// reads a byte a minute.
 struct HeldBytes<T> {
     bytes: Bytes,
     _kept: Arc<T>,

@@ -1,4 +1,4 @@
-//! Answering connections: TLS, HTTP/1.1 and 2, limits, and an orderly end.
+//! The HTTP server: TLS, HTTP/1.1 and HTTP/2, connection limits, and graceful shutdown.
 
 mod connection;
 mod crowd;
@@ -40,33 +40,33 @@ use crowd::Crowd;
 use held::Held;
 use socket::Accepted;
 
-/// Gives the TLS configuration for the next connection, so that certificates can change under way. It must offer
-/// `h2` and `http/1.1` by ALPN for both to be spoken.
+/// Returns the TLS configuration for the next connection, so that certificates can change at runtime. It must offer
+/// `h2` and `http/1.1` through ALPN for both versions to be available.
 pub type TlsProvider = Arc<dyn Fn() -> Arc<rustls::ServerConfig> + Send + Sync>;
 
-/// How a listener behaves.
+/// The settings of a listener.
 #[derive(Clone)]
 pub struct Limits {
-    /// Where connections get their places. Several listeners may share one.
+    /// Allocates connection slots. Several listeners may share one limiter.
     pub door: Arc<Door>,
-    /// How long requests under way may still take after the end was asked for.
+    /// How long requests in flight may continue after shutdown is requested.
     pub drain: Duration,
-    /// What counts requests under way and refuses them; `None`: nobody is refused.
+    /// Counts requests in flight and rejects the excess. With `None`, no request is shed.
     pub load: Option<Arc<Load>>,
-    /// Whom to believe about the client's address.
+    /// The proxies that are trusted to report the client's IP address.
     pub proxies: Option<Arc<Proxies>>,
-    /// Whose connections begin with a header of the PROXY protocol.
+    /// The proxies whose connections begin with a PROXY protocol header.
     pub proxy_protocol: Option<Arc<ProxyProtocol>>,
 }
 
-/// How long to wait when the system can't give us another connection (file descriptors, memory).
+/// How long to wait when the system cannot accept another connection (file descriptors, memory).
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
-/// How often that is told at most.
+/// Minimum interval between log lines about accept failures.
 const ACCEPT_LOG: Duration = Duration::from_secs(10);
 
-/// Answers connections until `shutdown` resolves, then stops accepting, lets requests under way end for at most
-/// [`Limits::drain`], and returns. Connections of a TLS listener speak HTTP/2 when they negotiate it; without TLS
-/// only HTTP/1.1 is spoken.
+/// Serves connections until `shutdown` resolves, then stops accepting, waits at most [`Limits::drain`] for requests in
+/// flight, and returns. Connections on a TLS listener use HTTP/2 if they negotiate it. Without TLS, only HTTP/1.1 is
+/// supported.
 pub async fn serve(
     mut socket: Socket,
     tls: Option<TlsProvider>,
@@ -91,7 +91,7 @@ pub async fn serve(
             Err(error) => {
                 server.limits.door.metrics().system_refused();
                 if told.is_none_or(|told| told.elapsed() >= ACCEPT_LOG) {
-                    tracing::warn!(%error, "connections can't be accepted");
+                    tracing::warn!(%error, "cannot accept connections");
                     told = Some(Instant::now());
                 }
                 tokio::time::sleep(ACCEPT_PAUSE).await;
@@ -102,12 +102,12 @@ pub async fn serve(
     drop((socket, stop));
     let ended = async { while server.tasks.join_next().await.is_some() {} };
     if tokio::time::timeout(server.limits.drain, ended).await.is_err() {
-        tracing::warn!("requests were still under way when their time to end was over");
+        tracing::warn!("requests were still in flight when the drain timeout expired");
     }
     server.tasks.shutdown().await;
 }
 
-/// What the connections of a listener share.
+/// The state shared by all connections of a listener.
 struct Server {
     tls: Option<TlsProvider>,
     router: Router,
@@ -118,14 +118,14 @@ struct Server {
 }
 
 impl Server {
-    /// Answers a connection beside the others.
+    /// Serves a connection in its own task.
     fn take(&mut self, mut accepted: Accepted) {
         let peer = accepted.peer();
         let Limits { door, load, proxies, proxy_protocol, .. } = self.limits.clone();
         let place = match door.enter(peer.ip()) {
             Ok(place) => place,
             Err(refusal) => {
-                // It is closed at once: there is nothing to be said before TLS.
+                // Close immediately: no response is possible before the TLS handshake.
                 self.crowd.tell(refusal);
                 return;
             }
@@ -144,7 +144,7 @@ impl Server {
         });
     }
 
-    /// Takes the connections that the kernel holds ready, before the listener is closed.
+    /// Accepts the connections in the kernel's queue before the listener is closed.
     async fn take_queued(&mut self, socket: &mut Socket) {
         const NEXT: Duration = Duration::from_millis(5);
         let end = Instant::now() + LAST_ACCEPTS;
@@ -157,15 +157,16 @@ impl Server {
     }
 }
 
-/// Where the requests of a connection come from.
+/// The origin of a connection's requests.
 #[derive(Clone, Copy)]
 struct Origin {
     peer: Peer,
-    /// Who sends them, by the PROXY protocol. What is in the requests is this client's word, not the proxy's.
+    /// The sender according to the PROXY protocol. Request headers then come from this client, not from the proxy.
     client: Option<IpAddr>,
 }
 
-/// One request through the router, its peer noted. It is under way until the answer's last byte was taken.
+/// Attaches the peer to a request and passes it through the router. The request is in flight until the last byte of its
+/// response has been sent.
 async fn answer(
     router: Router,
     from: Origin,

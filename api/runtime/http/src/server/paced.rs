@@ -1,4 +1,4 @@
-//! A stream that fails when it does not move: silence in both directions, or answers that are not taken.
+//! A stream that fails when it stalls: it is idle in both directions, or the peer does not read its responses.
 
 use std::future::Future;
 use std::io;
@@ -9,23 +9,23 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep};
 
-/// The minimum speed of a stream.
+/// The minimum throughput of a stream.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pace {
-    /// How long it may go without a byte in either direction.
+    /// Maximum time without traffic in either direction.
     pub(super) silence: Duration,
-    /// While bytes wait to be taken, so many must be taken…
+    /// Minimum number of bytes that the peer must read per window while data is pending.
     pub(super) bytes: usize,
-    /// … in this time.
+    /// The length of that window.
     pub(super) within: Duration,
 }
 
-/// Wraps the lowest stream, below TLS, where a write that is taken went to the kernel.
+/// Wraps the raw stream, below TLS, where a completed write has reached the kernel.
 pub(super) struct Paced<I> {
     io: I,
     pace: Pace,
     quiet: Pin<Box<Sleep>>,
-    /// Runs while the peer does not take all that there is.
+    /// Set while the peer has not accepted all pending data.
     behind: Option<Behind>,
 }
 
@@ -48,7 +48,7 @@ impl<I> Paced<I> {
         self.quiet.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
     }
 
-    /// Judges a write of `wanted` bytes.
+    /// Checks the result of writing `wanted` bytes against the minimum throughput.
     fn wrote(
         &mut self,
         cx: &mut Context<'_>,
@@ -139,7 +139,7 @@ mod tests {
         assert_eq!(ours.read_u8().await.unwrap_err().kind(), io::ErrorKind::TimedOut);
     }
 
-    /// How a write of 10 000 bytes ends that must go at 500 bytes in 100 ms, for a reader that takes so many each 10 ms.
+    /// Writes 10 000 bytes with a minimum of 500 bytes per 100 ms, to a reader that reads `bytes` every 10 ms.
     async fn taken(bytes: usize) -> io::Result<()> {
         let (ours, mut theirs) = tokio::io::duplex(64);
         let mut ours = Paced::new(ours, Pace { silence: LONG, bytes: 500, within: Duration::from_millis(100) });

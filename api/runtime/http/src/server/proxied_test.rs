@@ -1,4 +1,4 @@
-//! Connections from a proxy that says by the PROXY protocol whom it connects for.
+//! Tests of connections from a proxy that uses the PROXY protocol.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -17,7 +17,7 @@ use crate::incoming::{Incoming, Rejection};
 use crate::metrics::Metrics;
 use crate::route::{Requirement, Requires, Route, Routes};
 
-/// Takes the client's address.
+/// Extracts the client's IP address.
 struct ClientCall(String);
 
 impl Requirement<()> for ClientCall {
@@ -34,7 +34,7 @@ fn router() -> Router {
     crate::edge::wrap(routes.into_router(()), Shape::OAuth, metrics)
 }
 
-/// A server that expects a header from addresses in this network.
+/// Starts a server that expects a header from addresses in this network.
 async fn start(proxies: &str) -> (Running, Limits) {
     let networks: [Network; 1] = [proxies.parse().unwrap()];
     let believed = Proxies::new(networks, ForwardedHeader::XForwardedFor);
@@ -58,7 +58,7 @@ async fn the_client_is_whom_the_proxy_names_whatever_the_client_says() {
         ("PROXY TCP4 203.0.113.9 192.0.2.1 4711 443\r\n", ASK_FOR, "203.0.113.9"),
         ("PROXY TCP6 ::ffff:203.0.113.9 ::1 4711 443\r\n", ASK, "203.0.113.9"),
         ("PROXY TCP6 2001:db8::9 2001:db8::1 4711 443\r\n", ASK, "2001:db8::9"),
-        // The proxy asks for itself, and is believed about others.
+        // The proxy connects on its own behalf, and its forwarding headers are trusted.
         ("PROXY UNKNOWN\r\n", ASK, "127.0.0.1"),
         (LOCAL, ASK, "127.0.0.1"),
         (LOCAL, ASK_FOR, "198.51.100.7"),
@@ -104,7 +104,7 @@ async fn a_proxy_that_does_not_say_for_whom_is_cut_off_and_counted() {
         let mut stream = TcpStream::connect(server.address).await.unwrap();
         stream.write_all(bytes.as_bytes()).await.unwrap();
         if bytes.is_empty() {
-            // Only looks whether somebody listens.
+            // A health check that only tests whether the port is open.
             stream.shutdown().await.unwrap();
         }
         let mut answer = Vec::new();

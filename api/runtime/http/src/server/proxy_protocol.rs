@@ -1,4 +1,4 @@
-//! The PROXY protocol, versions 1 and 2: a proxy that only passes bytes on says first whom it connects for.
+//! The PROXY protocol, versions 1 and 2: a TCP proxy reports the client's address at the start of the connection.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -14,48 +14,49 @@ use woad_admission::{Network, Place};
 use super::socket::Accepted;
 use crate::limits::{MAX_PROXY_HEADER_BYTES, PROXY_HEADER_TIMEOUT};
 
-/// How often a bad header is told of at most. All are counted.
+/// Minimum interval between log lines about invalid headers. The metrics count every occurrence.
 const TOLD_EVERY: Duration = Duration::from_secs(10);
-/// Most headers have less, and are read at once.
+/// Number of bytes peeked at a time. Most headers are shorter, and are read in one step.
 const AHEAD: usize = 256;
-/// How versions 1 and 2 begin.
+/// The opening bytes of versions 1 and 2.
 const STARTS: [&[u8]; 2] = [b"PROXY ", b"\r\n\r\n\0\r\nQUIT\n"];
-/// Bytes of the longest line that version 1 allows.
+/// Maximum length of a version 1 line in bytes.
 const MAX_LINE: usize = 107;
 
-/// Why a connection from a trusted proxy is closed before anything was asked.
+/// An error that closes a trusted proxy's connection before its first request.
 #[derive(Debug, thiserror::Error)]
 pub enum ProxyHeaderFault {
-    /// It began with something else, or its header breaks the rules.
-    #[error("it did not begin with a valid header of the PROXY protocol")]
+    /// The connection began with something else, or its header is invalid.
+    #[error("it did not begin with a valid PROXY protocol header")]
     Malformed,
-    /// See [`MAX_PROXY_HEADER_BYTES`].
-    #[error("its header has more than {MAX_PROXY_HEADER_BYTES} bytes")]
+    /// The header is longer than [`MAX_PROXY_HEADER_BYTES`].
+    #[error("its header is longer than {MAX_PROXY_HEADER_BYTES} bytes")]
     TooLong,
-    /// See [`PROXY_HEADER_TIMEOUT`].
-    #[error("its header did not come within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
+    /// The header did not arrive within [`PROXY_HEADER_TIMEOUT`].
+    #[error("its header did not arrive within {} s", PROXY_HEADER_TIMEOUT.as_secs())]
     Slow,
-    /// It ended within the header.
-    #[error("it ended within the header")]
+    /// The connection was closed in the middle of the header.
+    #[error("it was closed in the middle of the header")]
     Cut,
-    /// It ended before the first byte, as those do that only ask whether somebody listens.
-    #[error("it ended before the header")]
+    /// The connection was closed before the first byte, as by health checks that only test whether the port is open.
+    #[error("it was closed before the header")]
     Nothing,
-    /// It broke.
+    /// An I/O error occurred.
     #[error(transparent)]
     Io(#[from] io::Error),
 }
 
-/// A header that has arrived.
+/// A parsed PROXY protocol header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Announced {
-    /// The client that the proxy connects for; `None`: the proxy itself, as in a health check.
+    /// The client that the proxy connects for, or `None` for the proxy itself, as in a health check.
     pub client: Option<SocketAddr>,
-    /// Bytes of the header. What follows is the client's.
+    /// The header's length in bytes. The following bytes are the client's.
     pub length: usize,
 }
 
-/// Reads a header from the first bytes of a connection; `None`: they are too few, and all belong to the header.
+/// Parses a header from the first bytes of a connection. Returns `None` if the header is still incomplete, in which
+/// case all the bytes belong to it.
 ///
 /// # Errors
 /// [`ProxyHeaderFault::Malformed`].
@@ -63,7 +64,7 @@ pub fn announced(bytes: &[u8]) -> Result<Option<Announced>, ProxyHeaderFault> {
     if !STARTS.iter().any(|start| bytes.starts_with(start) || start.starts_with(bytes)) {
         return Err(ProxyHeaderFault::Malformed);
     }
-    // Version 1 is a line, and ends where that ends.
+    // A version 1 header is one line, and must end where the line ends.
     let line =
         bytes.starts_with(b"P").then(|| bytes.iter().position(|byte| *byte == b'\n').map(|end| end + 1)).flatten();
     let config = ParseConfig { include_tlvs: false, ..ParseConfig::default() };
@@ -80,7 +81,8 @@ pub fn announced(bytes: &[u8]) -> Result<Option<Announced>, ProxyHeaderFault> {
     }
 }
 
-/// The proxies whose connections begin with that header. Nobody else's are looked at for one.
+/// The proxies whose connections begin with a PROXY protocol header. Connections from other peers are not checked for
+/// one.
 pub struct ProxyProtocol {
     proxies: Box<[Network]>,
     told: Mutex<Option<Instant>>,
@@ -93,8 +95,9 @@ impl ProxyProtocol {
         Self { proxies: proxies.into(), told: Mutex::new(None) }
     }
 
-    /// Reads the header of a new connection, if it must have one. Answers the place of the connection, which is the client's
-    /// from now on, and the client's address if a proxy named it. `None`: the connection is to be closed.
+    /// Reads the header of a new connection, if one is required. Returns the connection's slot, which from then on is
+    /// attributed to the client, and the client's IP address if a proxy reported one. Returns `None` if the connection
+    /// must be closed.
     pub(super) async fn admit(&self, accepted: &mut Accepted, place: Place) -> Option<(Place, Option<IpAddr>)> {
         let Accepted::Tcp(stream, proxy) = accepted else { return Some((place, None)) };
         if !self.proxies.iter().any(|network| network.contains(proxy.ip())) {
@@ -125,14 +128,14 @@ impl ProxyProtocol {
             *told = Some(Instant::now());
             tracing::warn!(
                 %proxy,
-                "a proxy's connection was closed: {fault}; let the proxy send it (HAProxy: send-proxy-v2, nginx: proxy_protocol \
-                 on), or unset https.proxy_protocol"
+                "closed a proxy's connection: {fault}; configure the proxy to send the header (HAProxy: \
+                 send-proxy-v2, nginx: proxy_protocol on), or unset https.proxy_protocol"
             );
         }
     }
 }
 
-/// Takes the header, and not a byte more, from a connection.
+/// Reads the header from a connection, without consuming any bytes after it.
 async fn read(stream: &mut TcpStream) -> Result<Option<SocketAddr>, ProxyHeaderFault> {
     let (mut header, mut ahead) = (Vec::new(), [0; AHEAD]);
     loop {
@@ -194,7 +197,7 @@ mod tests {
             b"PROXY TCP6 192.0.2.1 192.0.2.2 1 2\r\n",
             b"PROXY UDP4 192.0.2.1 192.0.2.2 1 2\r\n",
             b"\r\n\r\nGET / HTTP/1.1\r\n",
-            // Another version, an unknown command, datagrams, and fewer bytes than two addresses have.
+            // An unknown version, an unknown command, datagrams, and too few bytes for two addresses.
             b"\r\n\r\n\0\r\nQUIT\n\x31\x11\0\0",
             b"\r\n\r\n\0\r\nQUIT\n\x22\x11\0\0",
             b"\r\n\r\n\0\r\nQUIT\n\x21\x12\0\x0c\x7f\0\0\x01\x7f\0\0\x01\0\x01\0\x02",

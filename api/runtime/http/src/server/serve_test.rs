@@ -1,4 +1,4 @@
-//! The server over real connections.
+//! Tests of the server over real connections.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -17,7 +17,7 @@ use crate::incoming::{Incoming, Rejection};
 use crate::metrics::Metrics;
 use crate::route::{Requirement, Requires, Route, Routes};
 
-/// Takes a form.
+/// Requires a form.
 struct FormCall;
 
 impl Requirement<()> for FormCall {
@@ -31,7 +31,7 @@ impl Requirement<()> for FormCall {
     }
 }
 
-/// Takes anything.
+/// Accepts any request.
 pub(super) struct AnyCall;
 
 impl Requirement<()> for AnyCall {
@@ -41,7 +41,7 @@ impl Requirement<()> for AnyCall {
     }
 }
 
-/// Takes the host that realms are found by.
+/// Extracts the host by which the realm is looked up.
 struct HostCall(String);
 
 impl Requirement<()> for HostCall {
@@ -100,7 +100,7 @@ pub(super) async fn start_with(tls: Option<TlsProvider>, router: Router, limits:
     Running { address, stop, done }
 }
 
-/// Sends bytes and reads until the server closes, or for a second.
+/// Sends bytes and reads until the server closes the connection, or for at most a second.
 pub(super) async fn exchange(address: std::net::SocketAddr, bytes: &[u8]) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.write_all(bytes).await.unwrap();
@@ -141,7 +141,7 @@ async fn malformed_and_oversized_requests_get_their_status_and_lose_the_connecti
     }
 }
 
-/// One host, or none.
+/// A request with a missing, invalid or conflicting host is rejected.
 #[tokio::test]
 async fn a_request_names_one_host() {
     let server = start(None).await;
@@ -170,7 +170,7 @@ async fn a_request_names_one_host() {
         assert_eq!(status_of(&answer), status, "{request:?}: {answer}");
         assert!(answer.ends_with(end) && !answer.contains("evil"), "{request:?}: {answer}");
     }
-    // Targets that are no path.
+    // Request targets that are not a path.
     for request in [
         get("CONNECT iam.example:443 HTTP/1.1", "host: iam.example:443\r\n"),
         get("OPTIONS * HTTP/1.1", "host: iam.example\r\n"),
@@ -184,8 +184,8 @@ async fn a_request_names_one_host() {
     }
 }
 
-/// The HTTP library leaves the length aside and ends the connection after the answer, as RFC 9112 §6.1 allows: what
-/// another reading of the bytes would take for a second request is never answered.
+/// The HTTP library ignores the length and closes the connection after the response, as RFC 9112 §6.1 allows. Bytes
+/// that another parser would treat as a second request are therefore never served.
 #[tokio::test]
 async fn a_request_framed_twice_is_the_last_on_its_connection() {
     let server = start(None).await;
@@ -220,7 +220,7 @@ async fn requests_under_way_end_and_idle_connections_do_not_hold_the_stop() {
     assert!(TcpStream::connect(server.address).await.is_err());
 }
 
-/// Who has just connected may have sent a request already.
+/// A client that has just connected may already have sent a request.
 #[tokio::test]
 async fn a_request_that_meets_the_stop_on_a_new_connection_is_answered() {
     let server = start(None).await;
@@ -304,7 +304,7 @@ async fn both_versions_are_spoken_over_tls() {
     assert!(!plain.contains("200"));
 }
 
-/// A server that speaks HTTP/2, and a connection to it.
+/// Starts an HTTP/2 server and connects to it.
 async fn http2() -> (Running, h2::client::SendRequest<bytes::Bytes>) {
     let (chain, key) = certificate();
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
@@ -328,11 +328,11 @@ async fn http2() -> (Running, h2::client::SendRequest<bytes::Bytes>) {
     (server, sender)
 }
 
-/// curl drops an answer whose stream is reset, although the answer was whole.
+/// curl drops a response whose stream is reset, even if the response was complete.
 #[tokio::test]
 async fn a_refusal_before_the_body_resets_no_stream() {
     let (_server, mut sender) = http2().await;
-    // By a handler, by the router and by the edge.
+    // Rejections by a handler, by the router and by the middleware.
     for (path, status) in [("/form", 415), ("/none", 404), ("/hello", 405), ("/hello?token=x", 400)] {
         let post = http::Request::post(format!("https://localhost{path}")).body(()).unwrap();
         sender = sender.ready().await.unwrap();
@@ -342,7 +342,7 @@ async fn a_refusal_before_the_body_resets_no_stream() {
         while let Some(data) = answer.body_mut().data().await {
             data.unwrap();
         }
-        // Frames come in order: a reset would have come before the next answer.
+        // Frames arrive in order, so a reset would have arrived before the next response.
         let get = http::Request::get("https://localhost/hello").body(()).unwrap();
         let (answer, _) = sender.send_request(get, true).unwrap();
         assert_eq!(answer.await.unwrap().status().as_u16(), 200);

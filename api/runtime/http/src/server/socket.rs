@@ -7,9 +7,9 @@ use tokio::net::{TcpListener, TcpStream, UnixListener, UnixStream};
 
 /// A listening socket.
 pub enum Socket {
-    /// TCP.
+    /// A TCP socket.
     Tcp(TcpListener),
-    /// A path in the file system; who may connect is its mode's to say.
+    /// A Unix socket, whose file mode determines who may connect.
     Unix(UnixListener),
 }
 
@@ -23,7 +23,7 @@ impl Socket {
         match self {
             Self::Tcp(listener) => {
                 let (stream, address) = listener.accept().await?;
-                // Fails only on a connection that is gone already, which its first read will tell.
+                // Fails only if the connection is already closed, which the first read will report.
                 let _ = stream.set_nodelay(true);
                 Ok(Accepted::Tcp(stream, address))
             }

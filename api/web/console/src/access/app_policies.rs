@@ -1,4 +1,5 @@
-//! `/access/policies`: the applications that have Cedar policies; with `application`, the policies of one.
+//! `/access/policies`: lists the clients that have Cedar policies. With the `application` parameter, shows the policies
+//! of one client.
 
 use axum::response::Response;
 use woad_authorization::policy::{self, Change, Files, VersionView};
@@ -19,25 +20,25 @@ use super::list::{Tab, tabs};
 use crate::panel::{self, Button, Cell, Form, Panel, Part, input, required, sent, table, tick};
 
 const AT: &str = "/access/policies";
-/// The files that the form edits: their ending, their name if there is none yet, the field, and its messages.
+/// The files that the form edits: suffix, default file name, form field, and the message keys of label and hint.
 const FILES: [(&str, &str, &str, [&str; 2]); 3] = [
     (".cedarschema", "schema.cedarschema", "lines-schema", ["app-policies-schema", "app-policies-schema-hint"]),
     (".cedar", "policies.cedar", "lines-policies", ["app-policies-title", "app-policies-hint"]),
     (".json", "tests.json", "lines-tests", ["app-policies-tests", "app-policies-tests-hint"]),
 ];
-/// Bytes of all files that fit into a form once they are encoded, and that a page shows.
+/// The maximum total size in bytes of files that a page shows and that still fit into a form once encoded.
 const MOST_EDITED: usize = 20_000;
 
 fn href(application: &str) -> String {
     address::of(AT, &[("application", application)])
 }
 
-/// The file with this ending.
+/// Returns the file whose name has the given suffix.
 fn file<'a>(stored: &'a Files, ending: &str) -> Option<(&'a String, &'a String)> {
     stored.files.iter().find(|(name, _)| name.ends_with(ending))
 }
 
-/// Whether the form has room for all files.
+/// Returns whether all files fit into the form.
 fn is_editable(stored: &Files) -> bool {
     let edited = FILES.iter().filter_map(|(ending, ..)| file(stored, ending)).count();
     edited == stored.files.len() && stored.files.values().map(String::len).sum::<usize>() <= MOST_EDITED
@@ -84,7 +85,7 @@ async fn draw(visitor: &Visitor, id: &str, tried: Option<Table>, faults: Faults)
             None,
         )));
     }
-    // What was tried stays based on the version that it was made from.
+    // After a dry run, the form stays based on the version that was originally edited.
     let base = visitor.form().get("version").map_or_else(|| stored.version.to_string(), str::to_owned);
     if manages && is_editable(&stored) {
         let texts = FILES.map(|(ending, _, field, words)| {
@@ -134,7 +135,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
 }
 
-/// Saves what the form says, or tries it.
+/// Saves the submitted policies, or runs them as a dry run.
 async fn apply(visitor: &Visitor, id: &str) -> Result<Result<Option<Table>, DomainError>, PageError> {
     let (realm, caller, number) = (visitor.realm(), &visitor.caller, |name| sent(visitor, name).parse().ok());
     let begun = panel::look(visitor, |view| {
@@ -175,7 +176,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(tried) => draw(&visitor, id, tried, Faults::none()).await,
         Err(refused) if act == "rollback" => visitor.tell(&href(id), panel::outcome(lang, Err(refused))).await,
         Err(refused) => {
-            // A fault begins with the name of its file.
+            // An error message starts with the name of the file that caused it.
             let text = refused.to_string();
             let of =
                 FILES.iter().find(|(ending, ..)| text.split(':').next().is_some_and(|name| name.ends_with(ending)));

@@ -1,4 +1,4 @@
-//! `/access/role?name=…`: who was given a role, and what it is.
+//! `/access/role?name=…`: a client role's holders and definition.
 
 use axum::response::Response;
 use serde_json::Value;
@@ -32,7 +32,7 @@ async fn draw(visitor: &Visitor, name: &str, faults: Faults) -> Result<Response,
             .into_iter()
             .find(|one| one.role == named.to_string()))
     });
-    // Whoever may not see roles learns nothing of them.
+    // Check the permission first, so that a caller who may not see roles learns nothing about them.
     visitor.read(|view| visitor.see(view, Right::ReadRealm).map(drop)).await?;
     let one = found.await?.ok().flatten().ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
     let holders = panel::report(visitor, "assignments", &[("role", name)].into_iter().collect()).await?;

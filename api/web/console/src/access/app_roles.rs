@@ -1,4 +1,4 @@
-//! `/access/roles`: the roles of applications, those that wait for approval, and the form for a new one.
+//! `/access/roles`: client roles, role grants that await approval, and the form for a new role.
 
 use axum::response::Response;
 use woad_authorization::holder;
@@ -20,12 +20,12 @@ use crate::panel::{self, Button, Cell, Form, Panel, Part, input, required, sent,
 
 pub(super) const LIST: &str = "/access/roles";
 
-/// The page about a role.
+/// Returns the URL of a role's page.
 pub(super) fn href(role: &str) -> String {
     address::of("/access/role", &[("name", role)])
 }
 
-/// The fields that say what a role is.
+/// Builds the inputs that define a role.
 pub(super) fn inputs(lang: Lang, fields: &RoleFields) -> Vec<Input> {
     vec![
         input(lang, "description", ["app-roles-description", ""], &fields.description),
@@ -34,7 +34,7 @@ pub(super) fn inputs(lang: Lang, fields: &RoleFields) -> Vec<Input> {
     ]
 }
 
-/// What these fields say.
+/// Parses the role definition from the submitted form.
 pub(super) fn fields(visitor: &Visitor) -> RoleFields {
     let (description, includes) = (sent(visitor, "description").to_owned(), panel::lines(visitor, "lines-includes"));
     RoleFields { description, includes, needs_approval: visitor.form().has("approval") }
@@ -139,7 +139,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
     let done = panel::change(&visitor, |tx| {
         let (named, whom) = (role::named(name)?, holder(tx, realm, (Some(sent(&visitor, "user")), None), caller)?);
-        // Only the proposal that they have seen.
+        // Approve only the proposal that the approver was shown.
         let seen = Some(sent(&visitor, "seen").parse().unwrap_or_default());
         if act == "approve" {
             role::approve(tx, realm, (&named, whom), seen, caller)

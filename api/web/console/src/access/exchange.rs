@@ -1,4 +1,5 @@
-//! `/access/exchange/new` and `/access/exchange/{id}`: a policy about token exchange is made, read or deleted. None is changed.
+//! `/access/exchange/new` and `/access/exchange/{id}`: creates, shows and deletes a token exchange policy. Policies
+//! cannot be edited.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -32,16 +33,18 @@ const NEW: &str = "/access/exchange/new";
 const LIST: (&str, &str) = ("/access/exchange", "rules-of-access-back");
 const TO: &str = "to";
 const FROM: &str = "from";
-/// Applications by a scope that they may have. Only rules from elsewhere have these, and forms that bring such a rule back.
+/// The fields that select clients by an allowed scope. Only policies created outside the console use them, and the undo
+/// forms that restore such a policy.
 const TO_SCOPE: &str = "to-scope";
 const FROM_SCOPE: &str = "from-scope";
-/// The same of scopes that are not all meant in one way: a line has rule, matching and scope.
+/// The same kind of field for scopes that differ in rule or matching: each line holds a rule, a matching mode and a
+/// scope.
 const RULES: &str = "lines-rules";
 
-/// Which applications may be meant, on each side.
+/// The candidate clients for the destination and the origin.
 type Choices = [Vec<Choice>; 2];
 
-/// The fields of a form that makes such a policy.
+/// Returns the form fields that would create this policy.
 fn as_form(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> {
     let side = |which: &Which, by_id: &'static str, by_scope: &'static str| match which {
         Which::Any => (by_id, String::new()),
@@ -58,7 +61,7 @@ fn as_form(fields: &ExchangePolicyFields) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// What a form says of scopes.
+/// Parses the scope rules from a form.
 fn scope_rules(form: &Form) -> Vec<ScopeRule> {
     let one = |line: &str| {
         let mut parts = line.splitn(3, ' ');
@@ -73,7 +76,8 @@ fn scope_rules(form: &Form) -> Vec<ScopeRule> {
     scopes.map(|scope| ScopeRule { rule: Rule::Permit, matching, scope }).collect()
 }
 
-/// Which applications one side of a form means; `Err`: those that it may mean.
+/// Resolves the clients that one side of the form selects. The inner `Err` holds the candidates if the input is
+/// ambiguous.
 async fn which(visitor: &Visitor, by_id: &str, by_scope: &str) -> Result<Result<Which, Vec<Choice>>, PageError> {
     let form = visitor.form();
     if let Some(scope) = form.get(by_scope).and_then(|scope| Scope::parse(scope).ok()) {
@@ -89,7 +93,7 @@ async fn which(visitor: &Visitor, by_id: &str, by_scope: &str) -> Result<Result<
     })
 }
 
-/// The policy that a form describes, or what is wrong with each side.
+/// Parses the policy from the form, or returns the errors for each side.
 async fn read(visitor: &Visitor) -> Result<Result<ExchangePolicyFields, [Wrong; 2]>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let (to, from) = (which(visitor, TO, TO_SCOPE).await?, which(visitor, FROM, FROM_SCOPE).await?);
@@ -169,7 +173,7 @@ async fn draw_new(visitor: &Visitor, faults: Faults, choices: Choices) -> Result
     sheet::draw(visitor, faults, sheet).await
 }
 
-/// What a policy says as HTML, its revision, and its fields.
+/// A policy's description as HTML, its revision and its fields.
 type Now = (String, String, ExchangePolicyFields);
 
 async fn now(visitor: &Visitor, id: ExchangePolicyId) -> Result<Option<Now>, PageError> {
@@ -238,7 +242,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     sheet::draw(&visitor, Faults::none(), sheet).await
 }
 
-/// Deletes a policy, after a question.
+/// Deletes a policy after confirmation.
 pub(super) async fn delete(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (id, lang) = (id(&visitor)?, visitor.lang());

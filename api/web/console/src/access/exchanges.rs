@@ -1,4 +1,5 @@
-//! `GET /access/exchange`: which application may exchange tokens of which other one, a sentence for each policy.
+//! `GET /access/exchange`: lists the token exchange policies, each as a sentence that says which client may exchange
+//! which client's tokens.
 
 use std::cmp::Reverse;
 
@@ -31,17 +32,17 @@ const ABOUT: About = About {
     heads: &["rule", "from", "to", "says", "scopes", "note"],
 };
 
-/// The page about a policy.
+/// Returns the URL of a policy's page.
 pub(super) fn href(id: ExchangePolicyId) -> String {
     format!("/access/exchange/{id}")
 }
 
-/// What an application is called, as HTML; one that is gone has its id.
+/// Returns a client's name as HTML, or its ID if the client was deleted.
 fn called(seen: Seen<'_, impl Read>, id: &ClientId) -> Result<String, Abort> {
     Ok(isolated(&seen.client(id)?.map_or_else(|| id.to_string(), |client| client_words::name(&client).to_owned())))
 }
 
-/// What a policy says, as HTML, without its scopes.
+/// Describes a policy as an HTML sentence, without its scopes.
 pub(super) fn sentence(lang: Lang, seen: Seen<'_, impl Read>, fields: &ExchangePolicyFields) -> Result<String, Abort> {
     let (key, to) = match (&fields.destination, fields.rule) {
         (Which::Any, Rule::Permit) => ("rules-of-access-exchange-all-may", String::new()),
@@ -59,7 +60,7 @@ pub(super) fn sentence(lang: Lang, seen: Seen<'_, impl Read>, fields: &ExchangeP
     Ok(fill(lang, key, &[("from", from), ("to", to)]).0)
 }
 
-/// For which scopes a policy counts, a line each, as HTML; none: for all.
+/// Describes the scopes to which a policy applies, as lines of HTML. Returns no lines if it applies to all scopes.
 pub(super) fn limits(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
     let said = |rule: Rule, key: &str| {
         let rules: Vec<&ScopeRule> = fields.scopes.iter().filter(|one| one.rule == rule).collect();
@@ -67,7 +68,7 @@ pub(super) fn limits(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
         (!rules.is_empty()).then(|| fill(lang, key, &[("what", what)]).0)
     };
     let only = said(Rule::Permit, "rules-of-access-exchange-only");
-    // One must permit a scope.
+    // A scope needs at least one rule that permits it.
     let nothing = || vec![escaped(&lang.text("rules-of-access-exchange-nothing"))];
     match (fields.scopes.is_empty(), only) {
         (true, _) => Vec::new(),
@@ -76,7 +77,7 @@ pub(super) fn limits(lang: Lang, fields: &ExchangePolicyFields) -> Vec<String> {
     }
 }
 
-/// One side of a policy, for a file.
+/// Formats one side of a policy for the CSV export.
 fn side(which: &Which) -> String {
     match which {
         Which::Any => String::new(),

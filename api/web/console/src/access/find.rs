@@ -1,5 +1,5 @@
-//! People, groups and applications that somebody names in a form. Only an id, or a name that belongs to one alone, is enough: for
-//! anything else the form comes back with those that may be meant.
+//! Resolves the users, groups and clients named in a form. Only an ID or a unique name is accepted; otherwise the form
+//! is shown again with the candidates.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_http::Form;
@@ -19,19 +19,19 @@ use woad_ui::visitor::Visitor;
 use super::sentence::person;
 use crate::applications::find::{Only, find};
 
-/// How many are offered.
+/// The maximum number of candidates offered.
 const OFFERED: usize = 20;
-/// Stands behind a field's name in the name of the one for what may be meant.
+/// Appended to a field's name to form the name of its candidate selector.
 const ALIKE: &str = "-alike";
 
-/// What a name may mean.
+/// The result of resolving a name.
 pub(super) enum Found<T> {
     One(T),
-    /// One of these, or more of them than are offered; none: nothing is called so.
+    /// The name is not unique. Holds the first candidates; empty if nothing matches.
     Several(Vec<Choice>),
 }
 
-/// A person, by their id, user name or e-mail address.
+/// Resolves a user by ID, username or email address.
 pub(super) fn user(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Result<Found<Stored<Users>>, Abort> {
     let by_id = UserId::parse(text).map_or(Ok(None), |id| seen.user(id))?;
     let by_name = if by_id.is_none() { seen.user_by_name(text)? } else { by_id };
@@ -49,7 +49,7 @@ pub(super) fn user(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Res
     Ok(Found::Several(choices))
 }
 
-/// A group, by its id or full name.
+/// Resolves a group by ID or full name.
 pub(super) fn group(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Result<Found<Stored<Groups>>, Abort> {
     let text = text.trim_matches('/');
     let by_id = GroupId::parse(text).map_or(Ok(None), |id| seen.group(id))?;
@@ -62,7 +62,7 @@ pub(super) fn group(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Re
     Ok(Found::Several(names.map(|name| Choice::new(name.clone(), name)).collect()))
 }
 
-/// An application, by its id. Anybody may register one under any name, so a name alone is never enough.
+/// Resolves a client by ID. Anyone may register a client under any name, so a name only ever yields candidates.
 pub(super) async fn client(visitor: &Visitor, text: &str) -> Result<Found<Stored<Clients>>, PageError> {
     if let Ok(id) = ClientId::parse(text) {
         let client = visitor.read(|view| visitor.see(view, Right::ReadClients)?.client(&id)).await?;
@@ -78,24 +78,24 @@ pub(super) async fn client(visitor: &Visitor, text: &str) -> Result<Found<Stored
     Ok(Found::Several(found.into_iter().take(OFFERED).map(|one| one.shown).collect()))
 }
 
-/// What is said of a name that is not clear. `none`: the message that nothing is called so.
+/// Returns the error message for a name that did not resolve. `none` is the message key to use when nothing matches.
 pub(super) fn unclear(lang: Lang, text: &str, choices: &[Choice], none: &str) -> String {
     let key = if choices.is_empty() { none } else { "rules-of-access-mean" };
     lang.with(key, "text", one_line(text, 80))
 }
 
-/// What a form names in this field: what somebody chose, or else typed.
+/// Returns the name submitted for a field: the selected candidate, or else the typed text.
 pub(super) fn named<'a>(form: &'a Form, id: &str) -> &'a str {
     trimmed(form.get(&format!("{id}{ALIKE}")).or_else(|| form.get(id)).unwrap_or_default())
 }
 
-/// The field of such a form with that in it, so that nobody is asked twice.
+/// Fills the input with the submitted name, so that the user does not have to choose again.
 pub(super) fn typed_in(input: Input, form: &Form) -> Input {
     let value = if form.parameters().is_empty() { input.value } else { named(form, &input.id).to_owned() };
     Input { value, ..input }
 }
 
-/// A field for a name and, if that is not clear, what may be meant by it.
+/// Returns the input for a name, followed by a candidate selector if the name is ambiguous.
 pub(super) fn offering(lang: Lang, input: Input, choices: Vec<Choice>) -> Vec<Input> {
     let question = unclear(lang, &input.value, &choices, "rules-of-access-mean");
     let alike = Input::line(&format!("{}{ALIKE}", input.id), question, "off");

@@ -1,4 +1,5 @@
-//! The lists of this part: rules, scopes, token exchange. Each entry is a sentence that leads to its page.
+//! The shared list page for scope policies, scopes and token exchange policies. Each row is a sentence that links to
+//! its detail page.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -18,10 +19,10 @@ use woad_ui::text::Lang;
 use woad_ui::visitor::Visitor;
 use woad_ui::{csv, page};
 
-/// Entries from which on a list can be searched.
+/// A list offers a search once it has this many rows.
 const MANY: usize = 11;
 
-/// A page of this part.
+/// A tab of the access section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Tab {
     Rules,
@@ -34,10 +35,10 @@ pub(super) enum Tab {
     Organisations,
 }
 
-/// Where a page is, what it is called, and whether it is the one in view.
+/// A tab's URL and label, and whether it is the current tab.
 pub(super) type TabLink = (String, String, bool);
 
-/// The pages of this part.
+/// Returns the tabs of the access section.
 pub(super) fn tabs(lang: Lang, here: Tab) -> Vec<TabLink> {
     let all = [
         (Tab::Rules, "/access", "rules-of-access-tab-rules"),
@@ -52,36 +53,36 @@ pub(super) fn tabs(lang: Lang, here: Tab) -> Vec<TabLink> {
     all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == here)).into()
 }
 
-/// An entry.
+/// A row of the list.
 pub(super) struct Line {
-    /// What it says, as HTML.
+    /// The row's text, as HTML.
     pub(super) words: String,
-    /// The page about it; `None`: there is none for this visitor.
+    /// The URL of the detail page; `None` if the caller has none.
     pub(super) href: Option<String>,
-    /// What else is to be known, a line each, as HTML; empty ones are left out.
+    /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
-    /// Whether it takes something away.
+    /// Whether the row is a policy that denies access.
     pub(super) forbids: bool,
-    /// The same as plain text, for searches and files.
+    /// The row as plain text, for the search and the CSV export.
     pub(super) cells: Vec<String>,
 }
 
-/// What a list is about.
+/// The tab, message keys and CSV headers of a list page.
 pub(super) struct About {
     pub(super) tab: Tab,
     pub(super) title: &'static str,
     pub(super) intro: &'static str,
-    /// How many there are: by `$count` and `$number`.
+    /// The message key for the number of rows; takes `$count` and `$number`.
     pub(super) count: &'static str,
-    /// What is looked for in a search.
+    /// The message key for the search field's label.
     pub(super) search: &'static str,
-    /// What a list without entries says.
+    /// The message key for an empty list.
     pub(super) none: &'static str,
-    /// Where one adds an entry, and what that is called.
+    /// The URL for adding an entry, and the message key for its link.
     pub(super) add: (&'static str, &'static str),
-    /// What a file with the list is called.
+    /// The message key for the CSV file's name.
     pub(super) file: &'static str,
-    /// The first row of that file.
+    /// The header row of the CSV file.
     pub(super) heads: &'static [&'static str],
 }
 
@@ -93,9 +94,8 @@ struct ListTemplate {
     intro: String,
     tabs: Vec<TabLink>,
     add: Option<(&'static str, String)>,
-    /// Where the search is sent to, and what is looked for; `None`: there are few entries.
+    /// The search form's action and the current search text; `None` if the list is short.
     search: Option<(String, String)>,
-    /// What the search is called.
     search_label: String,
     count: String,
     none: String,
@@ -122,7 +122,7 @@ impl From<Line> for ShownLine {
     }
 }
 
-/// Links of the same name that lead to different pages get the last part of their addresses.
+/// Appends the last URL segment to links that have the same text but different targets.
 fn tell_apart(lines: &mut [Line]) {
     let all: Vec<String> = lines.iter().map(|line| line.words.clone()).collect();
     for line in lines {
@@ -133,8 +133,8 @@ fn tell_apart(lines: &mut [Line]) {
     }
 }
 
-/// Shows a list, or gives it as a file. `entries` finds all of them, in their order; `line` says what one is, and whether the
-/// visitor may change something here.
+/// Renders a list, or returns it as CSV. `entries` loads all entries in display order. `line` builds the row for one
+/// entry, given whether the caller may edit.
 pub(super) async fn show<T>(
     visitor: &Visitor,
     about: &About,

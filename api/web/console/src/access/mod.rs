@@ -1,5 +1,5 @@
-//! Who gets which scope, and why: scope policies as sentences, the scopes that there are, and token exchange. And who may do
-//! what in applications: their roles and policies, receivers of events, organisations.
+//! Access control pages: scope policies shown as sentences, scopes, token exchange policies and the explanation of
+//! scope decisions; also client roles, Cedar policies, event subscriptions and organisations.
 
 mod app_policies;
 mod app_role;

@@ -1,4 +1,4 @@
-//! `/access/organisations`: the organisations; with `name`, the one of that group.
+//! `/access/organisations`: lists the organisations. With the `name` parameter, shows the organisation of that group.
 
 use axum::response::Response;
 use woad_authorization::organisation::{self, OrganisationFields, OrganisationView};
@@ -19,7 +19,7 @@ use super::list::{Tab, tabs};
 use crate::panel::{self, Button, Cell, Form, Panel, Part, cell_of, given, input, required, sent, table};
 
 const AT: &str = "/access/organisations";
-/// People whom the question before a deletion names.
+/// The maximum number of users listed on the deletion confirmation page.
 const MOST_NAMED: usize = 50;
 
 fn href(id: &str) -> String {
@@ -91,7 +91,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, visitor.asked("name"), Faults::none()).await
 }
 
-/// Says who would have no way left to sign in, and deletes once the visitor has agreed to that number.
+/// Lists the users who would be left unable to sign in, and deletes the organisation once the caller has confirmed that
+/// number.
 async fn delete(visitor: &Visitor, id: &str) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let stranded = match panel::report(visitor, "stranded", &[("group", id)].into_iter().collect()).await? {

@@ -1,4 +1,4 @@
-//! `GET /access`: who gets which scope, a sentence for each scope policy.
+//! `GET /access`: lists the scope policies, each as a sentence.
 
 use std::cmp::Reverse;
 
@@ -28,12 +28,12 @@ const ABOUT: About = About {
     heads: &["rule", "for", "name", "matching", "scopes", "note"],
 };
 
-/// The page about a policy.
+/// Returns the URL of a policy's page.
 pub(super) fn href(id: PolicyId) -> String {
     format!("/access/rules/{id}")
 }
 
-/// How the form and files name whom a policy is for.
+/// Returns the name of a selector's kind, as used in the form and the CSV export.
 pub(super) const fn kind(selector: Selector) -> &'static str {
     match selector {
         Selector::Everybody => "everybody",
@@ -42,7 +42,8 @@ pub(super) const fn kind(selector: Selector) -> &'static str {
     }
 }
 
-/// What counts first comes first: people, groups, everybody; the newest of each before the others.
+/// Returns the sort key in order of precedence: user policies, group policies, then policies for all users. Within each
+/// kind, the newest is listed first.
 const fn rank(selector: Selector) -> u8 {
     match selector {
         Selector::Account(_) => 0,

@@ -1,4 +1,4 @@
-//! `/access/receivers`: the systems that hear of changes; with `name`, one of them.
+//! `/access/receivers`: lists the event subscriptions. With the `name` parameter, shows one subscription.
 
 use axum::response::Response;
 use woad_events::{Kind, ReceiverFields, ReceiverView, Resume};
@@ -35,7 +35,7 @@ fn state(lang: Lang, one: &ReceiverView) -> String {
     })
 }
 
-/// The fields of one that exists, as far as its kind has them; or all.
+/// Builds the inputs that apply to an existing subscription's kind, or all inputs for a new subscription.
 fn inputs(lang: Lang, one: Option<&ReceiverView>) -> Vec<Input> {
     let is = |kinds: &[Kind]| one.is_none_or(|one| kinds.contains(&one.kind));
     let text = |of: fn(&ReceiverView) -> String| one.map(of).unwrap_or_default();

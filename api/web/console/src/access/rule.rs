@@ -1,4 +1,4 @@
-//! `/access/rules/new` and `/access/rules/{id}`: a scope policy is made, changed, or only read.
+//! `/access/rules/new` and `/access/rules/{id}`: creates, shows and updates a scope policy.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Read, Revision, Stored, TxDecision, View};
@@ -22,15 +22,15 @@ use super::{rule_delete, sentence};
 
 const NEW: &str = "/access/rules/new";
 const LIST: (&str, &str) = ("/access", "rules-of-access-back");
-/// The field with the revision that the form was made from.
+/// The form field with the revision on which the form is based.
 const REVISION: &str = "revision";
 
-/// The id in the path.
+/// Parses the policy ID from the path.
 fn id(visitor: &Visitor) -> Result<PolicyId, PageError> {
     visitor.path(0).parse().map(PolicyId).map_err(|_| visitor.visit.fail(PageFault::NotFound))
 }
 
-/// What the form shows of whom a policy is for.
+/// Returns the username or group name that the form shows for a policy's selector.
 fn named(seen: Seen<'_, impl Read>, selector: Selector) -> Result<String, Abort> {
     Ok(match selector {
         Selector::Everybody => String::new(),
@@ -39,7 +39,7 @@ fn named(seen: Seen<'_, impl Read>, selector: Selector) -> Result<String, Abort>
     })
 }
 
-/// The fields of a form that makes such a policy.
+/// Returns the form fields that would create this policy.
 pub(super) fn as_form(fields: &PolicyFields) -> Vec<(&'static str, String)> {
     let whom = match fields.selector {
         Selector::Everybody => String::new(),
@@ -76,7 +76,7 @@ async fn draw_new(visitor: &Visitor, wrong: Wrong) -> Result<Response, PageError
     sheet::draw(visitor, faults, sheet).await
 }
 
-/// The page about a policy. After a clash the form goes on from what is stored now.
+/// Renders a policy's page. After an edit conflict, the form is rebased on the stored revision.
 async fn draw_one(visitor: &Visitor, id: PolicyId, wrong: Wrong, clash: bool) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), typed(visitor));
     let Wrong { faults, choices } = wrong;
@@ -116,7 +116,7 @@ async fn draw_one(visitor: &Visitor, id: PolicyId, wrong: Wrong, clash: bool) ->
     sheet::draw(visitor, faults, sheet).await
 }
 
-/// What a policy says now, as plain text, and its record.
+/// Loads a policy's current description as plain text, and its record.
 async fn now(visitor: &Visitor, id: PolicyId) -> Result<Option<(String, Stored<ScopePolicies>)>, PageError> {
     let read = visitor.read(|view| {
         let seen = visitor.see(view, Right::ReadRealm)?;
@@ -126,7 +126,7 @@ async fn now(visitor: &Visitor, id: PolicyId) -> Result<Option<(String, Stored<S
     read.await
 }
 
-/// Says that a rule is gone.
+/// Redirects to the list with a message that the policy no longer exists.
 pub(super) async fn gone(visitor: &Visitor) -> Result<Response, PageError> {
     visitor.tell(LIST.0, Outcome::bad(visitor.lang().text("rules-of-access-gone"))).await
 }
@@ -193,7 +193,7 @@ async fn save(visitor: &Visitor, id: PolicyId, fields: PolicyFields) -> Result<R
     match saved {
         Ok((old, row)) => {
             let outcome = Outcome::good(lang.with("rules-of-access-done", "rule", says));
-            // Nobody's later change is undone with this one.
+            // Offer undo only if the policy has not changed since, so that no later change is reverted with it.
             let outcome = if stored.row == row && row.fields().is_ok_and(|new| new != old) {
                 let mut fields = as_form(&old);
                 fields.extend([(REVISION, stored.revision.0.to_string()), ("was-note", row.description)]);

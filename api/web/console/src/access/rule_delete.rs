@@ -1,4 +1,4 @@
-//! Deletes a scope policy, after a question that says how many people lose what.
+//! Deletes a scope policy after a confirmation that states how many users are affected, and how.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -21,15 +21,15 @@ use super::sentence;
 use super::sheet::undone_by;
 use super::words::plain;
 
-/// Members of a group that are counted; of more, the question says so.
+/// The maximum number of group members counted. Beyond it, the confirmation page says "more than".
 const COUNTED: usize = 1_000;
 
-/// The fields of a form that deletes a policy without a question, if it is still what it was.
+/// Returns the form fields that delete a policy without confirmation, provided that it is unchanged.
 pub(super) fn as_form(stored: &Stored<ScopePolicies>) -> Vec<(&'static str, String)> {
     vec![("act", "delete".to_owned()), ("sure", stored.revision.0.to_string())]
 }
 
-/// How many people a policy concerns, and how that is written.
+/// Returns the number of users that a policy affects, and that number formatted for display.
 fn people(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, selector: Selector) -> Result<(usize, String), Abort> {
     let count = match selector {
         Selector::Everybody => lists.users.len(),
@@ -43,7 +43,7 @@ fn people(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, selector: Selec
     })
 }
 
-/// What happens when the policy is gone.
+/// Describes the effect of deleting the policy.
 fn effect(
     lang: Lang,
     seen: Seen<'_, View<'_>>,
@@ -65,7 +65,7 @@ fn effect(
     Ok(lang.format(key, &args))
 }
 
-/// See the module's documentation. If the policy has changed since the question, it is asked again.
+/// Deletes a policy after confirmation. If the policy has changed since it was confirmed, asks again.
 pub(super) async fn delete(visitor: &Visitor, id: PolicyId) -> Result<Response, PageError> {
     let lang = visitor.lang();
     loop {

@@ -1,4 +1,4 @@
-//! The form about a scope policy: a few questions.
+//! The form for a scope policy.
 
 use woad_http::Form;
 use woad_identity::access::Right;
@@ -25,11 +25,11 @@ pub(super) const NOTE: &str = "note";
 pub(super) const ATTRIBUTE: &str = "attribute";
 pub(super) const BLOCK_PARENTS: &str = "block-parents";
 
-/// Why a form is not accepted.
+/// The validation errors of a submitted policy form.
 #[derive(Default)]
 pub(super) struct Wrong {
     pub(super) faults: Faults,
-    /// Whom it may have meant.
+    /// The users or groups that an ambiguous name may refer to.
     pub(super) choices: Vec<Choice>,
 }
 
@@ -39,12 +39,12 @@ impl From<Faults> for Wrong {
     }
 }
 
-/// One of a few, all of which are seen.
+/// Builds a group of radio buttons.
 fn radio(id: &str, label: String, value: &str, choices: Vec<Choice>) -> Input {
     Input { typed: Typed::Radio(choices), value: value.to_owned(), ..Input::line(id, label, "off") }
 }
 
-/// Whether it allows or forbids.
+/// Builds the input that chooses between permit and deny.
 pub(super) fn rule(lang: Lang, value: Rule) -> Input {
     let hint = lang.text("rules-of-access-rule-deny-hint");
     let choices = vec![
@@ -54,7 +54,7 @@ pub(super) fn rule(lang: Lang, value: Rule) -> Input {
     radio(RULE, lang.text("rules-of-access-rule"), value.name(), choices)
 }
 
-/// Scopes, and how they are meant.
+/// Builds the inputs for the scopes and their matching mode.
 pub(super) fn scopes(lang: Lang, matching: Matching, scopes: &[String]) -> [Input; 2] {
     let choice = |matching: Matching, words: &str, hint: &str| {
         let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
@@ -76,13 +76,14 @@ pub(super) fn scopes(lang: Lang, matching: Matching, scopes: &[String]) -> [Inpu
     [lines, radio(MATCHING, lang.text("rules-of-access-matching"), matching.name(), choices)]
 }
 
-/// What those who look after the rules tell each other.
+/// Builds the input for the administrators' note on a policy.
 pub(super) fn note(lang: Lang, value: &str) -> Input {
     let hint = lang.text("rules-of-access-note-hint");
     Input { hint, max: MAX_DESCRIPTION, ..Input::stored(NOTE, lang.text("rules-of-access-note"), value) }
 }
 
-/// The form's fields with what is stored (`whom`: the group's or person's name), and then with what was typed.
+/// Builds the form's inputs from the stored policy and the name of its group or user, then applies any submitted
+/// values.
 pub(super) fn inputs(
     lang: Lang,
     form: &Form,
@@ -92,7 +93,7 @@ pub(super) fn inputs(
     let none = PolicyFields::permit_all();
     let (fields, selected, named) = match stored {
         Some((fields, named)) => (fields, kind(fields.selector), named),
-        // Nothing is for everybody by mistake.
+        // Default to a group, so that no policy applies to all users by accident.
         None => (&none, "group", String::new()),
     };
     let people = [
@@ -142,7 +143,8 @@ pub(super) fn inputs(
     all.into_iter().flat_map(offered).collect()
 }
 
-/// The scopes that were typed, in lines or with blanks between them; `None`: all. A pattern may hold blanks.
+/// Parses the submitted scopes, separated by line breaks or spaces. Patterns may contain spaces and are split by line
+/// only. `None` means all scopes.
 pub(super) fn typed_scopes(form: &Form, matching: Matching) -> Option<Vec<String>> {
     let lines = form.get(SCOPES).unwrap_or_default().lines().map(trimmed).filter(|line| !line.is_empty());
     let scopes: Vec<String> = if matching == Matching::Regexp {
@@ -153,7 +155,7 @@ pub(super) fn typed_scopes(form: &Form, matching: Matching) -> Option<Vec<String
     (!scopes.is_empty()).then_some(scopes)
 }
 
-/// Whom a form means.
+/// Resolves the user or group to which the submitted policy applies.
 async fn selector(visitor: &Visitor) -> Result<Result<Selector, Wrong>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let wrong = |field: &'static str, key: &str| Err(Faults::one(field, lang.text(key)).into());
@@ -185,7 +187,7 @@ async fn selector(visitor: &Visitor) -> Result<Result<Selector, Wrong>, PageErro
     }))
 }
 
-/// The policy that a form describes.
+/// Parses the policy from the submitted form.
 pub(super) async fn read(visitor: &Visitor) -> Result<Result<PolicyFields, Wrong>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let rule = form.get(RULE).and_then(Rule::by_name);
@@ -206,17 +208,17 @@ pub(super) async fn read(visitor: &Visitor) -> Result<Result<PolicyFields, Wrong
     Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
 }
 
-/// The value of the checkbox [`BLOCK_PARENTS`].
+/// Returns the value of the [`BLOCK_PARENTS`] checkbox.
 pub(super) fn block_parents_value(fields: &PolicyFields) -> String {
     if fields.block_parents { "true".to_owned() } else { String::new() }
 }
 
-/// The attribute that a policy asks for, as it is typed.
+/// Formats the attribute that a policy requires as `name=value`.
 pub(super) fn condition(fields: &PolicyFields) -> String {
     fields.attribute.as_ref().map(|(name, value)| format!("{name}={value}")).unwrap_or_default()
 }
 
-/// What is wrong with a scope that was typed.
+/// Returns the error message for an invalid scope.
 pub(super) fn bad_scope(lang: Lang, scope: &str, fault: PolicyScopeFault) -> String {
     let key = match fault {
         PolicyScopeFault::NoPath | PolicyScopeFault::Scope(ScopeFault::Path) => "rules-of-access-bad-path",
@@ -226,7 +228,7 @@ pub(super) fn bad_scope(lang: Lang, scope: &str, fault: PolicyScopeFault) -> Str
     lang.with(key, "scope", one_line(scope, 80))
 }
 
-/// Why the domain refused a policy.
+/// Converts a domain error to form errors.
 pub(super) fn refused(lang: Lang, fields: &PolicyFields, error: &CreatePolicyError) -> Faults {
     let (field, key) = match error {
         CreatePolicyError::NoSuchAccount => (WHOM, "rules-of-access-no-person"),

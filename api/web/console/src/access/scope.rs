@@ -1,4 +1,4 @@
-//! `/access/scopes/new` and `/access/scopes/{scope}`: a scope is added, described, or removed.
+//! `/access/scopes/new` and `/access/scopes/{scope}`: creates, updates and deletes a scope.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -31,10 +31,10 @@ const RESTRICTED: &str = "restricted";
 const DEFAULT: &str = "default";
 const PATH: &str = "path";
 
-/// Why a scope was not saved.
+/// The reason a scope was not saved.
 enum NotSaved {
     Gone,
-    /// Somebody else has written other words meanwhile.
+    /// Another user has changed the description in the meantime.
     Clash(String),
     Refused(RealmScopeError),
 }
@@ -43,14 +43,14 @@ const fn ticked(is_so: bool) -> &'static str {
     if is_so { "true" } else { "" }
 }
 
-/// The fields of a form that says this of a scope.
+/// Returns the form fields that would create this scope.
 fn as_form(scope: &NewRealmScope) -> Vec<(&'static str, String)> {
     let ticks = [(RESTRICTED, scope.restricted), (DEFAULT, scope.default), (PATH, scope.path)];
     let texts = [(SCOPE, scope.value.clone()), (WORDS, scope.description.clone())];
     texts.into_iter().chain(ticks.map(|(name, is_so)| (name, ticked(is_so).to_owned()))).collect()
 }
 
-/// The same in place of what is said of it now.
+/// Returns the form fields that would change a scope from `now` to `scope`.
 fn as_change(scope: &NewRealmScope, now: &NewRealmScope) -> Vec<(&'static str, String)> {
     let was = [
         ("was-words", now.description.clone()),
@@ -61,7 +61,7 @@ fn as_change(scope: &NewRealmScope, now: &NewRealmScope) -> Vec<(&'static str, S
     as_form(scope).into_iter().chain(was).collect()
 }
 
-/// What the form asks; `known`: the scope that is there.
+/// Builds the form's main and collapsed inputs. `known` is the existing scope, if any.
 fn inputs(lang: Lang, form: &Form, known: Option<&Known>) -> (Vec<Input>, Vec<Input>) {
     let now = known.map(Known::fields).unwrap_or_default();
     let value = Input {
@@ -90,7 +90,7 @@ fn inputs(lang: Lang, form: &Form, known: Option<&Known>) -> (Vec<Input>, Vec<In
     (named.map(typed).collect(), ticks.into_iter().flatten().map(typed).collect())
 }
 
-/// What is wrong with a form.
+/// Converts a domain error to form errors.
 fn refused(lang: Lang, error: RealmScopeError) -> Faults {
     let (field, key) = match error {
         RealmScopeError::Invalid(RealmScopeFault::Value) => (SCOPE, "rules-of-access-scope-bad-value"),
@@ -133,12 +133,12 @@ async fn draw_new(visitor: &Visitor, faults: Faults) -> Result<Response, PageErr
     sheet::draw(visitor, faults, sheet).await
 }
 
-/// Where a scope's page is.
+/// Returns the URL of a scope's page.
 fn href(known: &Known) -> String {
     format!("{}/{}", LIST.0, known.key())
 }
 
-/// `theirs`: what somebody else has written meanwhile.
+/// Renders the page of an existing scope. `theirs` is the description that another user has saved in the meantime.
 async fn draw_one(visitor: &Visitor, faults: Faults, theirs: Option<String>) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), typed(visitor));
     let sheet = |view: &View<'_>, _| {
@@ -193,7 +193,7 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
     };
     let made = visitor.transact(|tx| {
         visitor.see(tx, Right::Administer)?;
-        // What is said of a scope that is there already has a page of its own.
+        // An existing scope is edited on its own page.
         if all(tx, realm)?.iter().any(|known| known.fields().value == new.value) {
             return Ok(TxDecision::NoWrite(Err(RealmScopeFault::Taken.into())));
         }
@@ -262,7 +262,7 @@ async fn save(visitor: &Visitor) -> Result<Response, PageError> {
     }
 }
 
-/// Removes what the realm says of a scope. One that every installation has is there afterwards, with its usual words.
+/// Deletes the realm's definition of a scope. A built-in scope remains, with its default description.
 async fn delete(visitor: &Visitor) -> Result<Response, PageError> {
     let (lang, realm) = (visitor.lang(), visitor.realm());
     let found = visitor.read(|view| {

@@ -1,4 +1,4 @@
-//! `GET /access/scopes`: what applications can ask for, in the words that people read then.
+//! `GET /access/scopes`: lists the scopes that clients can request, with the descriptions that users see.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Read, Stored, View};
@@ -29,29 +29,29 @@ const ABOUT: About = About {
     heads: &["scope", "words", "notes"],
 };
 
-/// A scope that the realm knows.
+/// A built-in or realm-defined scope.
 #[derive(Clone)]
 pub(super) struct Known {
     pub(super) scope: KnownScope,
-    /// What the realm itself says of it.
+    /// The realm's own definition of the scope, if any.
     pub(super) own: Option<Stored<RealmScopes>>,
-    /// What every installation says of it; `None`: the realm has added it.
+    /// The built-in definition; `None` if the realm added the scope.
     pub(super) system: Option<SystemScope>,
 }
 
 impl Known {
-    /// Its place in addresses: a name that every installation has, or a number of the realm's.
+    /// Returns the scope's URL segment: its name if it is built in, otherwise its numeric ID in the realm.
     pub(super) fn key(&self) -> String {
         let number = self.own.as_ref().filter(|_| self.system.is_none()).map(|own| own.key.1.to_string());
         number.unwrap_or_else(|| self.scope.value.clone())
     }
 
-    /// Whether anything can be said of it.
+    /// Returns whether the scope can be edited.
     pub(super) fn can_change(&self) -> bool {
         Power::of(&self.scope.value) == Power::None
     }
 
-    /// As it is now.
+    /// Returns the scope's current settings.
     pub(super) fn fields(&self) -> NewRealmScope {
         let (path, value) = match &self.own {
             Some(own) => (own.row.path, own.row.value.clone()),
@@ -62,7 +62,7 @@ impl Known {
     }
 }
 
-/// What is special about a scope, as plain text.
+/// Describes the flags that are set on a scope, as plain text.
 pub(super) fn specialties(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
     let all = [
         (scope.restricted, "rules-of-access-scope-restricted"),
@@ -72,7 +72,7 @@ pub(super) fn specialties(lang: Lang, scope: &NewRealmScope) -> Vec<String> {
     all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, key)| lang.text(key)).collect()
 }
 
-/// Every scope that the realm knows.
+/// Lists all scopes of the realm, including the built-in ones.
 pub(super) fn all(read: &impl Read, realm: &RealmId) -> Result<Vec<Known>, Abort> {
     let own = realm_scope::list(read, realm)?;
     let with_own = |scope: KnownScope| {

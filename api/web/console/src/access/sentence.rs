@@ -1,4 +1,4 @@
-//! A scope policy as a sentence: "Members of atlas may use storage.write below /atlas."
+//! Describes a scope policy as a sentence: "Members of atlas may use storage.write below /atlas."
 
 use raft_store_core::{Abort, Read};
 use woad_enrolment::group_request::called;
@@ -10,13 +10,13 @@ use woad_ui::text::Lang;
 
 use super::words::scopes;
 
-/// A person, so that nobody takes them for somebody of the same name: "Mira Vogt (mira)".
+/// Formats a user so that they cannot be confused with a namesake: "Mira Vogt (mira)".
 pub(super) fn person(row: &User) -> String {
     let name = called(row);
     if name == row.user_name { name } else { format!("{name} ({})", row.user_name) }
 }
 
-/// What the person or group is called whom a policy is for; empty: it is for everybody.
+/// Returns the name of the user or group to which a policy applies; empty if it applies to all users.
 pub(super) fn whom(lang: Lang, seen: Seen<'_, impl Read>, selector: Selector) -> Result<String, Abort> {
     Ok(match selector {
         Selector::Everybody => String::new(),
@@ -25,12 +25,12 @@ pub(super) fn whom(lang: Lang, seen: Seen<'_, impl Read>, selector: Selector) ->
     })
 }
 
-/// What a policy says, as HTML.
+/// Describes a policy as an HTML sentence.
 pub(super) fn of(lang: Lang, seen: Seen<'_, impl Read>, fields: &PolicyFields) -> Result<String, Abort> {
     Ok(about(lang, &whom(lang, seen, fields.selector)?, fields))
 }
 
-/// The same about whom [`whom`] names.
+/// Describes a policy as an HTML sentence, given the name that [`whom`] returned.
 pub(super) fn about(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     let key = match (fields.selector, fields.rule, &fields.scopes) {
         (Selector::Everybody, Rule::Permit, Some(_)) => "rules-of-access-all-may",

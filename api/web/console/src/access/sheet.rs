@@ -1,4 +1,5 @@
-//! The page about one thing of this part: a rule, a scope, an exchange. Whoever may change it has a form there, others read.
+//! The shared detail page for a scope policy, a scope or a token exchange policy. Callers who may edit get a form;
+//! others get a read-only view.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -19,28 +20,28 @@ use woad_ui::visitor::Visitor;
 
 use crate::groups;
 
-/// What the page shows. Keys are those of messages.
+/// The content of a detail page.
 #[derive(Default)]
 pub(super) struct Sheet {
-    /// As plain text, for the browser.
+    /// The browser title, as plain text.
     pub(super) title: String,
-    /// As HTML.
+    /// The heading, as HTML.
     pub(super) heading: String,
-    /// A line each, as HTML; empty ones are left out.
+    /// Additional lines of HTML. Empty ones are omitted.
     pub(super) notes: Vec<String>,
-    /// The list that it belongs to, and the key of what that is called.
+    /// The URL of the parent list, and the message key for the link to it.
     pub(super) back: (&'static str, &'static str),
-    /// Where the form is sent to.
+    /// The URL to which the form is submitted.
     pub(super) action: String,
     pub(super) hidden: Vec<(&'static str, String)>,
-    /// None: nothing can be changed.
+    /// The form's inputs; empty if the page is read-only.
     pub(super) inputs: Vec<Input>,
-    /// Those that are folded away, and what they say now.
+    /// The collapsed inputs. `more_now` summarises their current values.
     pub(super) more: Vec<Input>,
     pub(super) more_now: String,
-    /// The key of what the form's button says.
+    /// The message key for the submit button.
     pub(super) submit: &'static str,
-    /// The same of the button that deletes, if there is one.
+    /// The message key for the delete button, if there is one.
     pub(super) delete: Option<&'static str>,
 }
 
@@ -56,13 +57,14 @@ struct SheetTemplate {
     faults: Faults,
 }
 
-/// What was typed, to be shown again; empty: nothing, or by somebody else.
+/// Returns the submitted form for redisplay. It is empty if nothing was submitted or another user filled it in.
 pub(super) fn typed(visitor: &Visitor) -> Form {
     let form = visitor.form();
     if visitor.only_shows() && !form.has("by") { Form::default() } else { form.clone() }
 }
 
-/// Draws the page. `sheet` says what is on it, for somebody who may change things here or not; `None`: there is no such thing.
+/// Renders the page. `sheet` builds its content, given whether the caller may edit, and returns `None` if the object
+/// does not exist.
 pub(super) async fn draw(
     visitor: &Visitor,
     faults: Faults,
@@ -87,7 +89,7 @@ pub(super) async fn draw(
     Ok(page::show_console(status, &template))
 }
 
-/// An outcome with a button that sends these fields, if an address has room for them.
+/// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.
 pub(super) fn undone_by(outcome: Outcome, action: &str, fields: &[(&str, String)]) -> Outcome {
     let fields: Vec<(&str, &str)> = fields.iter().map(|(name, value)| (*name, value.as_str())).collect();
     groups::undone_by(outcome, action, &fields)

@@ -16,7 +16,7 @@ use woad_test_realm::controls::unclear;
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 const SCOPES: &str = "openid storage.read:/ storage.modify:/";
 
-/// Mira is in atlas, Ben is not, and an application may have all of [`SCOPES`].
+/// Creates a fixture in which Mira is in atlas, Ben is not, and each client may request all of [`SCOPES`].
 fn world() -> World {
     let world = World::new();
     let atlas = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
@@ -36,7 +36,7 @@ fn world() -> World {
     world
 }
 
-/// The scopes of somebody's token for `rucio`, as the domain decides.
+/// Returns the scopes that the domain would put into the user's token for `rucio`.
 fn token(world: &World, user: UserId, asked: &str) -> String {
     let scopes = ScopeList::parse(asked).unwrap();
     let given = world.memory.look(|view| {
@@ -52,13 +52,13 @@ fn token(world: &World, user: UserId, asked: &str) -> String {
     given.unwrap().unwrap().to_string()
 }
 
-/// The page after a step.
+/// Follows the redirect after a form submission.
 async fn after(browser: &Browser<'_>, answer: Answer) -> Answer {
     assert_eq!(answer.status, 303, "{}", answer.text);
     browser.get(answer.headers["location"].to_str().unwrap()).await
 }
 
-/// The text of a page, without its elements.
+/// Returns the text of a page without its markup.
 fn text(answer: &Answer) -> String {
     answer.page();
     plain(&answer.text)
@@ -340,7 +340,7 @@ async fn no_two_controls_that_do_different_things_are_called_alike() {
     world.somebody("mirabel", UserId([0x32; 16]));
     let (ada, path) = (world.browser("ada"), "/access/exchange/new");
     ada.fill("/access/rules/new", &FORBID).await;
-    // Two applications have one name.
+    // Two clients have the same name.
     let portal = ClientPatch { client_name: Some("Data mover".into()), ..ClientPatch::default() };
     world.patch_client("portal", &portal);
     ada.fill(path, &[("rule", "PERMIT"), ("to", "rucio")]).await;

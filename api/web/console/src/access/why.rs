@@ -1,5 +1,5 @@
-//! `GET /access/why`: why a person would get a scope in an application, or not. The answer comes from the function that decides on
-//! every token.
+//! `GET /access/why`: explains why a user would or would not get a scope in a client. The result comes from the
+//! function that decides on every real token.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -49,25 +49,25 @@ struct WhyTemplate {
     answer: Option<Answer>,
 }
 
-/// What would become of the request.
+/// The outcome that the token request would have.
 struct Answer {
     heading: Safe<String>,
-    /// Why there is no token, whatever the scopes.
+    /// The reason no token would be issued, regardless of the scopes.
     refused: Option<String>,
-    /// A sentence for each scope.
+    /// One sentence per scope.
     lines: Vec<Safe<String>>,
 }
 
-/// Who asks for what.
+/// The token request to explain.
 struct Asked {
-    /// `None`: the application asks for itself.
+    /// `None` if the client requests a token for itself.
     person: Option<Stored<Users>>,
     client: Stored<Clients>,
-    /// `None`: what it gets when it names none.
+    /// `None` for the scopes that the client gets when it requests none.
     scopes: Option<ScopeList>,
 }
 
-/// The grant by which an application usually gets such tokens.
+/// Returns the grant type that the client would normally use for such a token.
 fn usual(client: &Client, about_person: bool) -> GrantType {
     let devices_only = !client.may_use(GrantType::AuthorizationCode) && client.may_use(GrantType::DeviceCode);
     match (about_person, devices_only) {
@@ -77,10 +77,10 @@ fn usual(client: &Client, about_person: bool) -> GrantType {
     }
 }
 
-/// Why there is no token; `None`: a scope is at fault, whose line says so.
+/// Returns the reason no token would be issued, or `None` if a scope is the cause, since its own line explains that.
 fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<String> {
     let key = match refused {
-        // Only a request can lack its proof.
+        // Only a real request can lack its proof of possession.
         IssueRefused::Scope(_) | IssueRefused::Unbound(_) => return None,
         IssueRefused::Suspended => "rules-of-access-why-suspended-application",
         IssueRefused::Grant(_) if about_person => "rules-of-access-why-no-people",
@@ -102,13 +102,13 @@ fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<Str
     Some(lang.text(key))
 }
 
-/// What a policy says, as a link to its page.
+/// Returns a policy's description as a link to its page.
 fn rule(lang: Lang, seen: Seen<'_, impl Read>, id: PolicyId) -> Result<String, Abort> {
     let Some(policy) = seen.policy(id)? else { return Ok(String::new()) };
     Ok(format!("<a href=\"{}\">{}</a>", href(id), sentence::of(lang, seen, &policy.row.fields()?)?))
 }
 
-/// What becomes of a scope, in a sentence.
+/// Describes the verdict on one scope as a sentence.
 fn line(lang: Lang, seen: Seen<'_, impl Read>, name: &str, explained: &ScopeExplained) -> Result<Safe<String>, Abort> {
     let scope = ("scope", code(explained.scope.as_str()));
     let (key, by) = match &explained.verdict {
@@ -156,10 +156,10 @@ fn answer(visitor: &Visitor, view: &View<'_>, asked: &Asked) -> Result<Option<An
     }))
 }
 
-/// The people and the applications that may be meant.
+/// The candidate users and the candidate clients for ambiguous names.
 type Choices = [Vec<Choice>; 2];
 
-/// What the address asks; `Err`: what is wrong with it.
+/// The parsed query string, or its errors and candidates.
 type Question = Result<Asked, (Faults, Choices)>;
 
 async fn read(visitor: &Visitor) -> Result<Question, PageError> {
@@ -241,7 +241,8 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         return Err(visitor.visit.fail(PageFault::NotFound));
     }
     let mut inputs = inputs(&visitor, choices);
-    // An address may name a person by their id, and whoever chose an application typed only a part of its name.
+    // Show the resolved values: the URL may identify the user by ID, and a client may have been chosen after typing
+    // only part of its name.
     if let Some(Asked { person, client, .. }) = asked {
         let known =
             [(PERSON, person.map(|person| person.row.user_name)), (APPLICATION, Some(client.key.1.to_string()))];

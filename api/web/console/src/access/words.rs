@@ -1,25 +1,25 @@
-//! Scopes inside sentences. All texts here are HTML; [`plain`] makes plain text of them.
+//! Formats scopes for use in sentences. All strings here are HTML; [`plain`] converts them to plain text.
 
 use woad_identity::policy::{Matching, Rule};
 use woad_ui::html::{escaped, fill, isolated};
 use woad_ui::text::Lang;
 
-/// Scopes that a sentence names; the page about its rule has them all.
+/// The maximum number of scopes listed in a sentence. The policy's page shows all of them.
 const SHORT: usize = 5;
 
-/// What programs read, such as a scope.
+/// Formats a machine-readable value, such as a scope, as a `code` element.
 pub(super) fn code(text: &str) -> String {
     format!("<code dir=\"auto\">{}</code>", escaped(text))
 }
 
-/// What somebody wrote; empty: nothing.
+/// Formats user-supplied text as HTML. Empty text stays empty.
 pub(super) fn written(text: &str) -> String {
     if text.is_empty() { String::new() } else { isolated(text) }
 }
 
-/// A text of ours without its markup: for files, searches, titles and outcomes.
+/// Removes the markup from HTML that we generated, for use in CSV files, searches, titles and outcome messages.
 pub(super) fn plain(html: &str) -> String {
-    // Whatever somebody else wrote is escaped, so that each `<` begins an element.
+    // All user-supplied text is escaped, so every `<` starts an element.
     let mut parts = html.split('<');
     let first = parts.next().unwrap_or_default().to_owned();
     let text = parts.fold(first, |text, part| text + part.split_once('>').map_or("", |(_, after)| after));
@@ -27,7 +27,7 @@ pub(super) fn plain(html: &str) -> String {
     escapes.into_iter().fold(text, |text, (escaped, character)| text.replace(escaped, character))
 }
 
-/// "a, b and c"; what is forbidden is "a, b or c".
+/// Joins items as "a, b and c" for a permit rule, or as "a, b or c" for a deny rule.
 fn list(lang: Lang, rule: Rule, items: &[String]) -> String {
     let [first @ .., last] = items else { return String::new() };
     if first.is_empty() {
@@ -37,7 +37,7 @@ fn list(lang: Lang, rule: Rule, items: &[String]) -> String {
     fill(lang, key, &[("items", first.join(", ")), ("last", last.clone())]).0
 }
 
-/// The scopes of a policy, each with how it is compared.
+/// Formats a policy's scopes, each according to its matching mode.
 pub(super) fn scopes<'a>(lang: Lang, rule: Rule, scopes: impl ExactSizeIterator<Item = (Matching, &'a str)>) -> String {
     let more = scopes.len().saturating_sub(SHORT);
     let mut items: Vec<String> = scopes.take(SHORT).map(|(matching, text)| scope(lang, matching, text)).collect();

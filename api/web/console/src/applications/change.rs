@@ -1,4 +1,4 @@
-//! `/applications/{id}/change`: what is said of an application. A form changes only what was changed in it.
+//! `/applications/{id}/change`: edits a client's settings. A form updates only the fields that were changed in it.
 
 use askama::Template;
 use axum::response::Response;
@@ -27,7 +27,7 @@ use super::settings::{Part, of_saml};
 use super::{gone, href, look, named};
 use crate::client_form::FORM;
 
-/// The field that says which settings a form has.
+/// The form field that selects the settings section.
 const PART: &str = "part";
 
 #[derive(Template)]
@@ -38,28 +38,28 @@ struct ChangeTemplate {
     by: String,
     title: String,
     name: String,
-    /// The application's own page.
+    /// The URL of the client's page.
     back: String,
     part: &'static str,
     first: Vec<Input>,
     learns: Vec<Input>,
     more: Vec<Input>,
-    /// The other pages with settings.
+    /// Links to the other settings sections.
     others: Vec<(String, String)>,
     faults: Faults,
 }
 
-/// What was typed and is not saved.
+/// The reasons a submitted form was not saved.
 #[derive(Clone, Default)]
 struct Refused {
     faults: Faults,
-    /// What somebody else has stored meanwhile: the fields, and their values.
+    /// The fields that another user has changed in the meantime, with their stored values.
     clashes: Vec<(String, String)>,
-    /// Whether there is no such application.
+    /// Whether the client does not exist.
     gone: bool,
 }
 
-/// An application with those settings of a page that change anything for it.
+/// A client, with those settings of one section that have an effect on it.
 struct Known {
     client: Stored<Clients>,
     fields: Fields,
@@ -85,7 +85,7 @@ impl Known {
         self.first.iter().chain(&self.more)
     }
 
-    /// What a form changes.
+    /// Returns the fields that the submitted form changes.
     fn changed(&self, visitor: &Visitor) -> Result<Fields, Refused> {
         let (lang, form) = (visitor.lang(), visitor.form());
         let (mut changed, mut refused) = (Fields::new(), Refused::default());
@@ -107,7 +107,7 @@ impl Known {
         if refused.faults.is_empty() { Ok(changed) } else { Err(refused) }
     }
 
-    /// What the domain refuses, beside the field that it is about.
+    /// Converts a domain error to a form error on the field that caused it.
     fn fault(&self, lang: Lang, changed: &Fields, invalid: &InvalidClient) -> Refused {
         let field = self.settings().find(|setting| setting.is_named(invalid.field)).map(Setting::id);
         let typed = changed.get(invalid.field).and_then(Value::as_array).into_iter().flatten();
@@ -153,7 +153,7 @@ fn template(
     let lang = visitor.lang();
     let input = |setting: &Setting| {
         let mut input = setting.input(lang, &setting.value(&known.fields, known.profile)).typed_in(visitor.form());
-        // Whoever saves again has seen what the other one stored.
+        // A user who saves again has seen the conflicting value and may overwrite it.
         if let Some((_, theirs)) = refused.clashes.iter().find(|(field, _)| *field == input.id) {
             input.was = Some(theirs.clone());
         }

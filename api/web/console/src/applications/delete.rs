@@ -16,7 +16,7 @@ use woad_ui::visitor::Visitor;
 use super::{concerned, gone, href, named};
 use crate::referrers::DeletionNotice;
 
-/// See the module's documentation.
+/// Deletes a client after confirmation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id) = (visitor.lang(), named(&visitor)?);

@@ -1,4 +1,5 @@
-//! Every setting that the forms offer changes something: what people are asked, a token, or what the application may do.
+//! Checks that every setting offered in the forms has an effect: on the prompts that users see, on a token, or on what
+//! the client may do.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +33,7 @@ use super::settings::Part;
 use super::tests::save;
 use crate::testing::{MIRA, World, vo};
 
-/// What only the token endpoint or the outbox shows: their crates have tests of their own for these.
+/// Settings that affect only the token endpoint or the outbox. Those crates have their own tests for them.
 const ELSEWHERE: [&str; 10] = [
     "owner_scope",
     "lines-locked_fields",
@@ -46,7 +47,7 @@ const ELSEWHERE: [&str; 10] = [
     "up_scoping_enabled",
 ];
 
-/// An application, and Mira, who signed in ten minutes ago.
+/// A client under test, with the session of Mira, who signed in ten minutes ago.
 struct Gets<'a> {
     world: &'a World,
     id: ClientId,
@@ -67,7 +68,7 @@ impl Gets<'_> {
         session::live(read, &vo(), &self.session).unwrap().unwrap()
     }
 
-    /// Bytes that differ after each change.
+    /// Returns bytes that differ after each change to the store.
     fn draw<const N: usize>(&self) -> [u8; N] {
         let mut out = [0; N];
         let number = self.world.revision().0.to_be_bytes();
@@ -75,7 +76,7 @@ impl Gets<'_> {
         out
     }
 
-    /// What becomes of a request to sign in, and its code.
+    /// Runs an authorization request and returns its outcome and the authorization code.
     fn signs_in(&self, place: &str) -> (String, Option<String>) {
         let text = |name: &str, value: &str| (name.to_owned(), value.to_owned());
         let query = [text("response_type", "code"), text("client_id", self.id.as_str()), text("redirect_uri", place)];
@@ -127,7 +128,7 @@ impl Gets<'_> {
         self.world.decided(|tx| code::redeem(tx, &realm, client, &presented, &Caller::system()))
     }
 
-    /// What the tokens of a sign-in say, and what becomes of them.
+    /// Records the contents and the behaviour of a sign-in's tokens in `facts`.
     fn tokens(&self, client: &AuthenticatedClient, code: &str, facts: &mut BTreeMap<&'static str, String>) {
         let (realm, redeemed) = (self.realm(), self.redeems(client, code));
         let (revision, keys, row) = (self.world.revision(), &self.keys, self.client());
@@ -171,7 +172,7 @@ impl Gets<'_> {
         facts.insert("access token after a refresh", alive.unwrap().to_string());
     }
 
-    /// All that anybody notices of the application.
+    /// Collects all observable behaviour of the client.
     fn facts(&self) -> BTreeMap<&'static str, String> {
         let (realm, client) = (self.realm(), self.client());
         let mut facts = BTreeMap::new();
@@ -213,7 +214,7 @@ impl Gets<'_> {
     }
 }
 
-/// Something else than what is set now.
+/// Returns a value that differs from the current one.
 fn other(setting: &Setting, now: &str) -> &'static str {
     let id = setting.id();
     match id.as_str() {

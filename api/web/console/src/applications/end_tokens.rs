@@ -1,4 +1,4 @@
-//! `POST /applications/{id}/end-tokens`: ends all that an application was given.
+//! `POST /applications/{id}/end-tokens`: revokes all tokens issued to a client.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -12,7 +12,7 @@ use woad_ui::visitor::Visitor;
 
 use super::{concerned, gone, href, named};
 
-/// See the module's documentation.
+/// Revokes the client's tokens after confirmation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id) = (visitor.lang(), named(&visitor)?);

@@ -1,4 +1,4 @@
-//! Finds applications by a text and a filter, in the order of their names. There are a few thousand at the most.
+//! Searches clients by text and filter, ordered by name. A realm has at most a few thousand.
 
 use raft_store_core::{Abort, Read as _, Stored, View};
 use woad_http::walk;
@@ -8,25 +8,24 @@ use woad_identity::client::{Client, ClientSearch, Clients, MAX_PAGE, SearchField
 use woad_ui::error::PageError;
 use woad_ui::visitor::Visitor;
 
-/// Applications that are looked through: each record is read.
+/// The maximum number of clients scanned. Every record is read.
 const MOST: usize = 50_000;
-/// A day in ms.
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// Days after which an application counts as unused.
+/// The number of days after which a client counts as unused.
 pub(super) const UNUSED_DAYS: u64 = 90;
 
-/// Which applications are wanted.
+/// A filter on the client list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Only {
-    /// All of them.
+    /// All clients.
     All,
-    /// Those that may do nothing.
+    /// Suspended clients.
     Suspended,
-    /// Those that have got no token for [`UNUSED_DAYS`].
+    /// Clients that have not been issued a token for [`UNUSED_DAYS`].
     Unused,
-    /// Those that people registered, or that registered themselves.
+    /// Clients registered by users or through dynamic registration.
     Registered,
-    /// Those of which nobody is asked.
+    /// Clients for which users are not asked for consent.
     Approved,
 }
 
@@ -39,7 +38,7 @@ impl Only {
         (Self::Approved, "approved", "applications-only-approved"),
     ];
 
-    /// By its name in the address.
+    /// Parses the filter from its name in the query string.
     pub(super) fn by_name(name: &str) -> Self {
         Self::ALL.into_iter().find(|(_, known, _)| *known == name).map_or(Self::All, |(only, ..)| only)
     }
@@ -55,17 +54,17 @@ impl Only {
     }
 }
 
-/// An application in the order of the list.
+/// A client that matches a search.
 #[derive(Clone, Debug)]
 pub(crate) struct Found<T> {
-    /// The name in small letters, and the id.
+    /// The lower-case name and the ID.
     pub(crate) place: (String, ClientId),
-    /// What is shown of it.
+    /// The data to display for the client.
     pub(crate) shown: T,
 }
 
-/// All applications with this text in their name, their id or an address, and what `show` makes of each. `None`: there are more
-/// than can be looked through.
+/// Returns all clients whose name, ID or one of whose URLs contains `text`, each mapped by `show`. Returns `None` if
+/// there are too many clients to scan.
 pub(crate) async fn find<T: Send>(
     visitor: &Visitor,
     text: &str,

@@ -1,25 +1,25 @@
-//! What an application is, as far as its record tells.
+//! Infers the kind of a client from its record.
 
 use raft_store_core::Abort;
 use woad_identity::client::{AuthMethod, Client, GrantType};
 use woad_ui::text::Lang;
 
-/// See the module's documentation.
+/// The kind of a client, as inferred from its grants, redirect URIs and authentication method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// With a server that keeps a secret or a key.
+    /// A website with a server that holds a secret or a key.
     Website,
-    /// Without one.
+    /// A web application without such a server.
     Page,
-    /// On people's own computers and phones.
+    /// An application on users' own computers or phones.
     Program,
-    /// Works without people.
+    /// A service that acts without a user.
     Service,
-    /// A website that speaks SAML.
+    /// A SAML service provider.
     Saml,
 }
 
-/// Ways to tokens about people.
+/// The grant types that yield tokens for users.
 const FOR_PEOPLE: [GrantType; 4] =
     [GrantType::AuthorizationCode, GrantType::DeviceCode, GrantType::Password, GrantType::Implicit];
 
@@ -32,7 +32,7 @@ impl Kind {
         } else if client.may_use(GrantType::DeviceCode)
             && client.redirect_uris.iter().all(|uri| !uri.starts_with("https://"))
         {
-            // As oidc-agent, which has a secret on each computer.
+            // For example oidc-agent, which has a secret on each computer.
             Self::Program
         } else if client.auth_method()? != AuthMethod::None {
             Self::Website
@@ -43,7 +43,7 @@ impl Kind {
         })
     }
 
-    /// In a word or two.
+    /// Returns a short label.
     pub(super) fn words(self, lang: Lang) -> String {
         lang.text(match self {
             Self::Website => "applications-website",
@@ -54,7 +54,7 @@ impl Kind {
         })
     }
 
-    /// What to do with the id and the secret of a new one.
+    /// Returns instructions for using the ID and secret of a new client.
     pub(super) fn next_step(self, lang: Lang, discovery: &str) -> String {
         let key = match self {
             Self::Website => "applications-next-website",

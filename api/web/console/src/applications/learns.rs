@@ -1,13 +1,13 @@
-//! What an application may learn of people, as boxes to tick.
+//! The scopes that release user information to a client, offered as checkboxes.
 
 use woad_identity::token::Profile;
 
-/// The scopes with what each tells, where tokens have this form.
+/// Returns the scopes of a token profile, each with the message key that describes what it releases.
 pub(super) const fn learns(profile: Profile) -> &'static [(&'static str, &'static str)] {
     match profile {
-        // Groups come with the name.
+        // The `profile` scope also releases the groups.
         Profile::Iam => &[("profile", "applications-learns-name-groups"), ("email", "applications-learns-email")],
-        // Groups come in any case.
+        // Groups are always released.
         Profile::Kc => &[("profile", "applications-learns-name"), ("email", "applications-learns-email")],
         Profile::Wlcg => &[
             ("profile", "applications-learns-name"),

@@ -1,4 +1,4 @@
-//! `GET /applications`: all of them, or those that a text and a filter find; also as a file.
+//! `GET /applications`: lists all clients, or those that match a search text and a filter. Also available as CSV.
 
 use askama::Template;
 use axum::body::Body;
@@ -28,30 +28,30 @@ use super::kind::Kind;
 #[template(path = "applications.html")]
 struct ListTemplate {
     shell: Shell,
-    /// How many there are, and of which.
+    /// The number of matching clients, as a sentence.
     count: String,
     search: String,
     filters: Vec<(String, String, bool)>,
-    /// Whether there is any application, however few are found.
+    /// Whether any client exists, even if none matches.
     any: bool,
     makes: bool,
     lines: Vec<Line>,
     paging: Paging,
 }
 
-/// An application, as the list shows it.
+/// A row of the client list.
 struct Line {
     href: String,
     name: String,
-    /// Tells applications of one name apart.
+    /// Distinguishes clients with the same name.
     id: String,
     suspended: bool,
-    /// Whether nobody is asked.
+    /// Whether users are not asked for consent.
     approved: bool,
     kind: String,
-    /// Where it is; empty: on people's own computers, or nowhere.
+    /// The host of the first redirect URI; empty if the client runs on users' own computers or has none.
     host: String,
-    /// `None`: never.
+    /// The day of last use; `None` if never used.
     used: Option<Moment>,
 }
 
@@ -76,18 +76,18 @@ fn host(uri: Option<&String>) -> String {
     url.and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// The place of a row, as an address names it: ids have no blanks.
+/// Formats a row's sort key as a paging cursor. Client IDs contain no spaces.
 fn written((name, id): &(String, ClientId)) -> String {
     format!("{id} {name}")
 }
 
-/// How many rows stand up to and with this place.
+/// Returns the number of rows up to and including the cursor.
 fn behind<T>(found: &[Found<T>], place: &str) -> usize {
     let (id, name) = place.split_once(' ').unwrap_or((place, ""));
     found.partition_point(|one| (one.place.0.as_str(), one.place.1.as_str()) <= (name, id))
 }
 
-/// See the module's documentation.
+/// Renders the client list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let (lang, call) = (visitor.lang(), &visitor.visit.call);
@@ -127,7 +127,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     Ok(page::show_console(StatusCode::OK, &template))
 }
 
-/// "12 applications are suspended", for whoever hears the page and does not see it.
+/// Formats the result count ("12 applications are suspended") for screen reader users.
 fn count(lang: Lang, only: Only, count: usize) -> String {
     let key = match only {
         Only::All => "applications-count",
@@ -139,7 +139,7 @@ fn count(lang: Lang, only: Only, count: usize) -> String {
     lang.with(key, "count", count)
 }
 
-/// The same list with all that is known of each, as a file. Its columns have INDIGO's names.
+/// Returns the list as CSV, with the details of each client. The columns have INDIGO IAM's names.
 async fn file(visitor: &Visitor, text: &str, only: Only) -> Result<Response, PageError> {
     let date = |ms: u64| if ms == 0 { String::new() } else { moment::day(Lang::En, ms).datetime };
     let row = |client: &Stored<Clients>| {

@@ -1,4 +1,4 @@
-//! `/applications`: the programs and websites that people sign in to, and the services that work without them.
+//! `/applications`: administration of clients, both those that users sign in to and services that act without a user.
 
 mod change;
 mod delete;
@@ -55,45 +55,45 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     ]
 }
 
-/// The address of an application's page, or of one below it.
+/// Returns the URL of a client's page, followed by `below`.
 pub(crate) fn href(id: &ClientId, below: &str) -> String {
-    // Ids have no blanks, which would become a plus.
+    // Client IDs contain no spaces, which would be encoded as a plus sign.
     let encoded: String = byte_serialize(id.as_str().as_bytes()).collect();
-    // At this address another page answers.
+    // `/applications/new` is a different page.
     let encoded = if encoded == "new" { "%6Eew" } else { &encoded };
     format!("/applications/{encoded}{below}")
 }
 
-/// The id in the address.
+/// Parses the client ID from the path.
 fn named(visitor: &Visitor) -> Result<ClientId, PageError> {
     ClientId::parse(visitor.path(0)).map_err(|_| gone(visitor))
 }
 
-/// There is no such application.
+/// Returns the error for a client that does not exist.
 fn gone(visitor: &Visitor) -> PageError {
     visitor.visit.fail(PageFault::NotFound)
 }
 
-/// An application, for somebody who may see all of them; `None`: there is none of this id.
+/// Loads a client for a caller who may read all clients. Returns `None` if no client has this ID.
 fn look(visitor: &Visitor, read: &impl Read, id: &ClientId) -> Result<Option<Stored<Clients>>, Abort> {
     visitor.see(read, Right::ReadClients)?.client(id)
 }
 
-/// What a question before a step has to name.
+/// The facts that a confirmation page shows before an action on a client.
 struct Concerned {
-    /// What the application is called.
+    /// The client's display name.
     name: String,
-    /// How many people use it.
+    /// The number of users who use the client.
     users: Users,
 }
 
 impl Concerned {
-    /// As the person agrees to it.
+    /// Returns the value that the user confirms.
     fn sure(&self) -> String {
         format!("{:?}", self.users)
     }
 
-    /// What a question says: whom the step concerns, and what it does.
+    /// Returns the text of the confirmation page: the affected users, then the action's effect.
     fn words(&self, lang: Lang, what: String) -> Vec<Safe<String>> {
         let all = [users_words(lang, self.users), what];
         all.iter().filter(|words| !words.is_empty()).map(|words| plain(words)).collect()
@@ -106,13 +106,13 @@ impl Concerned {
     }
 }
 
-/// Reads what a question has to name.
+/// Loads the facts for a confirmation page.
 async fn concerned(visitor: &Visitor, id: &ClientId) -> Result<Concerned, PageError> {
     let found = visitor.read(|view| Concerned::of(visitor, view, id)).await?;
     found.ok_or_else(|| gone(visitor))
 }
 
-/// "27 people use it."
+/// Formats the number of a client's users as a sentence.
 fn users_words(lang: Lang, users: Users) -> String {
     match users {
         Users::Some(count) => lang.with("applications-users", "count", count),

@@ -1,4 +1,4 @@
-//! `/applications/new`: an application in five questions.
+//! `/applications/new`: creates a client from a form with five fields.
 
 use askama::Template;
 use axum::response::Response;
@@ -29,10 +29,10 @@ use super::setting::{Fields, Setting};
 use super::settings::{folded, knowledge, other_scopes};
 use crate::client_form::{self, Credentials, FORM, Questions, SCOPE};
 
-/// The field with the id that the application will have: sent twice, the form makes one.
+/// The form field with the new client's ID, so that submitting the form twice creates only one client.
 const ID: &str = "id";
 const APPROVED: &str = "approved_for_everybody";
-/// Those of the folded settings that are asked for at the beginning, by INDIGO's names.
+/// The collapsed settings that are also offered at creation, by their INDIGO IAM names.
 const AT_FIRST: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
 
 #[derive(Template)]
@@ -45,7 +45,7 @@ struct NewTemplate {
     first: Vec<Input>,
     learns: Vec<Input>,
     more: Vec<Input>,
-    /// What the folded settings are now.
+    /// A summary of the collapsed settings' defaults.
     defaults: String,
     faults: Faults,
 }
@@ -56,7 +56,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, Faults::none()).await
 }
 
-/// The boxes to tick and the texts that this page has beside the [`Questions`].
+/// Returns the checkboxes and text fields that this page has in addition to the [`Questions`].
 fn settings(profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
     let at_first = folded(vouches).into_iter().filter(|setting| AT_FIRST.contains(&setting.id().as_str()));
     (knowledge(profile).collect(), at_first.chain([other_scopes()]).collect())
@@ -108,25 +108,25 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId, faults: Faults) -
     })
 }
 
-/// The fields of the application that a form describes.
+/// Parses the new client's fields from the form.
 fn described(form: &Form, profile: Profile) -> Fields {
     let mut fields = client_form::fields(form);
     let (learns, more) = settings(profile, true);
     let of_people = fields.contains_key("scope");
     for setting in learns.into_iter().chain(more) {
         let typed = form.get(&setting.id()).unwrap_or_default();
-        // A service has nobody of whom it could learn.
+        // A service has no users whose information it could receive.
         if of_people || setting.is_named("scope") && !typed.is_empty() {
-            // Boxes and lists are understood whatever they hold.
+            // Checkboxes and lists always parse, whatever they contain.
             let _ = setting.write(typed, &mut fields, &Fields::new(), profile);
         }
     }
     let places = fields.get("redirect_uris").and_then(Value::as_array).cloned().unwrap_or_default();
-    // What only runs on people's own computers can be impersonated, and goes on asking.
+    // A client that runs only on users' own computers can be impersonated, so it must keep asking for consent.
     if !places.iter().filter_map(Value::as_str).any(|place| place.starts_with("https://")) {
         fields.remove(APPROVED);
     }
-    // A cluster whose upgrade is not finalised refuses the field.
+    // A cluster whose upgrade is not finalised rejects this field.
     if fields.get(APPROVED) == Some(&Value::Bool(false)) {
         fields.remove(APPROVED);
     }
@@ -175,7 +175,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// The page with its id and secret.
+/// Renders the page with the new client's ID and secret.
 async fn show_made(
     visitor: &Visitor,
     id: &ClientId,

@@ -1,4 +1,4 @@
-//! `/applications/new/saml`: an application by its SAML metadata.
+//! `/applications/new/saml`: creates a client from its SAML metadata.
 
 use askama::Template;
 use axum::response::Response;
@@ -35,7 +35,7 @@ struct NewTemplate {
     csrf: String,
     by: String,
     id: String,
-    /// The address of our metadata.
+    /// The URL of the realm's own SAML metadata.
     ours: String,
     first: Vec<Input>,
     learns: Vec<Input>,
@@ -43,7 +43,7 @@ struct NewTemplate {
     faults: Faults,
 }
 
-/// The id that the application will have: sent twice, the form makes one.
+/// Returns the new client's ID. It is carried in the form, so that submitting the form twice creates only one client.
 fn id(visitor: &Visitor) -> Result<ClientId, PageError> {
     match visitor.form().get("id").map(ClientId::parse) {
         Some(Ok(id)) => Ok(id),

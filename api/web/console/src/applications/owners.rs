@@ -1,4 +1,4 @@
-//! `POST /applications/{id}/owners`: gives an application to somebody who looks after it, or takes it from them.
+//! `POST /applications/{id}/owners`: adds or removes an owner of a client.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
@@ -15,14 +15,14 @@ use woad_ui::visitor::Visitor;
 
 use super::{gone, href, named};
 
-/// The field with a user name or an e-mail address.
+/// The form field with a username or an email address.
 const PERSON: &str = "person";
-/// The field with the id of somebody who is to be no owner any more.
+/// The form field with the ID of the owner to remove.
 const REMOVE: &str = "remove";
-/// The field with the id of somebody who is to be one again.
+/// The form field with the ID of a removed owner to restore.
 const AGAIN: &str = "again-id";
 
-/// Whom a text names: by user name, or by an address that only they have.
+/// Finds a user by username, or by an email address that only one user has.
 fn somebody(visitor: &Visitor, tx: &Tx<'_>, text: &str) -> Result<Option<Stored<Users>>, Abort> {
     let seen = visitor.see(tx, Right::ManageClients)?;
     if let Some(found) = seen.user_by_name(text)? {
@@ -39,7 +39,7 @@ fn called(person: &Stored<Users>) -> String {
     }
 }
 
-/// See the module's documentation.
+/// Adds, removes or restores an owner.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id, form) = (visitor.lang(), named(&visitor)?, visitor.form());

@@ -1,4 +1,4 @@
-//! `POST /applications/{id}/secret`: a new secret, which is shown once.
+//! `POST /applications/{id}/secret`: generates a new client secret, which is shown once.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -20,10 +20,11 @@ use woad_ui::{client_words, page};
 use super::{gone, href, look, named};
 use crate::client_form::Credentials;
 
-/// The field by which all tokens end as well.
+/// The checkbox that also revokes all of the client's tokens.
 const LEAKED: &str = "leaked";
 
-/// What an application is called, and when its secret was made: a form that is sent twice replaces it once.
+/// Returns the client's name and the creation time of its secret. The user confirms that time, so submitting the form
+/// twice replaces the secret only once.
 fn before(
     visitor: &Visitor,
     read: &impl raft_store_core::Read,
@@ -34,7 +35,7 @@ fn before(
     Ok(Some((client_words::name(&client).to_owned(), made.to_string())))
 }
 
-/// See the module's documentation.
+/// Replaces the client's secret after confirmation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id) = (visitor.lang(), named(&visitor)?);

@@ -1,4 +1,4 @@
-//! A setting of an application: how it is shown, and what becomes of what was typed.
+//! A client setting: how it is displayed, and how its submitted value is stored.
 
 use serde_json::{Map, Value, json};
 use woad_identity::client::{Client, GrantType};
@@ -11,58 +11,58 @@ use super::learns::learns;
 use super::span::{seconds, span};
 use crate::client_form::{addresses, lines};
 
-/// Fields by INDIGO's names.
+/// A client's fields, by their INDIGO IAM names.
 pub(super) type Fields = Map<String, Value>;
 
-/// What a setting belongs to.
+/// The part of a client that a setting changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Of {
-    /// A field of the record, by INDIGO's name.
+    /// A field of the record, by its INDIGO IAM name.
     Field(&'static str),
-    /// Whether it may ask for this scope.
+    /// Whether the client may request this scope.
     Scope(&'static str),
-    /// The scopes for which there is no box.
+    /// The scopes that have no checkbox of their own.
     OtherScopes,
-    /// Whether it may get tokens in this way.
+    /// Whether the client may use this grant type.
     Grant(GrantType),
 }
 
-/// How a value is typed.
+/// The kind of input used to enter a value.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Shape {
-    /// A line, with the keyboard for it.
+    /// A single line, with its input mode.
     Line(&'static str),
     Lines,
-    /// One text of many lines.
+    /// A single multi-line text.
     Document,
     Addresses,
     Tick,
     Span,
     Number,
-    /// One of these, with their words.
+    /// One of these values, each with the message key for its label.
     One(&'static [(&'static str, &'static str)]),
 }
 
-/// See the module's documentation.
+/// A client setting and its form input.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Setting {
     pub(super) of: Of,
     pub(super) shape: Shape,
     pub(super) label: &'static str,
-    /// What it changes.
+    /// The message key that explains the setting's effect.
     pub(super) hint: &'static str,
-    /// Whether it changes anything for this application.
+    /// Returns whether the setting has any effect on the given client.
     pub(super) counts: fn(&Client) -> bool,
 }
 
 const MOST: usize = 8 * 1024;
-/// The scope by which an application keeps its access while people are away.
+/// The scope that lets a client keep its access while the user is away.
 const OFFLINE: &str = "offline_access";
 
 use Of::{Field, OtherScopes, Scope};
 use Shape::{Addresses, Document, Line, Lines, Number, One, Span, Tick};
 
-/// Whether a scope has a box of its own.
+/// Returns whether a scope has its own checkbox.
 fn has_box(scope: &str, profile: Profile) -> bool {
     scope == OFFLINE || scope == "openid" || learns(profile).iter().any(|(known, _)| *known == scope)
 }
@@ -71,7 +71,7 @@ fn texts(value: Option<&Value>) -> Vec<&str> {
     value.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).collect()
 }
 
-/// The scopes of a client's fields.
+/// Returns the scopes in a client's fields.
 fn scopes(fields: &Fields) -> Vec<&str> {
     fields.get("scope").and_then(Value::as_str).unwrap_or_default().split_whitespace().collect()
 }
@@ -87,7 +87,7 @@ fn set_grant(grant: GrantType, given: bool, to: &mut Fields, now: &Fields) {
 }
 
 impl Setting {
-    /// Its name in the form.
+    /// Returns the name of the form field.
     pub(super) fn id(&self) -> String {
         match (self.of, self.shape) {
             (Field(name), Lines | Document | Addresses) => format!("lines-{name}"),
@@ -98,7 +98,7 @@ impl Setting {
         }
     }
 
-    /// Whether the domain's name of a field at fault means this one.
+    /// Returns whether the field named in a domain error belongs to this setting.
     pub(super) fn is_named(&self, field: &str) -> bool {
         match self.of {
             Field(name) => name == field,
@@ -108,7 +108,7 @@ impl Setting {
         }
     }
 
-    /// The message for a text that means nothing here.
+    /// Returns the message key for a value that cannot be parsed.
     pub(super) const fn misread(&self) -> &'static str {
         match self.shape {
             Number => "applications-wrong-number",
@@ -116,7 +116,7 @@ impl Setting {
         }
     }
 
-    /// Its value among a client's fields, as it is typed.
+    /// Returns the setting's value in a client's fields, formatted for the form.
     pub(super) fn value(&self, fields: &Fields, profile: Profile) -> String {
         let ticked = |is: bool| if is { "true".to_owned() } else { String::new() };
         match self.of {
@@ -137,7 +137,7 @@ impl Setting {
         }
     }
 
-    /// Writes what was typed into the fields to be changed. `None`: it can't be understood.
+    /// Writes the submitted value into `to`, the fields to update. Returns `None` if it cannot be parsed.
     pub(super) fn write(&self, typed: &str, to: &mut Fields, now: &Fields, profile: Profile) -> Option<()> {
         let typed = trimmed(typed);
         let is = !typed.is_empty();
@@ -178,7 +178,7 @@ impl Setting {
         Some(())
     }
 
-    /// Its field in the form, with this value.
+    /// Builds the form input with the given value.
     pub(super) fn input(&self, lang: Lang, value: &str) -> Input {
         let choice = |(value, words): &(&str, &str)| Choice::new(*value, lang.text(words));
         let (typed, max) = match self.shape {
@@ -190,7 +190,7 @@ impl Setting {
             Number => (Typed::Line("text"), 10),
             One(all) => {
                 let mut all: Vec<Choice> = all.iter().map(choice).collect();
-                // What only programs set stays as it is.
+                // Preserve a value that can only be set through the API.
                 if !all.iter().any(|choice| choice.value == value) {
                     let words = if value.is_empty() { lang.text("applications-usual") } else { value.to_owned() };
                     all.push(Choice::new(value, words));

@@ -1,4 +1,4 @@
-//! What can be set of an application: each setting with what it changes. One that would change nothing for an application is not
+//! The catalogue of client settings, each with its effect. A setting that would have no effect on a client is not
 //! offered for it.
 
 use woad_identity::client::{AuthMethod, Client, GrantType};
@@ -10,21 +10,21 @@ use super::setting::Of::{self, Field, OtherScopes, Scope};
 use super::setting::Setting;
 use super::setting::Shape::{Addresses, Document, Line, Lines, Number, One, Span, Tick};
 
-/// The settings of one page.
+/// A group of settings that share one page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
-    /// What everybody asks about it; the rest of it is folded.
+    /// The basic settings, with the advanced ones collapsed.
     Itself,
-    /// What it may do.
+    /// Scopes, grant types and other permissions.
     Access,
-    /// How long its tokens last, and what they say.
+    /// Token lifetimes and contents.
     Tokens,
-    /// How it proves who it is.
+    /// Client authentication.
     Proof,
 }
 
 impl Part {
-    /// Those for which there are links, with their names in the address.
+    /// The sections linked from the general page, with their names in the query string.
     pub(super) const OTHERS: [(Self, &'static str, &'static str); 3] = [
         (Self::Access, "access", "applications-part-access"),
         (Self::Tokens, "tokens", "applications-part-tokens"),
@@ -39,7 +39,7 @@ impl Part {
         Self::OTHERS.into_iter().find(|(part, ..)| *part == self).map_or("", |(_, name, _)| name)
     }
 
-    /// The message with its heading.
+    /// Returns the message key for the section's heading.
     pub(super) const fn title(self) -> &'static str {
         match self {
             Self::Itself => "applications-change",
@@ -49,7 +49,8 @@ impl Part {
         }
     }
 
-    /// Its settings, and those that are folded. `vouches`: whether whoever asks may speak for the organisation.
+    /// Returns the section's primary and collapsed settings. `vouches` is whether the caller may approve a client on
+    /// behalf of the organisation.
     pub(super) fn settings(self, profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
         match self {
             Self::Itself => (itself().into_iter().chain(knowledge(profile)).collect(), folded(vouches)),
@@ -82,7 +83,8 @@ fn has_proof(client: &Client) -> bool {
     client.auth_method().is_ok_and(|method| method != AuthMethod::None)
 }
 
-/// Whether anybody would be spared a question: what can be impersonated goes on asking.
+/// Returns whether pre-approval would skip the consent page for any user. A client that can be impersonated always asks
+/// for consent.
 fn can_be_approved(client: &Client) -> bool {
     let is_sure = |uri: &String| may_be_remembered(client, uri).unwrap_or_default();
     let would_spare = signs_in(client) && !client.dynamically_registered && client.redirect_uris.iter().any(is_sure);
@@ -100,7 +102,7 @@ fn itself() -> Vec<Setting> {
     }
 }
 
-/// What it may learn of people.
+/// Returns the checkboxes for the user information that the client may receive.
 pub(super) fn knowledge(profile: Profile) -> impl Iterator<Item = Setting> {
     let tick = |(scope, label): &(&'static str, &'static str)| Setting {
         of: Scope(scope),
@@ -112,7 +114,7 @@ pub(super) fn knowledge(profile: Profile) -> impl Iterator<Item = Setting> {
     learns(profile).iter().map(tick)
 }
 
-/// What has its default until somebody says otherwise.
+/// Returns the collapsed settings, which usually keep their defaults.
 pub(super) fn folded(vouches: bool) -> Vec<Setting> {
     let mut all = settings! {
         Field("approved_for_everybody"), Tick, "applications-everybody", "applications-everybody-hint", can_be_approved;
@@ -138,7 +140,7 @@ const NAME_IDS: &[(&str, &str)] = &[
     ("username", "applications-saml-username"),
 ];
 
-/// All settings of an application that speaks SAML, and those that are folded.
+/// Returns the primary and collapsed settings of a SAML client.
 pub(super) fn of_saml(profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
     let first = settings! {
         Field("client_name"), Line("text"), "client-form-name", "client-form-name-hint", always;
@@ -154,7 +156,7 @@ pub(super) fn of_saml(profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Set
     (first.into_iter().chain(knowledge(profile)).collect(), own.into_iter().chain(common).collect())
 }
 
-/// What it may do beside learning who people are.
+/// Returns the setting for scopes other than those that release user information.
 pub(super) fn other_scopes() -> Setting {
     Setting {
         of: OtherScopes,
@@ -193,7 +195,7 @@ fn access(is_administrator: bool) -> Vec<Setting> {
     [other_scopes()].into_iter().chain(grants).chain(roles).chain(more).collect()
 }
 
-/// Signatures that every realm can make.
+/// The signature algorithms that every realm supports.
 const SIGNATURES: &[(&str, &str)] =
     &[("RS256", "applications-alg-rs"), ("ES256", "applications-alg-es"), ("PS256", "applications-alg-ps")];
 
@@ -213,7 +215,7 @@ fn tokens() -> Vec<Setting> {
     }
 }
 
-/// A client with a secret may send it in the header or in the form, whichever of the two it is registered for.
+/// A client with a secret may send it in the header or in the form, whichever of the two methods it is registered for.
 const METHODS: &[(&str, &str)] = &[
     ("client_secret_basic", "applications-method-basic"),
     ("client_secret_jwt", "applications-method-secret-jwt"),

@@ -1,4 +1,4 @@
-//! `GET /applications/{id}`: what an application is, who uses it, and what can be done with it.
+//! `GET /applications/{id}`: shows a client, its usage and the available actions.
 
 use askama::Template;
 use axum::response::Response;
@@ -28,54 +28,54 @@ use super::kind::Kind;
 use super::{gone, href, named, users_words};
 
 #[derive(Template)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a part of the page that is shown or not")]
+#[expect(clippy::struct_excessive_bools, reason = "each flag shows or hides a part of the page")]
 #[template(path = "application_page.html")]
 struct PageTemplate {
     shell: Shell,
     csrf: String,
     name: String,
     description: String,
-    /// Where its pages and forms are.
+    /// The base URL of the client's pages and forms.
     at: String,
     kind: String,
     users: String,
-    /// `None`: never.
+    /// The day of last use; `None` if never used.
     used: Option<Moment>,
-    /// Since when it may do nothing.
+    /// The day the client was suspended, if it is.
     suspended: Option<Moment>,
-    /// Whether nobody is asked.
+    /// Whether users are not asked for consent.
     approved: bool,
     registered: bool,
-    /// When it is deleted unless somebody uses it until then.
+    /// The day the client will be deleted unless it is used before then.
     ends: Option<Moment>,
     words: ClientWords,
     id: String,
-    /// The other clients whose roles it gets.
+    /// The other clients whose roles this client receives.
     role_audiences: String,
     issuer: String,
-    /// If it speaks SAML: its entity id, and the address of our metadata.
+    /// For a SAML client: its entity ID and the URL of the realm's metadata.
     saml: Option<(String, String)>,
     addresses: Vec<String>,
-    /// When its secret was made.
+    /// The day the secret was generated.
     secret: Option<Moment>,
-    /// Whether it needs a secret, and has none yet.
+    /// Whether the client needs a secret but has none yet.
     lacks_secret: bool,
     uses_secret: bool,
     owners: Vec<Owner>,
     takes_owners: bool,
-    /// Whether whoever sees the page may change it.
+    /// Whether the caller may edit the client.
     manages: bool,
-    /// Where one signs in as it would.
+    /// The URL of the page that previews a sign-in to this client.
     tries: Option<String>,
 }
 
-/// Somebody who owns it.
+/// An owner of the client.
 struct Owner {
     id: String,
     name: String,
-    /// Their page, for whoever may see people.
+    /// The URL of the owner's page, if the caller may read users.
     href: Option<String>,
-    /// Whether their status keeps the client from getting the scopes that its owners chose.
+    /// Whether the owner's status keeps the client from getting the scopes that its owners chose.
     blocks_scopes: bool,
 }
 
@@ -90,7 +90,7 @@ impl Owner {
     }
 }
 
-/// See the module's documentation.
+/// Renders a client's page.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let id = named(&visitor)?;

@@ -1,6 +1,6 @@
-//! Spans of time as people type them.
+//! Parses and formats durations as users type them.
 
-/// Units of time with the letters by which their names begin, in any of our languages. The longer beginnings come first.
+/// The time units, by the prefix of their name in any supported language. Longer prefixes come first.
 const UNITS: [(&str, u32); 14] = [
     ("mo", 30 * DAY),
     ("me", 30 * DAY),
@@ -21,7 +21,8 @@ const MINUTE: u32 = 60;
 const HOUR: u32 = 60 * MINUTE;
 const DAY: u32 = 24 * HOUR;
 
-/// A span of time in seconds: "1h", "30 days", "2 Stunden". Empty: zero, which is as everywhere.
+/// Parses a duration such as "1h", "30 days" or "2 Stunden" into seconds. Empty text yields zero, which means the
+/// default.
 pub(super) fn seconds(text: &str) -> Option<u32> {
     let text = text.trim().to_lowercase();
     if text.is_empty() {
@@ -33,7 +34,7 @@ pub(super) fn seconds(text: &str) -> Option<u32> {
     number.parse::<u32>().ok()?.checked_mul(length)
 }
 
-/// The same as text, in the largest unit that fits; empty for zero.
+/// Formats a duration in the largest unit that divides it evenly. Returns an empty string for zero.
 pub(super) fn span(seconds: u32) -> String {
     let fits = [(DAY, 'd'), (HOUR, 'h'), (MINUTE, 'm'), (1, 's')]
         .into_iter()

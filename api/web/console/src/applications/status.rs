@@ -1,4 +1,4 @@
-//! `POST /applications/{id}/status`: keeps an application from doing anything, or lets it go on.
+//! `POST /applications/{id}/status`: suspends or resumes a client.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -12,10 +12,10 @@ use woad_ui::visitor::Visitor;
 
 use super::{concerned, gone, href, named};
 
-/// The field that says whether it is to act.
+/// The form field that is present to resume the client and absent to suspend it.
 const ACTIVE: &str = "active";
 
-/// See the module's documentation.
+/// Suspends a client after confirmation, or resumes it.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id) = (visitor.lang(), named(&visitor)?);

@@ -27,7 +27,7 @@ fn stored(world: &World, id: &str) -> Client {
     world.seen(|seen| seen.client(&id)).unwrap().row
 }
 
-/// The fields of a page's form, as a browser sends them when nobody touches them.
+/// Returns the fields that a browser submits for a page's form when the user changes nothing.
 fn untouched(page: &Answer) -> Vec<(String, String)> {
     let elements = page.page();
     let is_sent = |element: &&markup::Element| match element.get("type") {
@@ -38,7 +38,7 @@ fn untouched(page: &Answer) -> Vec<(String, String)> {
     let mut all: Vec<(String, String)> = Vec::new();
     for input in inputs.by_ref() {
         let (name, value) = (input.get("name").unwrap(), input.get("value").unwrap_or_default());
-        // The menu's own forms have the same proof.
+        // The menu's forms carry the same CSRF token.
         if !all.iter().any(|(known, _)| known == name) {
             all.push((name.to_owned(), value.to_owned()));
         }
@@ -60,7 +60,7 @@ fn untouched(page: &Answer) -> Vec<(String, String)> {
     all
 }
 
-/// Sends a form as it stands, but for these fields.
+/// Submits a page's form unchanged, except for the fields in `changes`.
 pub(super) async fn save(browser: &Browser<'_>, path: &str, page: &Answer, changes: &[(&str, &str)]) -> Answer {
     let kept = untouched(page).into_iter().filter(|(name, _)| !changes.iter().any(|(known, _)| known == name));
     let kept: Vec<(String, String)> = kept.collect();
@@ -111,7 +111,7 @@ async fn an_application_is_added_with_five_answers() {
     assert!(world.memory.look(|view| authenticate(view, &vo(), &presented)).unwrap().is_ok());
     assert!(made.says("https://iam.example.org/.well-known/openid-configuration"));
 
-    // Pressed twice, the button makes one application, and the secret is not shown again.
+    // Submitting twice creates only one client and does not show the secret again.
     let again = save(&ada, "/applications/new", &page, &answers).await;
     assert!(again.location().starts_with(&format!("/applications/{id}?")), "{}", again.location());
     assert_eq!(world.seen(|seen| seen.clients(None, 9)).len(), 1);
@@ -131,7 +131,7 @@ async fn what_can_not_be_used_is_said_beside_its_field_and_stays_typed() {
     assert!(world.seen(|seen| seen.clients(None, 9)).is_empty());
 }
 
-/// Whoever saves a form changes what they changed in it, and nothing else.
+/// Saving a form updates only the fields that were changed in it.
 #[tokio::test]
 async fn saving_one_form_undoes_no_other() {
     let world = World::new();
@@ -175,7 +175,7 @@ async fn a_form_is_back_as_it_was_after_a_session_has_ended() {
     assert_eq!(save(&again, "/applications/new", &back, &[]).await.status, 200);
     assert_eq!(world.seen(|seen| seen.clients(None, 9)).len(), 1);
 
-    // Somebody else who signs in there does not see what she typed.
+    // Another user who signs in with that browser does not see what she typed.
     world.decided(|tx| role::grant(tx, &vo(), Role::Administrator, Holder::Person(MIRA), None, &Caller::system()));
     let other = world.browser("mira").answer_to("/applications/new", &ended, "/applications/new", &[]).await;
     assert_eq!(other.status, 200);
@@ -283,7 +283,7 @@ async fn nobody_without_the_right_sees_applications() {
     for path in ["/applications", "/applications/new", SKY, "/applications/sky/change"] {
         assert_eq!(mira.get(path).await.status, 403, "{path}");
     }
-    // Who only reads is offered nothing to change.
+    // A read-only user is offered no edit controls.
     world.decided(|tx| role::grant(tx, &vo(), Role::Reader, Holder::Person(MIRA), None, &Caller::system()));
     let page = mira.get(SKY).await;
     assert_eq!(page.status, 200);

@@ -1,6 +1,6 @@
-//! Addresses as people type them.
+//! Lenient parsing of URLs as users type them.
 
-/// The addresses in a text: any number, with lines, blanks or commas between them, and without `https` where that is meant.
+/// Parses any number of URLs separated by line breaks, spaces or commas, adding the scheme where it is implied.
 pub(crate) fn addresses(text: &str) -> Vec<String> {
     let around = [',', ';', '<', '>', '"'];
     let text = text.replace(",http", " http");
@@ -19,7 +19,7 @@ fn address(text: &str) -> String {
     }
     let host = text.split(['/', ':', '?', '#']).next().unwrap_or_default().to_ascii_lowercase();
     let after = text.get(host.len()..).unwrap_or_default();
-    // A program's own scheme has a colon as well, but no number behind it.
+    // A native app's custom scheme is also followed by a colon, but not by a port number.
     let is_web = after.strip_prefix(':').is_none_or(|port| port.starts_with(|c: char| c.is_ascii_digit()));
     let is_here = host == "localhost" || host.starts_with("127.");
     match (is_web, is_here) {

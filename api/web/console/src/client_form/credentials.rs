@@ -1,26 +1,26 @@
-//! The page with an application's new secret, which is shown this once.
+//! The page that shows a client's new secret, this one time only.
 
 use askama::Template;
 use askama::filters::Safe;
 use woad_identity::client::ClientSecret;
 use woad_ui::shell::Shell;
 
-/// See the module's documentation.
+/// The page with a client's ID and new secret.
 #[derive(Template)]
 #[template(path = "client_credentials.html")]
 pub(crate) struct Credentials {
-    /// The frame; its outcome says what was done.
+    /// The page layout. Its outcome message reports what was done.
     pub(crate) shell: Shell,
-    /// The page's name, as a browser shows it.
+    /// The browser title.
     pub(crate) title: String,
-    /// Its heading.
+    /// The page heading.
     pub(crate) heading: Safe<String>,
-    /// The application's id.
+    /// The client ID.
     pub(crate) id: String,
-    /// Its secret; `None`: it has none.
+    /// The client secret; `None` if the client has none.
     pub(crate) secret: Option<ClientSecret>,
-    /// By which address applications find this realm.
+    /// The issuer URL by which clients discover this realm.
     pub(crate) issuer: String,
-    /// Where whoever has copied all that goes on.
+    /// The URL to continue to after copying the credentials.
     pub(crate) onwards: String,
 }

@@ -1,4 +1,4 @@
-//! What is wrong with the answers, in the words of whoever gave them.
+//! Translates client validation errors into messages for the form.
 
 use woad_http::Form;
 use woad_identity::client::{InvalidClient, is_redirect_uri};
@@ -8,10 +8,10 @@ use woad_ui::text::Lang;
 use super::addresses::addresses;
 use super::questions::{ADDRESSES, CONTACTS, HOME, NAME, SCOPE};
 
-/// The id of the whole form, for what belongs to none of its fields.
+/// The ID of the form itself, for errors that belong to no field.
 pub(crate) const FORM: &str = "application";
 
-/// What the domain refuses, beside the field that it is about.
+/// Converts a domain error to a form error on the field that caused it.
 pub(crate) fn faults(lang: Lang, form: &Form, invalid: &InvalidClient) -> Faults {
     if invalid.needs_administrator() {
         let inputs =

@@ -1,6 +1,6 @@
-//! The questions about an application, alike for those who look after all of them and for those who register one for themselves.
+//! The client form, shared by client administrators and by users who register their own client.
 //!
-//! What an application is decides the rest: the defaults are those of `woadctl client create --template`.
+//! The client's kind determines the other settings. The defaults are those of `woadctl client create --template`.
 
 mod addresses;
 mod credentials;

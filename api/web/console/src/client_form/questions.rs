@@ -1,4 +1,4 @@
-//! What is asked, and what the answers make of an application.
+//! The inputs of the client form, and their conversion to client fields.
 
 use serde_json::{Map, Value};
 use woad_admin_api::client::Template;
@@ -10,25 +10,25 @@ use woad_ui::text::Lang;
 
 use super::addresses::addresses;
 
-/// The field with its name.
+/// The form field with the client's name.
 pub(crate) const NAME: &str = "name";
-/// The field that says what it is.
+/// The form field with the client's kind.
 const KIND: &str = "kind";
-/// The field with the addresses to which people return.
+/// The form field with the redirect URIs.
 pub(crate) const ADDRESSES: &str = "lines-back";
-/// The field with its scopes.
+/// The form field with the client's scopes.
 pub(crate) const SCOPE: &str = "scope";
-/// The field with its own page.
+/// The form field with the client's home page.
 pub(crate) const HOME: &str = "home";
-/// The field that says whom to ask about it.
+/// The form field with the client's contacts.
 pub(crate) const CONTACTS: &str = "lines-contacts";
 
-/// Longest text of several lines: 100 addresses of some length.
+/// The maximum length of a multi-line field: enough for 100 URLs of moderate length.
 const MAX_LINES: usize = 8 * 1024;
-/// Longest address of a page.
+/// The maximum length of a page URL.
 const MAX_ADDRESS: usize = 2048;
 
-/// What an application can be: its value in the form, its defaults, what it is called, and what that means.
+/// The client kinds: form value, template with the defaults, and the message keys of label and hint.
 const KINDS: [(&str, Template, &str, &str); 4] = [
     ("web", Template::Web, "client-form-web", "client-form-web-hint"),
     ("browser", Template::Browser, "client-form-browser", "client-form-browser-hint"),
@@ -36,18 +36,18 @@ const KINDS: [(&str, Template, &str, &str); 4] = [
     ("service", Template::Service, "client-form-service", "client-form-service-hint"),
 ];
 
-/// The questions, for `templates/client_form.html`.
+/// The inputs for `templates/client_form.html`.
 pub(crate) struct Questions {
-    /// Those that everybody answers.
+    /// The inputs that are always shown.
     pub(crate) first: Vec<Input>,
-    /// Those whose answers are known unless somebody says otherwise.
+    /// The collapsed inputs, which have defaults.
     pub(crate) more: Vec<Input>,
-    /// What these are.
+    /// The summary of the collapsed inputs.
     pub(crate) hint: String,
 }
 
 impl Questions {
-    /// About a new application, with what was typed.
+    /// Builds the inputs for a new client, with any submitted values.
     pub(crate) fn new(lang: Lang, form: &Form) -> Self {
         let choice = |(value, _, words, hint): (&str, Template, &str, &str)| Choice {
             value: value.to_owned(),
@@ -65,10 +65,10 @@ impl Questions {
         Self { first: [name, kind, addresses].map(new).into(), more: more.map(new).into(), hint }
     }
 
-    /// About an application that is there, with what was typed.
+    /// Builds the inputs for an existing client, with any submitted values.
     pub(crate) fn of(lang: Lang, client: &Client, form: &Form) -> Self {
         let [name, addresses, more @ ..] = Self::all(lang, client);
-        // Nobody returns to a service.
+        // A service has no redirect URIs.
         let signs_in = client.may_use(GrantType::AuthorizationCode);
         let addresses = signs_in.then_some(Input { required: true, ..addresses });
         let first = std::iter::once(name).chain(addresses);
@@ -101,12 +101,12 @@ impl Questions {
     }
 }
 
-/// The lines of a text that hold something.
+/// Returns the non-empty lines of a text, trimmed.
 pub(crate) fn lines(text: &str) -> Vec<String> {
     text.lines().map(trimmed).filter(|line| !line.is_empty()).map(str::to_owned).collect()
 }
 
-/// The fields of the new application that a form describes, by their names in its record.
+/// Parses the fields of a new client from the form, keyed by their names in the client record.
 pub(crate) fn fields(form: &Form) -> Map<String, Value> {
     let said = |name: &str| trimmed(form.get(name).unwrap_or_default()).to_owned();
     let kind = KINDS.into_iter().find(|(value, ..)| *value == said(KIND)).map_or(Template::Web, |(_, kind, ..)| kind);
@@ -117,7 +117,7 @@ pub(crate) fn fields(form: &Form) -> Map<String, Value> {
             fields.insert(name.to_owned(), text.into());
         }
     }
-    // A service has nobody who returns; its field is hidden, and may hold what was typed before.
+    // A service has no redirect URIs. The field is hidden, but may still hold text typed earlier.
     let back = if kind == Template::Service { Vec::new() } else { addresses(&said(ADDRESSES)) };
     for (name, all) in [("redirect_uris", back), ("contacts", lines(&said(CONTACTS)))] {
         if !all.is_empty() {

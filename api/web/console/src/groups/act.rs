@@ -1,4 +1,4 @@
-//! `POST /groups/{id}`: a last day for those who were chosen, or they leave the group; and the way back from both.
+//! `POST /groups/{id}`: sets the expiry of the selected memberships or removes them, and undoes either action.
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
@@ -26,44 +26,44 @@ use super::members::LISTED;
 use super::one::{self, Said};
 use super::{About, lines};
 
-/// How the names of the boxes begin; the person's id follows.
+/// The prefix of the checkbox names, which is followed by the user ID.
 pub(super) const PERSON: &str = "person-";
-/// The last day in the group.
+/// The form field with the last day of membership.
 pub(super) const ENDS: &str = "ends";
-/// Says what to do.
+/// The form field that selects the action.
 const ACT: &str = "act";
-/// Holds [`Before::text`].
+/// The form field that holds [`Before::text`].
 const WERE: &str = "were";
-/// Characters of a name that an outcome tells.
+/// The maximum number of characters of a name shown in an outcome message.
 const NAME: usize = 40;
 
-/// What is done with somebody's membership.
+/// An action on a user's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Act {
-    /// They join, until this time if there is one: cluster time in ms.
+    /// Adds the user, optionally until the given cluster time in ms.
     Add(Option<u64>),
-    /// Their membership ends at this time; zero: never.
+    /// Sets the membership's expiry. Zero means never.
     End(u64),
-    /// They leave.
+    /// Removes the user from the group.
     Remove,
 }
 
-/// Why a membership stays as it is.
+/// The reason a membership was left unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Why {
-    /// The person has left, or is deleted.
+    /// The user has left the group or was deleted.
     Gone,
-    /// They are not in the group above, and whoever asks can't put them there.
+    /// The user is not in the parent group, and the caller may not add them to it.
     NotAbove,
-    /// Nobody is in a group for longer than in the one above.
+    /// A membership cannot outlast the membership in the parent group.
     LongerThanAbove,
-    /// It would be over already.
+    /// The expiry is in the past.
     Over,
-    /// They are in too many groups.
+    /// The user is in too many groups.
     TooMany,
-    /// The group gives rights that whoever asks has not.
+    /// The group grants permissions that the caller does not have.
     Outranked,
-    /// The membership comes from their identity manager.
+    /// The membership is managed by the user's identity source.
     Managed,
 }
 
@@ -90,7 +90,7 @@ impl From<ExtendError> for Why {
 }
 
 impl Why {
-    /// In words that name the person.
+    /// Returns a message that names the user.
     fn words(self, lang: Lang, name: String) -> String {
         match self {
             Self::Gone => lang.with("group-page-not-gone", "name", name),
@@ -104,21 +104,21 @@ impl Why {
     }
 }
 
-/// What became of a step for several people.
+/// The result of an action on several users.
 #[derive(Default)]
 pub(super) struct Done {
-    /// Those for whom it was done, by name.
+    /// The names of the users whose membership changed.
     pub(super) changed: Vec<String>,
-    /// Those for whom all was so already.
+    /// The names of the users who needed no change.
     pub(super) same: Vec<String>,
-    /// Why it was not done for others.
+    /// A message for each user who was skipped.
     pub(super) refused: Vec<String>,
-    /// The way back.
+    /// The data needed to undo the action.
     pub(super) before: Before,
 }
 
 impl Done {
-    /// What is told, each by name. `changed` and `same` are messages about a `$name`.
+    /// Builds the outcome, with a line per user. `changed` and `same` are keys of messages that take `$name`.
     pub(super) fn outcome(self, lang: Lang, about: &About, changed: &str, same: &str) -> Outcome {
         let good = self.refused.is_empty();
         let tell = |key: &str, name: String| {
@@ -160,14 +160,14 @@ fn run(tx: &mut Tx<'_>, visitor: &Visitor, about: &About, person: UserId, act: A
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     if own.ends_ms != 0 && (ends_ms == 0 || ends_ms > own.ends_ms) {
-        // With the memberships below that would have ended with it.
+        // This also extends the subgroup memberships that would have expired with it.
         let done = extend(tx, realm, (person, group), ends_ms, caller)?;
         return Ok(done.map(|done| done.map_err(Why::from)));
     }
     put(tx, Some(Span { starts_ms: own.starts_ms, ends_ms }))
 }
 
-/// Takes a step for one person, or only looks what it would change.
+/// Applies an action to one user, or in a dry run only computes the change. Returns the memberships before and after.
 async fn step(
     visitor: &Visitor,
     about: &About,
@@ -185,7 +185,7 @@ async fn step(
     };
     let done = visitor.transact(|tx| match stepped(tx) {
         Err(abort) => match abort.denial() {
-            // Only for this person: that the visitor manages the group was seen before.
+            // The denial concerns only this user: the caller's permission to manage the group was checked earlier.
             Some(Denied::Needs(_)) => Ok(TxDecision::NoWrite(Err(Why::NotAbove))),
             Some(Denied::Outranked) => Ok(TxDecision::NoWrite(Err(Why::Outranked))),
             _ => Err(abort),
@@ -195,7 +195,7 @@ async fn step(
     done.await
 }
 
-/// Takes a step for several people, each by itself: one for whom it can't be done keeps none of the others back.
+/// Applies an action to several users independently, so that a failure for one does not block the others.
 pub(super) async fn each(visitor: &Visitor, about: &About, people: &[UserId], act: Act) -> Result<Done, PageError> {
     let names = visitor.read(|view| {
         let seen = visitor.see(view, Right::ManageGroup(about.id))?;
@@ -204,7 +204,7 @@ pub(super) async fn each(visitor: &Visitor, about: &About, people: &[UserId], ac
     let names: Vec<Option<String>> = names.await?;
     let mut all = Done::default();
     for (person, name) in people.iter().zip(names) {
-        // Whoever is deleted by now has no name to be told.
+        // A user who has been deleted in the meantime has no name to report.
         let Some(name) = name else { continue };
         match step(visitor, about, *person, act, false).await? {
             Ok((before, after)) if before == after => all.same.push(name),
@@ -218,13 +218,13 @@ pub(super) async fn each(visitor: &Visitor, about: &About, people: &[UserId], ac
     Ok(all)
 }
 
-/// The list from which somebody sent the form, at the same place.
+/// Returns the URL of the list page from which the form was submitted, at the same position.
 pub(super) fn same_list(call: &PageCall) -> String {
     let at = |name| call.query.get(name).unwrap_or_default();
     address::with(call, &[("after", at("after"))])
 }
 
-/// What to ask before people leave, if there is no way back that an address has room for.
+/// Builds the confirmation for removing users. It is needed only if the undo data does not fit into a URL.
 async fn question(visitor: &Visitor, about: &About, people: &[UserId]) -> Result<Option<Question>, PageError> {
     let mut before = Before::default();
     for person in people {
@@ -251,7 +251,7 @@ async fn question(visitor: &Visitor, about: &About, people: &[UserId]) -> Result
     }))
 }
 
-/// Makes memberships what they were before a step.
+/// Restores memberships to their state before an action.
 async fn back(visitor: &Visitor, about: &About) -> Result<Response, PageError> {
     let before = Before::parse(visitor.form().get(WERE).unwrap_or_default());
     let before = before.ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;

@@ -1,4 +1,4 @@
-//! `/groups/{id}/add`: puts people into a group, one or a whole list of them.
+//! `/groups/{id}/add`: adds one user, or a list of users, to a group.
 
 use std::collections::BTreeSet;
 
@@ -20,18 +20,18 @@ use super::About;
 use super::act::{Act, ENDS, each};
 use super::whom::{self, Whom};
 
-/// Names and addresses, one a line.
+/// The form field with names and email addresses, one per line.
 const PEOPLE: &str = "lines-people";
-/// How the names of the fields begin by which somebody is chosen.
+/// The prefix of the fields that select one user among several candidates.
 const WHO: &str = "who-";
-/// People who are added at once.
+/// The maximum number of users added at once.
 const MOST: usize = 100;
-/// Questions whom somebody means, at once.
+/// The maximum number of ambiguous names presented at once.
 const QUESTIONS: usize = 10;
-/// Characters of a line that a message repeats.
+/// The maximum number of characters of an input line repeated in a message.
 const REPEATED: usize = 60;
 
-/// The names in a text: one a line or, as programs for mail write their lists, several addresses with commas between them.
+/// Splits a text into names: one per line, or several email addresses separated by commas, as email clients write them.
 fn names(text: &str) -> Vec<&str> {
     let lines = text.lines().flat_map(|line| {
         let is_list = line.matches('@').count() > 1;
@@ -40,11 +40,11 @@ fn names(text: &str) -> Vec<&str> {
     lines.map(trimmed).filter(|name| !name.is_empty()).collect()
 }
 
-/// Whom the form means, and what is still to be asked.
+/// The users that the form identifies, and the names that remain unresolved.
 #[derive(Default)]
 struct Meant {
     people: BTreeSet<UserId>,
-    /// Fields by which to choose between people.
+    /// The inputs for choosing among candidates for ambiguous names.
     questions: Vec<Input>,
     unknown: Vec<String>,
 }
@@ -110,7 +110,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, &about, Vec::new(), Faults::none()).await
 }
 
-/// `POST /groups/{id}/add`. Nobody is added before it is clear who everybody is.
+/// `POST /groups/{id}/add`. No user is added until every name is resolved.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let about = About::open(&visitor, Right::ManageGroup).await?;

@@ -1,4 +1,5 @@
-//! Memberships as they were before a step, so that it can be taken back. They travel in the fields of "Undo".
+//! Records memberships as they were before an action, so that it can be undone. The data travels in the fields of the
+//! "Undo" button.
 
 use std::collections::BTreeMap;
 
@@ -11,17 +12,18 @@ use woad_identity::{Caller, Decided, DomainError, GroupId, RealmId, UserId};
 
 use super::ROOM;
 
-/// Beginning and end of a membership, as [`Span`] has them; `None`: there was none.
+/// The start and end of a membership, as in [`Span`]; `None` if there was no membership.
 type Was = Option<(u64, u64)>;
 
-/// Somebody's memberships, by group.
+/// The start and end of each of a user's memberships, by group.
 pub(crate) type Memberships = BTreeMap<GroupId, (u64, u64)>;
 
-/// See the module's documentation.
+/// The previous state of the memberships that an action changed.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Before(BTreeMap<(GroupId, Was), Vec<UserId>>);
 
-/// What somebody is in now. Whoever takes a step may see that, also when the step has just ended their power over the group.
+/// Loads a user's current memberships. The caller of an action may read them even if that action has just ended the
+/// caller's permission on the group.
 pub(crate) fn memberships(
     read: &impl Read,
     realm: &RealmId,
@@ -33,7 +35,7 @@ pub(crate) fn memberships(
 }
 
 impl Before {
-    /// Notes what a step changed for somebody.
+    /// Records the changes that an action made for one user.
     pub(crate) fn note(&mut self, person: UserId, before: &Memberships, after: &Memberships) {
         let gone = before.iter().filter(|(group, was)| after.get(*group) != Some(*was));
         let new = after.keys().filter(|group| !before.contains_key(*group));
@@ -43,14 +45,14 @@ impl Before {
         }
     }
 
-    /// How many groups it is about.
+    /// Returns the number of groups affected.
     pub(super) fn groups(&self) -> usize {
         let mut groups: Vec<GroupId> = self.0.keys().map(|(group, _)| *group).collect();
         groups.dedup();
         groups.len()
     }
 
-    /// As [`parse`](Self::parse) reads it; `None`: it is too long for an address.
+    /// Encodes the data for [`parse`](Self::parse). Returns `None` if it is too long for a URL.
     pub(crate) fn text(&self) -> Option<String> {
         let hex = |id: [u8; 16]| format!("{:032x}", u128::from_be_bytes(id));
         let entry = |((group, was), people): (&(GroupId, Was), &Vec<UserId>)| {
@@ -61,7 +63,7 @@ impl Before {
         (text.len() <= ROOM).then_some(text)
     }
 
-    /// Reads what [`text`](Self::text) wrote; `None`: this is none.
+    /// Parses the output of [`text`](Self::text). Returns `None` if it is malformed.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let id = |hex: &str| Some(u128::from_str_radix(hex, 16).ok()?.to_be_bytes());
         let mut all = BTreeMap::new();
@@ -81,7 +83,7 @@ impl Before {
         Some(Self(all))
     }
 
-    /// Everybody whom it is about, with what they were in.
+    /// Returns each affected user with their previous memberships.
     pub(crate) fn people(&self) -> BTreeMap<UserId, Vec<(GroupId, Was)>> {
         let mut all: BTreeMap<UserId, Vec<(GroupId, Was)>> = BTreeMap::new();
         for (was, people) in &self.0 {
@@ -93,21 +95,23 @@ impl Before {
     }
 }
 
-/// Makes somebody's memberships what they were.
+/// Restores a user's memberships to their previous state.
 pub(crate) fn bring_back(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     (person, were): (UserId, &[(GroupId, Was)]),
     caller: &Caller,
 ) -> Decided<(), DomainError> {
-    // The highest first: nobody is in a group for longer than in the one above, and whoever leaves that leaves all below.
+    // Parents first: a membership cannot outlast the one in the parent group, and leaving a group also removes the user
+    // from its subgroups.
     let mut all = Vec::with_capacity(were.len());
     for (group, was) in were {
         let seen = access::see(tx, realm, caller, Right::ReadGroups)?;
         let name = seen.full_name(*group)?.unwrap_or_default();
         let parent = seen.group(*group)?.and_then(|group| group.row.parent());
         let parent_end = were.iter().find(|(id, _)| Some(*id) == parent).and_then(|(_, was)| *was).map(|(_, end)| end);
-        // An inherited end is inherited again. An end of its own would replace a date that a restore has held.
+        // An inherited expiry is inherited again. An explicit one would replace a date that was put on hold after a
+        // restore.
         let was = was.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
         all.push((name.matches('/').count(), *group, was));
     }

@@ -1,4 +1,4 @@
-//! `/groups/{id}/change`: a group's name and description. Managers write the description alone.
+//! `/groups/{id}/change`: edits a group's name and description. Group managers may edit only the description.
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
@@ -19,10 +19,10 @@ use super::{About, undone_by};
 use crate::referrers::name_error_key;
 
 pub(super) const NAME: &str = "name";
-/// People may write it in several lines; it is kept as one.
+/// The form field for the description. It accepts several lines, which are stored as one.
 pub(super) const DESCRIPTION: &str = "lines-description";
 
-/// The field for a group's name.
+/// Builds the input for a group's name.
 pub(super) fn name_input(lang: Lang, value: &str) -> Input {
     Input {
         required: true,
@@ -31,26 +31,26 @@ pub(super) fn name_input(lang: Lang, value: &str) -> Input {
     }
 }
 
-/// The field for its description.
+/// Builds the input for a group's description.
 pub(super) fn description_input(lang: Lang, value: &str) -> Input {
     Input { typed: Typed::Lines, max: 1_024, ..Input::stored(DESCRIPTION, lang.text("group-page-description"), value) }
 }
 
-/// What somebody wrote in several lines, as one.
+/// Joins multi-line input into one line.
 pub(super) fn in_one_line(text: &str) -> String {
     text.lines().map(str::trim).filter(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
-/// A field that somebody else has changed meanwhile, and what they wrote.
+/// A field that another user has changed in the meantime, with the value that they saved.
 type Clash = (&'static str, String);
 
-/// Why a group stays as it is.
+/// The reason a group was not updated.
 enum Refused {
     Clash(Vec<Clash>),
     Domain(UpdateGroupError),
 }
 
-/// What the form changes.
+/// Builds the patch from the fields that the form changes.
 fn patch(form: &Form, group: &Group) -> Result<GroupPatch, Vec<Clash>> {
     let (mut patch, mut clashes) = (GroupPatch::default(), Vec::new());
     let fields = [(NAME, &group.name, &mut patch.name), (DESCRIPTION, &group.description, &mut patch.description)];
@@ -64,7 +64,7 @@ fn patch(form: &Form, group: &Group) -> Result<GroupPatch, Vec<Clash>> {
     if clashes.is_empty() { Ok(patch) } else { Err(clashes) }
 }
 
-/// The field at fault, and what is wrong with it.
+/// Returns the form field that caused an error, and the message key.
 pub(super) fn fault(error: UpdateGroupError) -> (&'static str, &'static str) {
     match error {
         UpdateGroupError::NameTaken => (NAME, "group-page-name-taken"),

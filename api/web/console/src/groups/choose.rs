@@ -1,9 +1,9 @@
-//! A field by which a page asks for a group.
+//! A form input for selecting a group.
 //!
-//! Whoever has a few groups to choose from sees them all. Others type the full name; where that is none, they choose among some that
-//! hold what they typed. No page lists all groups.
+//! A user with only a few groups to choose from sees them all. Other users type the full name; if no group has that
+//! name, they choose among groups whose names contain the text. No page lists all groups.
 //!
-//! A page draws [`inputs`] as it draws its other fields, and reads with [`chosen`] what was sent.
+//! A page renders [`inputs`] like its other fields and reads the submitted value with [`chosen`].
 
 use woad_identity::GroupId;
 use woad_identity::access::Right;
@@ -15,34 +15,34 @@ use woad_ui::visitor::Visitor;
 
 pub(crate) use super::reach::Reach;
 
-/// Groups among which somebody chooses by looking at them.
+/// The maximum number of groups offered as options.
 const FEW: usize = 10;
-/// Stands behind the field's name in the name of the one for groups that may be meant.
+/// Appended to the field's name to form the name of its candidate selector.
 const ALIKE: &str = "-alike";
 
-/// What somebody chose.
+/// The submitted value of a group picker.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Chosen {
-    /// They left the field empty.
+    /// The field was left empty.
     Nothing,
-    /// This group.
+    /// A group was selected.
     Group {
-        /// Its id.
+        /// The group's ID.
         id: GroupId,
-        /// `a/b/c`.
+        /// The full path, such as `a/b/c`.
         full_name: String,
     },
-    /// There is no group of this name that they could choose. The page says so at the field, with `tree-unknown`.
+    /// No selectable group has this name. The page reports this at the field with the message `tree-unknown`.
     Unknown,
 }
 
-/// The text that a form has for the field of this name.
+/// Returns the text submitted for the field `id`.
 fn typed<'a>(visitor: &'a Visitor, id: &str) -> &'a str {
     let (form, alike) = (visitor.form(), format!("{id}{ALIKE}"));
     trimmed(form.get(&alike).or_else(|| form.get(id)).unwrap_or_default()).trim_matches('/')
 }
 
-/// Reads the field of this name, for somebody who may choose among these.
+/// Parses the field `id`, accepting only the groups in `among`.
 pub(crate) async fn chosen(visitor: &Visitor, id: &str, among: &Reach) -> Result<Chosen, PageError> {
     let text = typed(visitor, id);
     if text.is_empty() {
@@ -55,8 +55,8 @@ pub(crate) async fn chosen(visitor: &Visitor, id: &str, among: &Reach) -> Result
     Ok(found.await?.unwrap_or(Chosen::Unknown))
 }
 
-/// The field, as it is drawn: with what was typed in it, and with the groups that may be meant. `field` is a line of text whose value
-/// is a full name.
+/// Builds the picker's inputs, with the submitted text and any candidate groups. `field` is a text input whose value is
+/// a full group name.
 pub(crate) async fn inputs(visitor: &Visitor, field: Input, among: &Reach) -> Result<Vec<Input>, PageError> {
     let (lang, is_sent) = (visitor.lang(), !visitor.form().parameters().is_empty());
     let text = if is_sent { typed(visitor, &field.id).to_owned() } else { field.value.clone() };
@@ -74,14 +74,14 @@ pub(crate) async fn inputs(visitor: &Visitor, field: Input, among: &Reach) -> Re
             }
             let mut found = among.search(lists, &text, 0..FEW);
             if found.total == 0 {
-                // They may have mistaken what is above it.
+                // The parent path may be wrong, so search for the last segment only.
                 found = among.search(lists, text.rsplit('/').next().unwrap_or_default(), 0..FEW);
             }
             Ok((None, false, names(lists, &found), found.total))
         })
         .await?;
     if let Some(few) = few.filter(|few| !few.is_empty()) {
-        // Nobody takes the first of several by not looking.
+        // Start with an empty option, so that the first of several groups is not selected by accident.
         let none = match (field.required, few.len()) {
             (true, 1) => None,
             (true, _) => Some(Choice::new("", lang.text("tree-choose"))),

@@ -1,4 +1,4 @@
-//! `POST /groups/{id}/delete`: deletes a group with all that goes with it, which is asked first.
+//! `POST /groups/{id}/delete`: deletes a group and everything that depends on it, after confirmation.
 
 use std::collections::BTreeSet;
 
@@ -24,18 +24,18 @@ use super::members::SMALL;
 use super::{About, href};
 use crate::referrers::DeletionNotice;
 
-/// Groups below that are deleted with one.
+/// The maximum number of subgroups deleted together with a group.
 const BELOW: usize = 100;
 
-/// What goes with a group.
+/// Everything that is deleted together with a group.
 #[derive(Debug, PartialEq, Eq)]
 struct Goes {
     members: usize,
-    /// The groups below, each behind those above it.
+    /// All subgroups, each after its ancestors.
     below: Vec<GroupId>,
-    /// Scope policies about members of these groups.
+    /// The number of scope policies for members of these groups.
     policies: usize,
-    /// Roles that members have by these groups.
+    /// The number of roles that members hold through these groups.
     roles: usize,
 }
 
@@ -58,7 +58,7 @@ impl Goes {
         goes.await
     }
 
-    /// A sentence for each thing that there is.
+    /// Returns a sentence for each kind of affected object.
     fn words(&self, lang: Lang) -> Vec<Safe<String>> {
         let members = if self.members > SMALL {
             lang.counted("group-page-delete-many", SMALL)
@@ -74,7 +74,7 @@ impl Goes {
         [members].into_iter().chain(more).map(|words| plain(&words)).collect()
     }
 
-    /// By which the answer knows them again.
+    /// Returns the value that the user confirms, which identifies these counts.
     fn sure(&self) -> String {
         format!("{} {} {} {}", self.members, self.below.len(), self.policies, self.roles)
     }
@@ -106,7 +106,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         };
         return visitor.ask(about.here, question).await;
     }
-    // The lowest first: a group with others below it stays.
+    // Deepest first: a group that has subgroups cannot be deleted.
     for group in goes.below.into_iter().rev().chain([about.id]) {
         let deleted = visitor.transact(|tx| match delete_with_members(tx, visitor.realm(), group, &visitor.caller) {
             Err(abort) if abort.denial() == Some(Denied::Outranked) => Ok(TxDecision::NoWrite(false)),
@@ -124,7 +124,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     });
     let next = match above.await? {
         Some(above) => href(above),
-        // Whoever managed this group alone may not see the tree any more.
+        // A caller who managed only this group may no longer see the tree.
         _ if about.here == Place::OwnGroups => Place::OwnGroups.href().to_owned(),
         _ => Place::Groups.href().to_owned(),
     };

@@ -1,4 +1,5 @@
-//! `/groups/{id}/labels`: what programs read of a group. One of them says that tokens carry the group only when it is asked for.
+//! `/groups/{id}/labels`: edits a group's machine-readable labels. One label makes tokens include the group only on
+//! request.
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
@@ -22,7 +23,7 @@ use super::{About, undone_by};
 const LABELS: &str = "lines-labels";
 const WAS: &str = "was-lines-labels";
 
-/// A label as people write it: `[PREFIX/]NAME[=VALUE]`.
+/// Formats a label as `[PREFIX/]NAME[=VALUE]`.
 pub(super) fn written(label: &Label) -> String {
     let prefix = if label.prefix.is_empty() { String::new() } else { format!("{}/", label.prefix) };
     let value = if label.value.is_empty() { String::new() } else { format!("={}", label.value) };
@@ -42,11 +43,11 @@ fn text(labels: &[Label]) -> String {
     labels.iter().map(written).collect::<Vec<_>>().join("\n")
 }
 
-/// Why the labels stay as they are.
+/// The reason the labels were not updated.
 enum Refused {
-    /// Somebody else has written these meanwhile.
+    /// Another user has saved these labels in the meantime.
     Clash(String),
-    /// One of them is none, or stands twice.
+    /// A label is invalid or appears twice.
     Invalid,
 }
 

@@ -1,4 +1,4 @@
-//! `/groups/{id}/managers`: who looks after a group.
+//! `/groups/{id}/managers`: adds and removes group managers.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Read, TxDecision};
@@ -22,25 +22,25 @@ use woad_ui::visitor::Visitor;
 use super::whom::{self, Whom};
 use super::{About, undone_by};
 
-/// The field for a name or address.
+/// The form field for a name or an email address.
 const WHO: &str = "who";
-/// The field by which one of several people is chosen.
+/// The form field that selects one user among several candidates.
 const PERSON: &str = "who-id";
-/// Who is meant, as [`written`] has it.
+/// The form field with the role holder, in the format of [`written`].
 const HOLDER: &str = "holder";
-/// When it ends, cluster time in ms.
+/// The form field with the role's expiry, as cluster time in ms.
 const ENDS: &str = "ends-ms";
 
-/// Somebody who looks after a group.
+/// A group manager, as shown on the group's page.
 pub(super) struct Manager {
     pub(super) name: String,
-    /// The last day, if there is one.
+    /// The last day of the role, if it expires.
     pub(super) until: Option<Moment>,
-    /// For the form that ends it.
+    /// The holder's value for the form that revokes the role.
     pub(super) holder: String,
 }
 
-/// A person or group, for a form.
+/// Formats a user or group as a form value.
 fn written(holder: Holder) -> String {
     match holder {
         Holder::Person(_) => format!("person:{holder}"),
@@ -56,7 +56,8 @@ fn read(text: &str) -> Option<Holder> {
     }
 }
 
-/// What somebody is called; for a group: everybody in it. `None`: they are gone.
+/// Returns a holder's display name; for a group, a phrase for all of its members. Returns `None` if the holder was
+/// deleted.
 fn name(visitor: &Visitor, view: &impl Read, holder: Holder) -> Result<Option<String>, Abort> {
     let seen = visitor.see(view, Right::ReadGroups)?;
     Ok(match holder {
@@ -67,7 +68,7 @@ fn name(visitor: &Visitor, view: &impl Read, holder: Holder) -> Result<Option<St
     })
 }
 
-/// Those who look after a group, by name.
+/// Lists a group's managers, sorted by name.
 pub(super) fn managers(visitor: &Visitor, view: &impl Read, group: GroupId) -> Result<Vec<Manager>, Abort> {
     let seen = visitor.see(view, Right::ReadGroup(group))?;
     let mut all: Vec<(Holder, u64)> =
@@ -108,7 +109,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, &about, None, Faults::none()).await
 }
 
-/// Who is to look after the group; or the page that asks again.
+/// Resolves the submitted manager. The inner `Err` is the form page, shown again if the name is unknown or ambiguous.
 async fn chosen(visitor: &Visitor, about: &About) -> Result<Result<Holder, Response>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     if let Some(holder) = form.get(HOLDER).and_then(read) {
@@ -147,7 +148,7 @@ fn refusal(lang: Lang, error: RoleError, name: &str) -> String {
     }
 }
 
-/// `POST /groups/{id}/managers`: one more, or (`act=remove`) one less.
+/// `POST /groups/{id}/managers`: adds a manager, or removes one with `act=remove`.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let about = About::open(&visitor, |_| Right::Administer).await?;
@@ -165,7 +166,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let is_end = form.get("act") == Some("remove");
     let ends_ms = form.get(ENDS).and_then(|ends| ends.parse().ok());
     let done = visitor.transact(|tx| {
-        // What the way back needs to know.
+        // Read the current expiry, which undo needs.
         let given = visitor.see(tx, Right::Administer)?.given_managers(about.id)?;
         let ended_ms = given.iter().find(|one| one.key.1 == holder).map_or(0, |one| one.row.ends_ms);
         let decided = if is_end {

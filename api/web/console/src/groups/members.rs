@@ -1,7 +1,7 @@
-//! Who is in a group: a page of them, and all of them as a file.
+//! Lists a group's members, one page at a time or all of them as CSV.
 //!
-//! The members of a small group are read whole, so that they are sorted and counted. Those of a large one are read as far as a page
-//! needs, whatever their number.
+//! A small group is read completely, so its members can be sorted and counted. A large group is read only as far as one
+//! page needs, whatever its size.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -21,41 +21,41 @@ use woad_ui::{csv, last_day, paging};
 
 use super::About;
 
-/// Members of one page: so many can be chosen at once.
+/// The number of members per page, which is also how many can be selected at once.
 pub(super) const LISTED: usize = paging::MOST_BOXES;
-/// Members of a group that is read whole.
+/// The maximum size of a group that is read completely.
 pub(super) const SMALL: usize = 1_000;
-/// Members of a larger one, or people, that one page looks at.
+/// The maximum number of members of a large group, or of users, scanned for one page.
 const LOOKED_AT: usize = 5_000;
-/// Memberships that are read at once.
+/// The number of memberships read at once.
 const STEP: usize = 500;
-/// How far ahead an end is soon: 60 days, as on the page about ends.
+/// How far ahead an expiry counts as soon: 60 days, as on the expiry page.
 const SOON_MS: u64 = 60 * 86_400_000;
 
-/// Which members are asked for.
+/// A filter and position in a group's member list.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Wanted<'a> {
-    /// Words in their names or addresses.
+    /// Search terms for the members' names or email addresses.
     pub(super) text: &'a str,
-    /// Whether only those whose membership ends soon.
+    /// Whether to include only members whose membership expires soon.
     pub(super) soon: bool,
-    /// Where the page before ended; empty: this is the first.
+    /// The cursor of the previous page; empty for the first page.
     pub(super) after: &'a str,
-    /// Cluster time in ms.
+    /// The cluster time in ms.
     pub(super) now: u64,
 }
 
-/// The members of a page.
+/// One page of members.
 #[derive(Default)]
 pub(super) struct Found {
     pub(super) rows: Vec<Stored<Memberships>>,
-    /// Where the next page begins.
+    /// The cursor of the next page.
     pub(super) next: Option<String>,
-    /// How many there are of those asked for; `None`: nobody counted.
+    /// The number of matching members; `None` if they were not counted.
     pub(super) total: Option<usize>,
-    /// How many there are in the group; `None`: more than [`SMALL`].
+    /// The number of members in the group; `None` if there are more than [`SMALL`].
     pub(super) everybody: Option<usize>,
-    /// Whether somebody's membership ends soon, or may.
+    /// Whether any membership expires soon, or might.
     pub(super) some_end: bool,
 }
 
@@ -68,7 +68,7 @@ impl Wanted<'_> {
         one.row.ends_ms != 0 && one.row.ends_ms <= self.now + SOON_MS
     }
 
-    /// A page of them.
+    /// Returns one page of matching members.
     pub(super) fn find(&self, seen: Seen<'_, View<'_>>, lists: &OfRealm, group: GroupId) -> Result<Found, Abort> {
         let all = seen.members(group, None, SMALL + 1)?;
         if all.len() > SMALL {
@@ -85,14 +85,14 @@ impl Wanted<'_> {
         Ok(Found { rows, next: found.next, total: found.total, everybody, some_end })
     }
 
-    /// People by user name.
+    /// Builds the query for users, ordered by username.
     fn query(&self, seen: Seen<'_, View<'_>>) -> Query {
         let after = Some(self.after).filter(|after| !after.is_empty());
         let after = after.and_then(|after| Place::parse(Field::UserName, false, after));
         Query { words: Query::words(self.text), summary_only: seen.is_summary_only(), after, ..Query::default() }
     }
 
-    /// Members of a large group, and where the next page begins.
+    /// Returns one page of a large group's members, and the cursor of the next page.
     pub(super) fn of_many(
         &self,
         seen: Seen<'_, View<'_>>,
@@ -102,7 +102,7 @@ impl Wanted<'_> {
         if self.text.is_empty() { self.next_of_many(seen, group) } else { self.search_many(seen, lists, group) }
     }
 
-    /// Members of a large group in the order in which they are stored.
+    /// Returns one page of a large group's members in storage order.
     fn next_of_many(
         &self,
         seen: Seen<'_, View<'_>>,
@@ -127,7 +127,7 @@ impl Wanted<'_> {
         Ok((rows, after.map(|after| after.to_string())))
     }
 
-    /// Members of a large group among the people whom a search finds.
+    /// Returns the members of a large group among the users who match the search.
     fn search_many(
         &self,
         seen: Seen<'_, View<'_>>,
@@ -148,20 +148,20 @@ impl Wanted<'_> {
     }
 }
 
-/// A file that is being written.
+/// The state of a CSV download in progress.
 struct File {
     visitor: Visitor,
     group: GroupId,
     group_name: String,
     text: String,
     soon: bool,
-    /// The last member that was written.
+    /// The last member written.
     after: Option<UserId>,
     is_done: bool,
 }
 
 impl File {
-    /// The next rows, and the member behind whom to go on.
+    /// Returns the next rows, and the member after whom to continue.
     async fn rows(&self) -> Result<(String, Option<UserId>), PageError> {
         let now = self.visitor.read(|view| Ok(view.now().0)).await?;
         let wanted = Wanted { text: &self.text, soon: self.soon, after: "", now };
@@ -186,7 +186,7 @@ impl File {
     }
 }
 
-/// All that a search and filter find, as a file. It is read and sent in pieces.
+/// Returns all members who match the search and filter as CSV, read and streamed in batches.
 pub(super) fn download(visitor: Visitor, about: About) -> Response {
     let file = File {
         text: visitor.asked("search").to_owned(),
@@ -202,7 +202,7 @@ pub(super) fn download(visitor: Visitor, about: About) -> Response {
         if file.is_done {
             return Ok(None);
         }
-        let (rows, next) = file.rows().await.map_err(|_| io::Error::other("the list could not be read to its end"))?;
+        let (rows, next) = file.rows().await.map_err(|_| io::Error::other("failed to read the rest of the member list"))?;
         Ok(Some((rows, File { after: next, is_done: next.is_none(), ..file })))
     });
     csv::download("members", Body::from_stream(stream::iter([Ok::<_, io::Error>(heads)]).chain(rows)))

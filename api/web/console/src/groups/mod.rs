@@ -1,4 +1,4 @@
-//! `/groups`: the tree of groups, and a page for each, alike for administrators and for those who manage a group.
+//! `/groups`: the group tree and a page for each group, shared by administrators and group managers.
 
 mod act;
 mod add;
@@ -51,30 +51,31 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     ]
 }
 
-/// Bytes of words or of undone fields that an outcome takes along: an address has room for some 8,000, written as base64.
+/// The maximum size in bytes of the messages, or of the undo fields, that an outcome carries. They are base64-encoded
+/// into a URL, which holds about 8,000 bytes.
 const ROOM: usize = 2_400;
 
-/// The page about a group.
+/// Returns the URL of a group's page.
 fn href(id: GroupId) -> String {
     format!("/groups/{id}")
 }
 
-/// The page of the navigation to which groups belong: for whoever sees only their own, these.
+/// Returns the navigation entry for group pages: all groups, or "own groups" for a caller who sees only those.
 fn here(visitor: &Visitor, read: &impl Read) -> Result<Place, Abort> {
     Ok(if visitor.has(read, Right::ReadPeople)? { Place::Groups } else { Place::OwnGroups })
 }
 
-/// The group that a page is about.
+/// The group that a page concerns.
 struct About {
     id: GroupId,
     row: Group,
-    /// `a/b/c`.
+    /// The full path, such as `a/b/c`.
     full_name: String,
     here: Place,
 }
 
 impl About {
-    /// The group that the path names, for somebody who has this right over it.
+    /// Loads the group named in the path, checking that the caller has the given permission on it.
     async fn open(visitor: &Visitor, right: fn(GroupId) -> Right) -> Result<Self, PageError> {
         let gone = || visitor.visit.fail(PageFault::NotFound);
         let id = GroupId::parse(visitor.path(0)).map_err(|_| gone())?;
@@ -92,14 +93,14 @@ impl About {
     }
 }
 
-/// A group above another one.
+/// An ancestor of a group.
 struct Above {
-    /// The page about it; `None`: this visitor may not see that.
+    /// The URL of its page; `None` if the caller may not see it.
     href: Option<String>,
     name: String,
 }
 
-/// The groups above one, the highest first.
+/// Loads a group's ancestors, starting at the root.
 fn above(visitor: &Visitor, read: &impl Read, parent: Option<GroupId>) -> Result<Vec<Above>, Abort> {
     let seen = visitor.see(read, Right::ReadGroups)?;
     let (mut all, mut next) = (Vec::new(), parent);
@@ -115,7 +116,7 @@ fn above(visitor: &Visitor, read: &impl Read, parent: Option<GroupId>) -> Result
     Ok(all.map(|((id, name), may)| Above { href: may.then(|| href(id)), name }).collect())
 }
 
-/// What became of a step, a line each, as far as an address has room for it.
+/// Builds an outcome with one line per message, truncated to fit into a URL.
 pub(crate) fn lines(words: Vec<String>, good: bool) -> Outcome {
     let (mut room, all) = (ROOM, words.len());
     let mut words: Vec<String> = words
@@ -132,7 +133,7 @@ pub(crate) fn lines(words: Vec<String>, good: bool) -> Outcome {
     Outcome { words, good, undo: None }
 }
 
-/// With a button that sends these fields, if an address has room for them.
+/// Adds an undo button that submits `fields` to an outcome, if the fields fit into a URL.
 pub(crate) fn undone_by(outcome: Outcome, action: &str, fields: &[(&str, &str)]) -> Outcome {
     let length: usize = fields.iter().map(|(name, value)| name.len() + value.len()).sum();
     if length > ROOM { outcome } else { outcome.with_undo(action, fields) }

@@ -1,4 +1,4 @@
-//! `/groups/new`: makes a group.
+//! `/groups/new`: creates a group.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -19,9 +19,9 @@ use super::choose::{self, Chosen, Reach};
 use super::{change, here, href};
 use crate::referrers::name_error_key;
 
-/// The field for the group above.
+/// The form field for the parent group.
 const PARENT: &str = "parent";
-/// The id that the group will have: sent twice, the form makes one group.
+/// The form field with the new group's ID, so that submitting the form twice creates only one group.
 const ID: &str = "id";
 
 async fn draw(visitor: &Visitor, reach: &Reach, faults: Faults) -> Result<Response, PageError> {
@@ -40,7 +40,7 @@ async fn draw(visitor: &Visitor, reach: &Reach, faults: Faults) -> Result<Respon
     };
     let parent = Input {
         value: below.unwrap_or_default(),
-        // Those who manage a group make others below it alone.
+        // Group managers may create only subgroups of the groups that they manage.
         required: *reach != Reach::All,
         ..Input::line(PARENT, lang.text("group-page-parent"), "off")
     };
@@ -60,14 +60,14 @@ async fn draw(visitor: &Visitor, reach: &Reach, faults: Faults) -> Result<Respon
     visitor.ask(here, question).await
 }
 
-/// `GET /groups/new`. `below`: the group above it, to begin with.
+/// `GET /groups/new`. The `below` parameter preselects the parent group.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let reach = Reach::managed(&visitor).await?;
     draw(&visitor, &reach, Faults::none()).await
 }
 
-/// The field at fault, and what is wrong with it.
+/// Returns the form field that caused an error, and the message key.
 fn fault(error: CreateGroupError) -> (&'static str, &'static str) {
     match error {
         CreateGroupError::NameTaken | CreateGroupError::IdInUse | CreateGroupError::BeingRemoved => {
@@ -106,7 +106,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let made = visitor.transact(|tx| {
         let made = create(tx, visitor.realm(), &new, &visitor.caller)?;
         let there = visitor.see(tx, Right::ReadGroups)?.group(new.id)?;
-        // The form was sent twice.
+        // The form was submitted twice.
         let is_same = there.is_some_and(|there| there.row.name == new.name && there.row.parent() == new.parent);
         Ok(made.map(|made| match made {
             Err(CreateGroupError::IdInUse) if is_same => Ok(()),

@@ -1,4 +1,4 @@
-//! `GET /groups/{id}`: a group, and who is in it.
+//! `GET /groups/{id}`: shows a group and its members.
 
 use askama::Template;
 use axum::response::Response;
@@ -27,9 +27,9 @@ use super::members::{self, Found, SMALL, Wanted};
 use super::tree::level_href;
 use super::{About, Above, above, href};
 
-/// Groups below that the page names.
+/// The maximum number of subgroups listed on the page.
 const BELOW: usize = 20;
-/// Members from which on they can be searched.
+/// The member list offers a search once it has this many members.
 const MANY: usize = 11;
 
 #[derive(Template)]
@@ -37,7 +37,7 @@ const MANY: usize = 11;
 struct GroupTemplate {
     shell: Shell,
     csrf: String,
-    /// Who looks at it.
+    /// The ID of the signed-in user.
     by: String,
     id: GroupId,
     name: String,
@@ -45,22 +45,22 @@ struct GroupTemplate {
     description: String,
     above: Vec<Above>,
     may: May,
-    /// How many want to join, if that is this visitor's to decide, and where.
+    /// The URL and count of pending membership requests, if the caller can decide on any.
     waiting: Option<(String, String)>,
     count: String,
     search: Option<String>,
-    /// Whether only those are shown whose membership ends soon.
+    /// Whether only memberships that expire soon are shown.
     soon: bool,
     filter: Vec<(String, String, bool)>,
-    /// Where the form about the members is sent.
+    /// The URL to which the member form is submitted.
     action: String,
     members: Vec<Member>,
     paging: Paging,
     ends: Input,
     managers: Vec<Manager>,
-    /// The groups right below: where each is, and its name.
+    /// The URL and name of each direct subgroup.
     below: Vec<(String, String)>,
-    /// Where all of them are, and how many, if these are not all.
+    /// The URL and count of all subgroups, if not all are listed.
     all_below: Option<(String, String)>,
     labels: Vec<String>,
     refusal: Option<String>,
@@ -77,30 +77,30 @@ impl GroupTemplate {
     }
 }
 
-/// What the visitor may do with the group.
+/// The caller's permissions on the group.
 #[derive(Clone, Copy, Debug)]
 struct May {
-    /// To change its members and description, and to make groups below.
+    /// May change the members and description, and create subgroups.
     manage: bool,
-    /// To rename and move it.
+    /// May rename and move the group.
     place: bool,
-    /// To choose its managers and labels.
+    /// May change the managers and labels.
     administer: bool,
 }
 
-/// A member, as the list shows them.
+/// A row of the member list.
 struct Member {
     id: String,
     name: String,
     user_name: String,
-    /// The first day, if it has not come.
+    /// The first day of membership, if it is in the future.
     from: Option<Moment>,
-    /// The last day.
+    /// The last day of membership.
     until: Option<Moment>,
     ticked: bool,
 }
 
-/// What the page says beside what it shows.
+/// The errors to show on the page after a rejected form.
 #[derive(Default)]
 pub(super) struct Said {
     refusal: Option<String>,
@@ -117,12 +117,12 @@ impl Said {
     }
 }
 
-/// What comes from the lists.
+/// The data read from the in-memory lists.
 struct Listed {
     found: Found,
     members: Vec<Member>,
     below: Vec<(String, String)>,
-    /// How many there are right below.
+    /// The number of direct subgroups.
     all_below: usize,
 }
 
@@ -138,7 +138,7 @@ fn member(
         name: called(&user),
         user_name: user.user_name,
         from: (one.row.starts_ms > now).then(|| moment::day(lang, one.row.starts_ms)),
-        // What ends at midnight ends with the day before.
+        // An expiry at midnight is shown as the day before.
         until: (one.row.ends_ms != 0).then(|| moment::day(lang, one.row.ends_ms - 1)),
         ticked: visitor.form().has(&format!("{PERSON}{id}")),
         id: id.to_string(),
@@ -162,7 +162,7 @@ async fn listed(visitor: &Visitor, about: &About, wanted: Wanted<'_>) -> Result<
     listed.await
 }
 
-/// How many members there are, or fit what was looked for.
+/// Formats the number of members, or of those that match the search.
 fn count(lang: Lang, found: &Found, is_narrowed: bool) -> String {
     match (found.total, is_narrowed) {
         (Some(total), true) => lang.counted("group-page-found", total),
@@ -173,7 +173,7 @@ fn count(lang: Lang, found: &Found, is_narrowed: bool) -> String {
     }
 }
 
-/// How many people want to join the group, as far as this visitor decides on it.
+/// Returns the URL and count of the group's pending membership requests that the caller can decide on.
 fn waits(visitor: &Visitor, view: &View<'_>, about: &About) -> Result<Option<(String, String)>, Abort> {
     let mut count = 0;
     for request in waiting(view, &visitor.visit.call.realm, &visitor.caller)? {
@@ -183,7 +183,7 @@ fn waits(visitor: &Visitor, view: &View<'_>, about: &About) -> Result<Option<(St
     Ok((count > 0).then(|| (list(), visitor.lang().counted("group-page-waiting", count))))
 }
 
-/// The page.
+/// Renders a group's page.
 pub(super) async fn draw(visitor: &Visitor, about: &About, said: Said) -> Result<Response, PageError> {
     let (lang, call) = (visitor.lang(), &visitor.visit.call);
     let (text, soon) = (visitor.asked("search"), visitor.asked("only") == "soon");
@@ -246,7 +246,8 @@ pub(super) async fn draw(visitor: &Visitor, about: &About, said: Said) -> Result
     Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
-/// `GET /groups/{id}`. `search`: words in the members' names or addresses; `only=soon`: those whose membership ends soon.
+/// `GET /groups/{id}`. The `search` parameter matches members' names and email addresses; `only=soon` selects
+/// memberships that expire soon.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let about = About::open(&visitor, Right::ReadGroup).await?;

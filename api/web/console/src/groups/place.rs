@@ -1,4 +1,4 @@
-//! `/groups/{id}/move`: a group gets another place in the tree, with all below it.
+//! `/groups/{id}/move`: moves a group, with its subgroups, to another parent.
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
@@ -19,7 +19,7 @@ use super::choose::{self, Chosen, Reach};
 use super::{About, undone_by};
 use crate::referrers::name_error_key;
 
-/// The field for the group above.
+/// The form field for the new parent group.
 const PARENT: &str = "parent";
 
 fn path(about: &About) -> String {
@@ -68,7 +68,7 @@ fn fault(error: MoveGroupError) -> &'static str {
     }
 }
 
-/// `POST /groups/{id}/move`. Where members come into other groups by it, it is asked first.
+/// `POST /groups/{id}/move`. Asks for confirmation if the move adds members to other groups.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let about = About::open(&visitor, |_| Right::Provision).await?;
@@ -113,7 +113,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         return draw(&visitor, &about, Faults::one(PARENT, lang.text(fault(error)))).await;
     }
     let outcome = Outcome::good(lang.text("group-page-moved"));
-    // Whoever came into a group above stays there.
+    // Offer undo only if no members were added to new ancestors, because they would stay there.
     let outcome = if members == 0 {
         let above = about.full_name.rsplit_once('/').map_or("", |(above, _)| above);
         undone_by(outcome, &path(&about), &[(PARENT, above)])

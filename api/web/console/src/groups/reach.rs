@@ -1,4 +1,4 @@
-//! Which groups somebody sees or looks after: all, or those that they manage and all below these.
+//! The groups that a user may read or manage: all groups, or those that they manage and all their subgroups.
 
 use std::ops::Range;
 
@@ -8,27 +8,27 @@ use woad_identity::listing::{Found, Id, OfRealm};
 use woad_ui::error::PageError;
 use woad_ui::visitor::Visitor;
 
-/// See the module's documentation.
+/// The set of groups that a user may read or manage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Reach {
     /// Every group of the realm.
     All,
-    /// These, and those below them.
+    /// These groups and their subgroups.
     Below(Vec<Id>),
 }
 
 impl Reach {
-    /// The groups whose pages a visitor may open.
+    /// Returns the groups whose pages the caller may open.
     pub(crate) async fn seen(visitor: &Visitor) -> Result<Self, PageError> {
         Self::by(visitor, Right::ReadPeople).await
     }
 
-    /// The groups whose members a visitor may change, and below which they make others.
+    /// Returns the groups whose members the caller may change and in which they may create subgroups.
     pub(crate) async fn managed(visitor: &Visitor) -> Result<Self, PageError> {
         Self::by(visitor, Right::Provision).await
     }
 
-    /// All for whoever has this right.
+    /// Returns all groups if the caller has the given permission, otherwise those that they manage.
     async fn by(visitor: &Visitor, all: Right) -> Result<Self, PageError> {
         let reach = visitor.read(|view| {
             if visitor.has(view, all)? {
@@ -40,12 +40,13 @@ impl Reach {
         reach.await
     }
 
-    /// What a visitor needs to read lists of these. Whoever reaches none is told that they may not.
+    /// Returns the permission needed to list these groups. For an empty set it is one that the caller lacks, so access
+    /// is denied.
     pub(crate) fn right(&self) -> Right {
         if *self == Self::Below(Vec::new()) { Right::ReadPeople } else { Right::ReadGroups }
     }
 
-    /// Those whose full names hold a text, by full name; empty text: all.
+    /// Returns the groups whose full name contains `text`, ordered by full name. Empty text matches all.
     pub(crate) fn search(&self, lists: &OfRealm, text: &str, places: Range<usize>) -> Found {
         match self {
             Self::All => lists.search_groups(text, places),
@@ -53,7 +54,7 @@ impl Reach {
         }
     }
 
-    /// Those with which the tree begins.
+    /// Returns the groups at the top of the visible tree.
     pub(super) fn tops(&self, lists: &OfRealm, places: Range<usize>) -> Found {
         let Self::Below(tops) = self else { return lists.groups_right_below(None, places) };
         let mut named: Vec<(String, Id)> = tops.iter().filter_map(|top| Some((lists.group_name(top)?, *top))).collect();
@@ -62,7 +63,7 @@ impl Reach {
         Found { total, ids: named.into_iter().map(|(_, id)| id).skip(places.start).take(places.len()).collect() }
     }
 
-    /// Whether a group is one of these.
+    /// Returns whether a group is in this set.
     pub(super) fn has(&self, lists: &OfRealm, id: GroupId) -> bool {
         match self {
             Self::All => true,

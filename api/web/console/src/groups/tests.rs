@@ -9,7 +9,7 @@ use super::before::bring_back;
 use super::members::{LISTED, Wanted};
 use crate::testing::{ADA, Answer, BEN, Browser, MIRA, Page, World, vo};
 
-/// The heaviest that a page may be, in bytes.
+/// The maximum size of a page, in bytes.
 const HEAVIEST: usize = 100 * 1024;
 /// The end of 31 January 2027.
 const JANUARY: u64 = 1_801_440_000_000;
@@ -23,7 +23,7 @@ fn made(world: &World, id: GroupId, name: &str, parent: Option<GroupId>) {
     world.decided(|tx| group::create(tx, &vo(), &new, &Caller::system()));
 }
 
-/// Makes many groups below one, fifty in a transaction.
+/// Creates `count` groups under one parent, fifty per transaction.
 fn many(world: &World, count: u16, parent: Option<GroupId>) {
     for first in (0..count).step_by(50) {
         world.commit(|tx| {
@@ -42,13 +42,13 @@ fn joined(world: &World, person: UserId, group: GroupId, ends_ms: u64) {
     world.decided(|tx| group::add_member(tx, &vo(), person, group, span, by, &Caller::system()));
 }
 
-/// When somebody's memberships end, by full name.
+/// Returns the expiry of each of a user's memberships, by full group name.
 fn memberships(world: &World, person: UserId) -> Vec<(String, u64)> {
     let groups = world.seen(|seen| seen.groups_of(person));
     groups.into_iter().map(|group| (group.full_name, group.ends_ms)).collect()
 }
 
-/// The page to which an answer leads.
+/// Follows a redirect and returns its target and the page.
 async fn next(browser: &Browser<'_>, answer: &Answer) -> (String, Answer) {
     assert_eq!(answer.status, 303, "{}", answer.text);
     let to = answer.headers[LOCATION].to_str().unwrap().to_owned();
@@ -57,7 +57,7 @@ async fn next(browser: &Browser<'_>, answer: &Answer) -> (String, Answer) {
     (to, page)
 }
 
-/// Somebody pressed "delete" in a list of members, and the person was gone.
+/// Guards against a "delete" button in a member list that deletes the user's account.
 #[tokio::test]
 async fn who_is_removed_from_a_group_keeps_their_account_and_comes_back_with_their_last_day() {
     let world = World::new();
@@ -83,7 +83,7 @@ async fn who_is_removed_from_a_group_keeps_their_account_and_comes_back_with_the
     assert_eq!(memberships(&world, MIRA), before);
 }
 
-/// The only group that somebody managed came late in the alphabet, and their list was empty.
+/// Guards against an empty list for a manager whose only group comes late in the alphabet.
 #[tokio::test]
 async fn a_manager_sees_their_group_at_once_however_many_come_before_it() {
     let world = World::new();
@@ -100,7 +100,8 @@ async fn a_manager_sees_their_group_at_once_however_many_come_before_it() {
     assert_eq!(world.browser("ben").get("/groups").await.status, 403, "who manages nothing has no list");
 }
 
-/// A group with thousands below it froze the browser. Pages that list all of these would be too heavy with so few, too.
+/// Guards against a group with thousands of subgroups freezing the browser. A page that listed them all would exceed
+/// the size limit even with the smaller number used here.
 #[tokio::test]
 async fn no_page_lists_all_groups_and_each_is_found_in_one_step() {
     let world = World::new();
@@ -158,7 +159,7 @@ async fn a_manager_adds_a_pasted_list_and_is_answered_by_name() {
     assert_eq!(browser.get(&format!("/groups/{}/move", id(1))).await.status, 403);
 }
 
-/// Sixty people in both groups, called `crew00` to `crew59`.
+/// Creates sixty users, `crew00` to `crew59`, who are members of both groups.
 fn crew(world: &World, groups: [GroupId; 2]) -> Vec<UserId> {
     let people: Vec<UserId> = (0..60).map(|n| UserId([n + 100; 16])).collect();
     for (n, person) in people.iter().enumerate() {
@@ -170,7 +171,7 @@ fn crew(world: &World, groups: [GroupId; 2]) -> Vec<UserId> {
     people
 }
 
-/// An address has no room for the way back, so it is asked before.
+/// The undo data does not fit into a URL, so the removal must be confirmed first.
 #[tokio::test]
 async fn many_leave_a_group_after_a_question_with_numbers() {
     let world = World::new();
@@ -198,7 +199,7 @@ async fn many_leave_a_group_after_a_question_with_numbers() {
     assert!(page.says("crew00 is no longer in atlas.") && page.says("10 members"), "{}", page.text);
 }
 
-/// Only groups with more than a thousand members are read so.
+/// In production, only groups with more than a thousand members are read this way.
 #[test]
 fn pages_of_a_large_group_hold_each_member_once() {
     let world = World::new();

@@ -1,4 +1,4 @@
-//! `GET /groups`: the tree, a level at a time, and a flat list of what a search finds.
+//! `GET /groups`: shows the group tree one level at a time, or search results as a flat list.
 
 use std::ops::Range;
 
@@ -23,11 +23,11 @@ use woad_ui::{address, csv, page};
 use super::reach::Reach;
 use super::{Above, above, here, href};
 
-/// Groups of one page, unless somebody wants another number of them.
+/// The number of groups per page, unless the user chooses another.
 const LISTED: &str = "100";
-/// Characters of a description that the list shows.
+/// The maximum number of characters of a description shown in the list.
 const NOTES: usize = 80;
-/// Groups from which on the list can be searched.
+/// The list offers a search once it has this many groups.
 const MANY: usize = 11;
 
 #[derive(Template)]
@@ -36,7 +36,7 @@ struct TreeTemplate {
     shell: Shell,
     title: String,
     above: Vec<Above>,
-    /// Where one makes a group; `None`: this visitor makes none here.
+    /// The URL for creating a group; `None` if the caller may not create one here.
     add: Option<String>,
     search: Option<String>,
     count: String,
@@ -44,12 +44,12 @@ struct TreeTemplate {
     paging: Paging,
 }
 
-/// A group, as the list shows it.
+/// A row of the group list.
 struct Line {
     href: String,
-    /// Its own name, or in a flat list the full one.
+    /// The group's name, or its full name in a flat list.
     name: String,
-    /// Where the groups below it are, and how many.
+    /// The URL and count of its subgroups.
     below: Option<(String, String)>,
     notes: String,
 }
@@ -64,10 +64,10 @@ impl TreeTemplate {
     }
 }
 
-/// What is asked for.
+/// The part of the tree, or the search, to show.
 struct Wanted<'a> {
     reach: Reach,
-    /// The group whose level is open; `None`: the highest level.
+    /// The group whose children are shown; `None` for the top level.
     level: Option<GroupId>,
     text: &'a str,
 }
@@ -85,13 +85,13 @@ impl Wanted<'_> {
         }
     }
 
-    /// Whether rows have full names.
+    /// Returns whether rows show full names.
     fn is_flat(&self) -> bool {
         !self.text.is_empty() || (self.level.is_none() && self.reach != Reach::All)
     }
 }
 
-/// Where the level below a group is.
+/// Returns the URL of the list of a group's children.
 pub(super) fn level_href(id: GroupId) -> String {
     address::of("/groups", &[("below", &id.to_string())])
 }
@@ -108,7 +108,7 @@ fn line(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, id: Id, is_flat: 
     }))
 }
 
-/// `GET /groups`. `below`: the group whose level is open.
+/// `GET /groups`. The `below` parameter selects the group whose children are shown.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visitor = Visitor::opening(services, call).await?;
     if !visitor.visit.call.query.has("rows") {
@@ -159,7 +159,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     Ok(page::show_console(StatusCode::OK, &template))
 }
 
-/// The whole list as a file.
+/// Returns the whole list as CSV.
 async fn download(visitor: &Visitor, wanted: &Wanted<'_>) -> Result<Response, PageError> {
     let rows = visitor.lists(wanted.right(), |_, lists| {
         let found = wanted.find(lists, 0..usize::MAX).ids;

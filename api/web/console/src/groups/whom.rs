@@ -1,4 +1,4 @@
-//! Finds out whom somebody means, by what they typed: a user name, an address, or a part of a name.
+//! Resolves a user from typed text: a username, an email address or part of a name.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_enrolment::group_request::called;
@@ -11,23 +11,23 @@ use woad_identity::user::Users;
 use woad_ui::input::{Choice, Input, Typed};
 use woad_ui::text::Lang;
 
-/// People among whom somebody chooses.
+/// The maximum number of candidates offered.
 const FEW: usize = 10;
 
-/// Who may be meant.
+/// The result of resolving a user.
 #[derive(Debug)]
 pub(super) enum Whom {
-    /// This person: nobody else has the name or address.
+    /// Exactly one user has this username or email address.
     One(UserId),
-    /// Somebody among these, to be chosen; at most [`FEW`].
+    /// The candidates to choose from; at most [`FEW`].
     Several(Vec<Stored<Users>>),
-    /// Nobody is called so.
+    /// No user matches.
     Nobody,
 }
 
-/// Looks for a person.
+/// Resolves `text` to a user or to a list of candidates.
 pub(super) fn look(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Result<Whom, Abort> {
-    // As programs for mail copy it: `Mira Vogt <mira@example.org>`.
+    // Accept the form that email clients copy: `Mira Vogt <mira@example.org>`.
     let address = text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(address, _)| address);
     let text = trimmed(address.unwrap_or(text));
     if let Some(person) = seen.user_by_name(text)? {
@@ -53,7 +53,7 @@ pub(super) fn look(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Res
     Ok(if found.is_empty() { Whom::Nobody } else { Whom::Several(found) })
 }
 
-/// The question which of these people is meant by a text. The field's value is the id of the one who was chosen.
+/// Builds the input for choosing which of these users `text` refers to. Its value is the chosen user's ID.
 pub(super) fn question(lang: Lang, id: &str, text: &str, people: &[Stored<Users>]) -> Input {
     let choice = |person: &Stored<Users>| {
         let email = person.row.primary_email().map(|email| email.value.clone());

@@ -1,4 +1,4 @@
-//! The history as a file, in pieces: however long it is, a node holds little of it at a time.
+//! Exports the audit log as CSV, streamed in batches so that a node holds little of it in memory.
 
 use std::future::ready;
 use std::io;
@@ -16,9 +16,9 @@ use super::filter::Filter;
 use super::look::{Look, look};
 use super::words::Words;
 
-/// Events of a piece.
+/// The number of events per batch.
 const PIECE: usize = 1000;
-/// The columns. The first and the last two are for programs.
+/// The CSV columns. The first and the last two are machine-readable.
 const HEADS: [&str; 6] = ["time", "what", "by", "address", "event", "object"];
 
 fn row(words: &Words<'_, '_>, at_ms: u64, said: Option<&Said<'_>>) -> Result<String, Abort> {
@@ -34,16 +34,16 @@ fn row(words: &Words<'_, '_>, at_ms: u64, said: Option<&Said<'_>>) -> Result<Str
     ]))
 }
 
-/// All that fits.
+/// Streams all events that match the filter.
 pub(super) async fn send(visitor: Visitor, filter: Filter) -> Result<Response, PageError> {
-    // If the store gives no answer now, that is a page, and no broken file.
+    // Read the first batch now, so that a storage failure yields an error page instead of a broken file.
     let Look { rows, next } = look(&visitor, &filter, (None, PIECE), row).await?;
     let rest = stream::try_unfold((visitor, filter, next), |(visitor, filter, next)| async move {
         if next.is_none() {
             return Ok(None);
         }
         let found = look(&visitor, &filter, (next, PIECE), row).await;
-        let Look { rows, next } = found.map_err(|_| io::Error::other("the store gives no answer"))?;
+        let Look { rows, next } = found.map_err(|_| io::Error::other("the store is unavailable"))?;
         Ok(Some((rows.concat(), (visitor, filter, next))))
     });
     let first = stream::once(ready(Ok::<_, io::Error>(csv::heads(HEADS) + &rows.concat())));

@@ -1,4 +1,4 @@
-//! What of the history somebody wants to see, as the address says it.
+//! The audit log filter, parsed from the query string.
 
 use raft_store_core::{Abort, Timestamp, View};
 use woad_http::page::PageFault;
@@ -14,16 +14,16 @@ use woad_ui::visitor::Visitor;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
-/// Whom it is about.
+/// The parameter for the user that an event concerns.
 const PERSON: &str = "person";
-/// Who did it.
+/// The parameter for the actor.
 const BY: &str = "by";
 const SINCE: &str = "since";
 const UNTIL: &str = "until";
-/// What happened: the name of an event, or how several begin.
+/// The parameter for an event name or a name prefix.
 pub(super) const KIND: &str = "kind";
 
-/// See the module's documentation.
+/// The criteria that select audit events.
 #[derive(Default)]
 pub(super) struct Filter {
     person: Option<UserId>,
@@ -31,11 +31,11 @@ pub(super) struct Filter {
     event: Option<EventName>,
     since: Option<Timestamp>,
     until: Option<Timestamp>,
-    /// What can't be looked for as it was typed.
+    /// The errors for criteria that could not be parsed or resolved.
     pub(super) faults: Faults,
 }
 
-/// The person with this id, user name or e-mail address. Somebody who is gone is found by their id.
+/// Finds a user by ID, username or email address. A deleted user can be found only by ID.
 fn who(seen: Seen<'_, View<'_>>, text: &str) -> Result<Option<UserId>, Abort> {
     if let Ok(id) = UserId::parse(text) {
         return Ok(Some(id));
@@ -50,10 +50,10 @@ fn who(seen: Seen<'_, View<'_>>, text: &str) -> Result<Option<UserId>, Abort> {
 }
 
 impl Filter {
-    /// Reads the address.
+    /// Parses the filter from the query string.
     ///
     /// # Errors
-    /// What answers instead: for whoever may not read the history, or an event that there is not.
+    /// Returns an error page if the caller may not read the audit log or the event name is invalid.
     pub(super) async fn of(visitor: &Visitor) -> Result<Self, PageError> {
         let lang = visitor.lang();
         let event = match visitor.asked(KIND) {
@@ -71,7 +71,7 @@ impl Filter {
                 }
             }
             if !by.is_empty() {
-                // Others than people act, too.
+                // Actors are not always users.
                 filter.actor = Some(who(seen, by)?.map_or_else(|| by.to_owned(), |id| id.to_string()));
             }
             Ok(filter)
@@ -89,7 +89,7 @@ impl Filter {
         Ok(Self { since, until, ..filter })
     }
 
-    /// The search that goes on before this event.
+    /// Builds the search for events older than `before`.
     pub(super) fn search(&self, before: Option<u64>, limit: usize) -> Search<'static> {
         Search {
             person: self.person,
@@ -104,7 +104,7 @@ impl Filter {
     }
 }
 
-/// The fields in which it is typed.
+/// Builds the inputs of the filter form.
 pub(super) fn inputs(lang: Lang, visitor: &Visitor) -> Vec<Input> {
     let input = |id: &str, label: &str, hint: &str| Input {
         value: visitor.asked(id).to_owned(),

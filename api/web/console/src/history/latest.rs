@@ -1,4 +1,4 @@
-//! "What changed lately", for the first page of whoever looks after the organisation.
+//! The list of recent changes on the admin dashboard.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, View};
@@ -9,24 +9,25 @@ use woad_ui::visitor::Visitor;
 
 use super::words::{Words, is_change, said};
 
-/// Events that are read at once.
+/// The number of events read at once.
 const STEP: usize = 250;
-/// Events that are looked at: thousands may have signed in since the last change.
+/// The maximum number of events scanned: thousands of users may have signed in since the last change.
 const MOST: usize = 5_000;
 
-/// Something that happened.
+/// An audit event that changed something.
 pub(crate) struct Line {
-    /// When.
+    /// The time of the event, formatted for display.
     pub(crate) when: Moment,
-    /// The same as cluster time, in ms.
+    /// The time of the event, as cluster time in ms.
     pub(crate) at_ms: u64,
-    /// What: "Mira Vogt joined atlas", with links.
+    /// The description with links, such as "Mira Vogt joined atlas".
     pub(crate) what: Safe<String>,
-    /// Who did it: "Ada Falk", "You".
+    /// The actor, such as "Ada Falk" or "You".
     pub(crate) by: Safe<String>,
 }
 
-/// The last changes, the newest first, at most `count`; sign-ins and the like are none. Nothing for whoever may not read the history.
+/// Returns at most `count` changes, newest first. Sign-ins and similar events do not count as changes. Returns nothing
+/// if the caller may not read the audit log.
 pub(crate) fn latest(view: &View<'_>, visitor: &Visitor, count: usize) -> Result<Vec<Line>, Abort> {
     if !visitor.has(view, Right::ReadHistory)? {
         return Ok(Vec::new());

@@ -1,4 +1,4 @@
-//! Looks into the history, one after the other: each sees some thousand events, so that nobody's search keeps a node busy.
+//! Searches the audit log in successive scans. Each covers a few thousand events, so that no search keeps a node busy.
 
 use raft_store_core::{Abort, View};
 use woad_identity::access::Right;
@@ -9,13 +9,14 @@ use woad_ui::visitor::Visitor;
 use super::filter::Filter;
 use super::words::{Words, said};
 
-/// What was found, and where the search goes on; `None`: it has seen all.
+/// The rows that one scan found, and the position to continue from (`None` at the end of the log).
 pub(super) struct Look<T> {
     pub(super) rows: Vec<T>,
     pub(super) next: Option<u64>,
 }
 
-/// One look: at most `limit` events that fit, each as `row` makes it of its words, its time, and what it says.
+/// Runs one scan for at most `limit` matching events. `row` maps each, given the formatter, the timestamp and the event
+/// body.
 pub(super) async fn look<T: Send>(
     visitor: &Visitor,
     filter: &Filter,

@@ -1,4 +1,4 @@
-//! `/history`: what happened in the organisation, who did it, when, and from where.
+//! `/history`: the organisation's audit log, showing what happened, who did it, when and from where.
 
 mod file;
 mod filter;

@@ -1,10 +1,11 @@
-//! A sentence for each event of an organisation's history.
+//! The message for each kind of event in an organisation's audit log.
 
 use super::words::Part::{self, Client, Group, Person, Role, Text};
 
-/// The event, its message, and what the message names. Behind a space stands the kind in the event's details for which this row is.
+/// The event name, its message key and the message's arguments. A word after a space restricts the row to events with
+/// that `kind` in their details.
 pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
-    // People.
+    // Users.
     ("user.create", "history-user-create", &[Person("")]),
     ("user.delete", "history-user-delete", &[Person("")]),
     ("user.erase", "history-user-erase", &[Person("")]),
@@ -49,7 +50,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("ending.stage account", "history-ending-stage-account", &[Person("")]),
     ("ending.stage client", "history-ending-stage-client", &[Client("")]),
     ("ending.approve", "history-ending-approve", &[]),
-    // Joining.
+    // Registration, invitations and group requests.
     ("registration.apply", "history-registration-apply", &[]),
     ("registration.confirm", "history-registration-confirm", &[]),
     ("registration.approve", "history-registration-approve", &[Person("account")]),
@@ -81,7 +82,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("group.grant_role", "history-group-grant-role", &[Group(""), Role("role")]),
     ("group.withdraw_role", "history-group-withdraw-role", &[Group(""), Role("role")]),
     ("group.expire_role", "history-group-expire-role", &[Group(""), Role("role")]),
-    // Applications.
+    // Clients.
     ("client.create", "history-client-create", &[Client("")]),
     ("client.register", "history-client-register", &[Client("")]),
     ("client.update", "history-client-update", &[Client("")]),
@@ -95,7 +96,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("client.redeem", "history-client-add-owner", &[Person("owner"), Client("")]),
     ("client.add_owner", "history-client-add-owner", &[Person("owner"), Client("")]),
     ("client.remove_owner", "history-client-remove-owner", &[Person("owner"), Client("")]),
-    // Signing in, and access.
+    // Sign-in and access.
     ("session.start", "history-session-start", &[Person("")]),
     ("session.sign_out", "history-session-sign-out", &[Person("")]),
     ("session.end", "history-session-end", &[Person("")]),
@@ -112,7 +113,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("refresh.reuse", "history-refresh-reuse", &[Client("client")]),
     ("refresh.revoke", "history-refresh-revoke", &[Client("client")]),
     ("token.revoke", "history-token-revoke", &[]),
-    // Access rules.
+    // Scopes, scope policies and exchange policies.
     ("scope.create", "history-scope-create", &[Text("scope")]),
     ("scope.update", "history-scope-update", &[Text("scope")]),
     ("scope.delete", "history-scope-delete", &[Text("scope")]),
@@ -121,7 +122,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("scope_policy.delete", "history-scope-policy-delete", &[]),
     ("exchange_policy.create", "history-exchange-policy-create", &[]),
     ("exchange_policy.delete", "history-exchange-policy-delete", &[]),
-    // Rules of use.
+    // The acceptable use policy.
     ("rules.create", "history-rules-create", &[]),
     ("rules.update", "history-rules-update", &[]),
     ("rules.touch", "history-rules-touch", &[]),
@@ -129,7 +130,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("rules.sign", "history-rules-sign", &[Person("")]),
     ("rules.sign_for", "history-rules-sign-for", &[Person("")]),
     ("rules.ask_again", "history-rules-ask-again", &[Person("")]),
-    // Identity managers.
+    // Identity sources.
     ("idm.create", "history-idm-create", &[Text("")]),
     ("idm.update", "history-idm-update", &[Text("")]),
     ("idm.delete", "history-idm-delete", &[Text("")]),
@@ -169,7 +170,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("restore.repeat", "history-restore-repeat", &[]),
     ("restore.signing_keys", "history-restore-signing-keys", &[]),
     ("restore.vo_signer", "history-restore-vo-signer", &[Text("")]),
-    // Roles and policies of applications, receivers, reviews, organisations.
+    // Client roles and policies, event subscriptions, access reviews and organisations.
     ("user.grant_app_role", "history-user-grant-app-role", &[Person(""), Text("role")]),
     ("user.withdraw_app_role", "history-user-withdraw-app-role", &[Person(""), Text("role")]),
     ("user.start_app_role", "history-user-start-app-role", &[Person(""), Text("role")]),

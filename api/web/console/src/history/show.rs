@@ -1,4 +1,4 @@
-//! `GET /history`: a page of it, or all of it as a file.
+//! `GET /history`: shows one page of the audit log, or returns all of it as CSV.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -23,10 +23,10 @@ use super::filter::{Filter, KIND, inputs};
 use super::look::look;
 use super::words::Words;
 
-/// Looks for one page.
+/// The maximum number of scans for one page.
 const MOST_LOOKS: usize = 10;
 
-/// Kinds of events: how their names begin, and what they are called.
+/// The event categories: name prefix and the message key for the label.
 const KINDS: [(&str, &str); 6] = [
     ("", "history-all"),
     ("user.", "history-people"),
@@ -41,22 +41,22 @@ const KINDS: [(&str, &str); 6] = [
 struct HistoryTemplate {
     shell: Shell,
     kinds: Vec<(String, String, bool)>,
-    /// What else is looked for.
+    /// The inputs for the other filter criteria.
     inputs: Vec<Input>,
     faults: Faults,
     kind: String,
     rows: Vec<Row>,
-    /// What is to be said of the search, when it found nothing.
+    /// The message to show if the search found nothing.
     nothing: Option<String>,
     paging: Paging,
 }
 
-/// Something that happened.
+/// A row of the audit log.
 struct Row {
     what: Safe<String>,
     by: Safe<String>,
     when: Moment,
-    /// Empty: nobody knows.
+    /// The actor's IP address; empty if unknown.
     from: String,
 }
 
@@ -71,7 +71,7 @@ impl Row {
     }
 }
 
-/// See the module's documentation.
+/// Renders one page of the audit log, or returns all matching events as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let filter = Filter::of(&visitor).await?;
@@ -114,7 +114,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
 }
 
 impl HistoryTemplate {
-    /// Whether the fields are unfolded: something stands in them.
+    /// Returns whether any filter field has a value, in which case the fields are shown expanded.
     fn narrows(&self) -> bool {
         self.inputs.iter().any(|input| !input.value.is_empty())
     }

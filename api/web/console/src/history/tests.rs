@@ -1,4 +1,4 @@
-//! The history, as administrators and auditors read it.
+//! Tests of the audit log page, as administrators and auditors see it.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -14,7 +14,7 @@ use crate::testing::{ADA, BEN, MIRA, Page, World, vo};
 
 const ATLAS: GroupId = GroupId([7; 16]);
 
-/// Mira joins a group, and Ada suspends Ben the day after.
+/// Creates a fixture in which Mira joins a group and Ada suspends Ben the next day.
 fn eventful() -> World {
     let world = World::new();
     let new = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
@@ -114,7 +114,7 @@ async fn only_administrators_and_auditors_read_it() {
     assert!(page.says(&format!("/people/{ADA}")));
 }
 
-/// A new event of an organisation needs a sentence. The manual has all events.
+/// Every new realm event needs a message. The manual lists all events.
 #[test]
 fn every_event_of_an_organisation_has_a_sentence() {
     let manual = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/audit.md")).unwrap();

@@ -1,7 +1,7 @@
-//! What an event of the history says, as people read it: "Mira Vogt joined atlas", and who did it.
+//! Formats audit events for display, such as "Mira Vogt joined atlas", and names their actors.
 //!
-//! The history has ids alone, so names are looked up here, and only for the events that a page shows. Whoever or whatever is gone is
-//! named by their id.
+//! The audit log stores only IDs, so names are looked up here, and only for the events that a page shows. Deleted users
+//! and objects are shown by ID.
 
 use askama::filters::Safe;
 use fluent_bundle::FluentArgs;
@@ -19,7 +19,8 @@ use woad_ui::text::Lang;
 use super::sentences::SENTENCES;
 use crate::applications::href;
 
-/// Something that a sentence names. The text says which of the event's details it is; empty: what the event is about.
+/// An argument of an event's message. The string is the key in the event's details; if empty, the argument is the
+/// event's object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     Person(&'static str),
@@ -30,7 +31,7 @@ pub(super) enum Part {
 }
 
 impl Part {
-    /// Its name in the message, and the detail.
+    /// Returns the argument's name in the message, and the key in the event's details.
     const fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::Person(detail) => ("person", detail),
@@ -42,13 +43,13 @@ impl Part {
     }
 }
 
-/// A name, with the page that it leads to.
+/// A name with an optional link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Named {
     words: String,
-    /// Empty: it has none.
+    /// The link target; empty if there is none.
     href: String,
-    /// What screen readers add, to tell it from others of this name.
+    /// Text that only screen readers announce, to distinguish namesakes.
     unseen: String,
 }
 
@@ -72,7 +73,7 @@ impl Named {
     }
 }
 
-/// A sentence of ours, with names in it.
+/// A message key with its arguments.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Sentence {
     message: &'static str,
@@ -84,13 +85,13 @@ impl Sentence {
         Self { message, names: Vec::new() }
     }
 
-    /// For a page, with links.
+    /// Renders the message as HTML, with links.
     pub(super) fn html(&self, lang: Lang) -> Safe<String> {
         let names: Vec<_> = self.names.iter().map(|(name, named)| (*name, named.html())).collect();
         fill(lang, self.message, &names)
     }
 
-    /// For a file.
+    /// Renders the message as plain text, for the CSV export.
     pub(super) fn text(&self, lang: Lang) -> String {
         let mut args = FluentArgs::new();
         for (name, named) in &self.names {
@@ -100,16 +101,16 @@ impl Sentence {
     }
 }
 
-/// Puts events into words.
+/// Formats audit events as localised messages.
 pub(super) struct Words<'a, 'v> {
     pub(super) seen: Seen<'a, View<'v>>,
     pub(super) lang: Lang,
-    /// Who reads them: "You".
+    /// The user who views the events, shown as "You".
     pub(super) reader: UserId,
 }
 
 impl Words<'_, '_> {
-    /// What happened. `None` as what the event says: its text was erased.
+    /// Describes an event. `said` is `None` if the event's body was erased.
     pub(super) fn what(&self, said: Option<&Said<'_>>) -> Result<Sentence, Abort> {
         let Some(said) = said else { return Ok(Sentence::bare("history-erased")) };
         let kind = said.changes.get("kind").and_then(Value::as_str);
@@ -127,7 +128,7 @@ impl Words<'_, '_> {
         Ok(Sentence { message: "history-event", names })
     }
 
-    /// Who did it.
+    /// Describes an event's actor.
     pub(super) fn by(&self, said: Option<&Said<'_>>) -> Result<Sentence, Abort> {
         let Some(Said { actor: Actor { kind, id, job, .. }, .. }) = said else {
             return Ok(Sentence::bare("history-by-unknown"));
@@ -145,7 +146,7 @@ impl Words<'_, '_> {
         })
     }
 
-    /// A name for the sentence; `None`: the event has no such detail.
+    /// Resolves one message argument. Returns `None` if the event lacks that detail.
     fn part(&self, part: Part, said: &Said<'_>) -> Result<Option<(&'static str, Named)>, Abort> {
         let (name, detail) = part.names();
         let id = if detail.is_empty() { Some(&*said.object) } else { said.changes.get(detail).and_then(Value::as_str) };
@@ -178,7 +179,8 @@ impl Words<'_, '_> {
         Ok(Named { unseen: id.to_owned(), ..Named::link(client_words::name(&client), href(&client.key.1, "")) })
     }
 
-    /// A role, as events write it: `auditor`, `manager:` with a group's id, or one of INDIGO IAM's two names.
+    /// Returns the display name of a role as events record it: `auditor`, `manager:` followed by a group ID, or one of
+    /// INDIGO IAM's two authority names.
     fn role(&self, role: &str) -> Result<Named, Abort> {
         let message = match role {
             "administrator" | "ROLE_ADMIN" => "history-role-administrator",
@@ -196,12 +198,12 @@ impl Words<'_, '_> {
     }
 }
 
-/// What an event says; `None`: its text was erased.
+/// Parses an event's body. Returns `None` if it was erased.
 pub(super) fn said(event: &StoredEvent) -> Option<Said<'_>> {
     serde_json::from_slice(&event.body).ok()
 }
 
-/// Beginnings of events that come with people's daily use, and change nothing about the organisation.
+/// The name prefixes of events that result from everyday use and change nothing in the organisation.
 const DAILY: [&str; 10] = [
     "session.",
     "sign_in.",
@@ -215,7 +217,7 @@ const DAILY: [&str; 10] = [
     "rules.sign",
 ];
 
-/// Whether an event is one that changed something about the organisation or its people.
+/// Returns whether an event changed the organisation or its users.
 pub(super) fn is_change(what: &str) -> bool {
     !DAILY.iter().any(|beginning| what.starts_with(beginning))
 }

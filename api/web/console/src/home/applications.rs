@@ -1,4 +1,4 @@
-//! The applications that somebody can open: those that they use, and those of the organisation.
+//! The clients that a user can open: those that they use and those of the organisation.
 
 use std::collections::BTreeSet;
 
@@ -8,27 +8,27 @@ use woad_identity::client::Clients;
 use woad_identity::{ClientId, UserId};
 use woad_ui::client_words;
 
-/// Applications of the organisation that a page shows.
+/// The number of the organisation's clients shown per page.
 const SHOWN: usize = 50;
-/// Characters that a page shows of what one says of itself.
+/// The maximum number of characters shown of a client's description.
 const WORDS: usize = 120;
 
-/// A link to one.
+/// A link to a client's home page.
 pub(super) struct Link {
     pub(super) href: String,
     pub(super) name: String,
-    /// What it says of itself; empty: nothing.
+    /// The client's description; may be empty.
     pub(super) words: String,
 }
 
 /// The links of one page.
 pub(super) struct Links {
     pub(super) all: Vec<Link>,
-    /// The last application of this page, if more follow.
+    /// The last client on this page, if more follow.
     pub(super) next: Option<ClientId>,
 }
 
-/// A client as a link; `None`: it has no page that can be opened.
+/// Builds the link to a client. Returns `None` if it has no home page that can be opened.
 fn link(client: &Stored<Clients>) -> Option<Link> {
     let href = client.row.client_uri.as_str();
     let web = ["https://", "http://"].iter().any(|scheme| href.starts_with(scheme));
@@ -41,7 +41,8 @@ fn link(client: &Stored<Clients>) -> Option<Link> {
     (web && client.row.active).then(|| Link { href: href.to_owned(), name, words })
 }
 
-/// First those that a person uses, the latest first. Then those of the organisation by name, after `after`.
+/// Lists the clients that a user uses, most recent first, and then the organisation's clients by name, starting after
+/// `after`.
 pub(super) fn of(seen: Seen<'_, View<'_>>, person: UserId, after: Option<&ClientId>) -> Result<Links, Abort> {
     let used = seen.accesses(person)?.clients;
     let known: BTreeSet<&ClientId> = used.iter().map(|access| &access.client.key.1).collect();

@@ -1,13 +1,14 @@
-//! Where the pages of INDIGO IAM are here.
+//! Redirects the URLs of INDIGO IAM's pages to their equivalents.
 //!
-//! Its dashboard named a page behind the `#` of its address, which only browsers see: `assets/console.js` goes on from there.
+//! INDIGO IAM's dashboard identified a page in the URL fragment, which only browsers see, so `assets/console.js`
+//! completes that redirect.
 
 use axum::response::Response;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_ui::page;
 
-/// The beginnings of addresses, the longest first, and where each leads.
+/// The URL prefixes, longest first, and their redirect targets.
 const PAGES: [(&str, &str); 9] = [
     ("/manage/admin/client", "/applications"),
     ("/manage/admin/whitelist", "/applications"),

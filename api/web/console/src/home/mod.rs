@@ -1,4 +1,4 @@
-//! `/home`: where people begin. What needs them, and the applications that they can go on to.
+//! `/home`: the start page, with the user's pending tasks and the clients that they can open.
 
 mod applications;
 mod before;
@@ -13,7 +13,7 @@ use woad_http::{Route, Services};
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/home", show::show),
-        // INDIGO IAM's addresses, which stand in people's bookmarks and in its mails.
+        // INDIGO IAM's URLs, which are in users' bookmarks and in emails that it sent.
         Route::get("/dashboard", before::lead_on),
         Route::get("/index", before::lead_on),
         Route::get("/manage", before::lead_on),

@@ -1,4 +1,4 @@
-//! What needs somebody: their signature, their decision, or that they ask for more time.
+//! A user's pending tasks: signing the AUP, deciding on requests, or asking for an extension.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,11 @@ use woad_ui::text::Lang;
 use woad_ui::visitor::Visitor;
 use woad_ui::{moment, support};
 
-/// One of these things, with the way to it.
+/// A pending task, with a link to complete it.
 pub(super) struct Need {
     pub(super) title: String,
     pub(super) words: String,
-    /// Where it is done, and what that is called.
+    /// The URL and label of the link that completes the task.
     pub(super) onwards: Option<(String, String)>,
 }
 
@@ -25,12 +25,12 @@ impl Need {
     }
 }
 
-/// The last day of something that ends then.
+/// Formats the last day before the expiry `ends_ms`.
 fn last_day(lang: Lang, ends_ms: u64) -> String {
     moment::day(lang, ends_ms.saturating_sub(1)).words
 }
 
-/// All that needs a visitor now, the most urgent first.
+/// Lists the caller's pending tasks, most urgent first.
 pub(super) fn of(visitor: &Visitor, view: &View<'_>) -> Result<Vec<Need>, Abort> {
     let (lang, realm) = (visitor.lang(), &visitor.visit.call.realm);
     let seen = visitor.see(view, Right::ActFor(visitor.id()))?;
@@ -66,7 +66,8 @@ pub(super) fn of(visitor: &Visitor, view: &View<'_>) -> Result<Vec<Need>, Abort>
     Ok(all)
 }
 
-/// The memberships that end soon, in one line. One that ends with the group above is not named.
+/// Builds one task for all memberships that expire soon. A membership that expires together with its parent group's is
+/// not listed.
 fn membership(visitor: &Visitor, seen: Seen<'_, View<'_>>, soon: u64) -> Result<Option<Need>, Abort> {
     let lang = visitor.lang();
     let all = seen.memberships_of(visitor.id())?;

@@ -22,14 +22,14 @@ use super::needs::{self, Need};
 struct HomeTemplate {
     shell: Shell,
     heading: String,
-    /// What to know under the heading; empty: nothing.
+    /// The text below the heading; may be empty.
     words: String,
     needs: Vec<Need>,
     links: Vec<Link>,
     paging: Paging,
 }
 
-/// With `done=tab` it only says that the form in the other tab can be sent now.
+/// Renders the start page. With `done=tab`, it says only that the form in the other tab can now be submitted.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let (lang, call) = (visitor.lang(), &visitor.visit.call);

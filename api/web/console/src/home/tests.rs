@@ -1,4 +1,4 @@
-//! The page on which people begin.
+//! Tests of the start page.
 
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};

@@ -1,4 +1,4 @@
-//! `POST /identity-managers/{id}`: the buttons of its page.
+//! `POST /identity-managers/{id}`: handles the buttons on an identity source's page.
 
 use axum::response::Response;
 use woad_connectors::trial;
@@ -24,7 +24,8 @@ use crate::referrers::DeletionNotice;
 const ACT: &str = "act";
 const KEY: &str = "key";
 
-/// The question before a step: its title, what will happen, and its button. `sure` is what they agree to.
+/// Shows a confirmation page with a title, a description of the effect and a button label. `sure` is the value that the
+/// user confirms.
 async fn ask(
     visitor: &Visitor,
     manager: &Status,
@@ -87,7 +88,7 @@ pub(super) async fn act(services: Services, call: PageCall) -> Result<Response, 
             Outcome::bad(lang.text("idm-key-not-made"))
         }
         "remove-key" if visitor.is_sure(sent(KEY)) => {
-            // One that is gone already is gone.
+            // Removing a key that no longer exists counts as success.
             let _ = visitor.transact(|tx| keys::remove(tx, at, sent(KEY), caller)).await?;
             Outcome::good(lang.text("idm-key-removed"))
         }

@@ -1,4 +1,4 @@
-//! An identity manager's settings as the fields of a form, and back.
+//! Converts an identity source's settings to form inputs and back.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use woad_ui::input::{Choice, Input, Typed};
 use woad_ui::text::Lang;
 use zeroize::Zeroizing;
 
-/// The messages that settings and their choices are called by.
+/// The message keys for the labels of settings and their choices.
 const WORDS: &[&str] = &[
     "idm-set-name",
     "idm-set-enabled",
@@ -104,16 +104,16 @@ const WORDS: &[&str] = &[
     "idm-choice-share",
 ];
 
-/// The settings that a form begins with.
+/// The settings with which a form starts.
 pub(super) struct Stored {
     pub(super) kind: Kind,
-    /// Those that are no secrets; what is not there has its default.
+    /// The values that are not secret. A missing setting has its default.
     pub(super) values: BTreeMap<&'static str, String>,
     /// The names of the secrets that are set.
     pub(super) secrets: Vec<String>,
 }
 
-/// What a setting or a choice is called; a term of a protocol stays as it is.
+/// Returns the label of a setting or a choice. Protocol terms are not translated.
 pub(super) fn words(lang: Lang, prefix: &str, name: &str) -> String {
     let key = format!("{prefix}{}", name.replace('_', "-"));
     if WORDS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
@@ -124,14 +124,15 @@ fn has_lines(one: &Setting) -> bool {
         || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&one)
 }
 
-/// The name of its field. A page that keeps what was typed leaves out those with `secret` in theirs.
+/// Returns the name of a setting's form field. The page that preserves a submitted form omits fields with `secret` in
+/// their name.
 pub(super) fn id(setting: &Setting) -> String {
     let (lines, secret) =
         (if has_lines(setting) { "lines-" } else { "" }, if setting.value == Type::Secret { "secret-" } else { "" });
     format!("{lines}{secret}{}", setting.name)
 }
 
-/// The heading under which a setting is folded away.
+/// Returns the message key for the collapsed section that contains a setting.
 pub(super) fn fold(one: &Setting) -> &'static str {
     let of_people = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == one);
     if one.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&one) {
@@ -144,18 +145,18 @@ pub(super) fn fold(one: &Setting) -> &'static str {
 }
 
 impl Stored {
-    /// Those that this kind has.
+    /// Returns the settings that apply to this kind of source.
     pub(super) fn settings(&self) -> impl Iterator<Item = &'static Setting> {
         SETTINGS.iter().copied().filter(|setting| setting.kinds.contains(&self.kind))
     }
 
-    /// As a form has it: a box that is not ticked is empty.
+    /// Returns a setting's form value. An unchecked checkbox is empty.
     fn value(&self, setting: &Setting) -> &str {
         let value = self.values.get(setting.name).map_or(setting.default, String::as_str);
         if setting.value == Type::Switch && value != "true" { "" } else { value }
     }
 
-    /// A field with what was typed, if the form was sent. No secret is ever written into a page.
+    /// Builds a setting's input, with the submitted value if there is one. Secrets are never written into a page.
     pub(super) fn input(&self, lang: Lang, setting: &Setting, form: &Form) -> Input {
         let (id, label) = (id(setting), words(lang, "idm-set-", setting.name));
         let line = Input {
@@ -170,7 +171,7 @@ impl Stored {
                 Typed::Select(all.iter().map(|one| Choice::new(*one, words(lang, "idm-choice-", one))).collect())
             }
             Type::Number(..) => Typed::Line("numeric"),
-            // Nothing is to be corrected in names for programs.
+            // Use the URL input mode, so that machine-readable names are not autocorrected.
             _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => Typed::Line("url"),
             _ => Typed::Line("text"),
         };
@@ -193,7 +194,7 @@ impl Stored {
         Input { typed, hint, value: self.value(setting).to_owned(), ..line }.typed_in(form)
     }
 
-    /// What the form has changed. A secret that is left empty stays.
+    /// Returns the settings that the form changes. A secret that is left empty keeps its value.
     pub(super) fn changes(&self, form: &Form) -> BTreeMap<String, Option<Zeroizing<String>>> {
         let changed = |setting: &Setting| {
             let sent = Zeroizing::new(form.get(&id(setting)).unwrap_or_default().replace("\r\n", "\n"));

@@ -1,4 +1,5 @@
-//! `/identity-managers/new` and `/identity-managers/{id}/change`: settings are tested, and then saved.
+//! `/identity-managers/new` and `/identity-managers/{id}/change`: tests an identity source's settings and then saves
+//! them.
 
 use askama::Template;
 use axum::response::Response;
@@ -34,7 +35,7 @@ const UNTESTED: &str = "untested";
 #[template(path = "identity_manager_kinds.html")]
 struct KindsTemplate {
     shell: Shell,
-    /// The presets under their headings.
+    /// The presets, grouped by heading.
     kinds: Vec<(String, Vec<&'static Preset>)>,
 }
 
@@ -51,23 +52,23 @@ struct FormTemplate {
     said: Said,
 }
 
-/// What a form is about.
+/// The content of the form for a new or existing identity source.
 struct Sheet {
     title: String,
     action: String,
     back: String,
     hidden: (&'static str, String),
-    /// What is to be registered at a provider.
+    /// The redirect URI to register with the provider.
     redirect_uri: Option<String>,
     stored: Stored,
-    /// The settings that are seen at once, and must be filled in unless they are optional by nature.
+    /// The settings that are shown expanded. They are required unless optional by nature.
     asks: Vec<&'static Setting>,
     is_new: bool,
 }
 
 #[derive(Default)]
 struct Said {
-    /// Why nothing was saved, and the technical reason.
+    /// The reason nothing was saved, and the technical detail.
     refusal: Option<(String, String)>,
     faults: Faults,
 }
@@ -94,7 +95,7 @@ impl Sheet {
     fn of_manager(visitor: &Visitor, manager: Status) -> Self {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == manager.kind).unwrap_or(Kind::Scim);
         let usual = PRESETS.iter().rfind(|preset| preset.kind == kind).map_or(&[][..], |preset| preset.asks);
-        // A form that was refused keeps the revision with which it began.
+        // A rejected form keeps the revision on which it was based.
         let revision = visitor.form().get(REVISION).map_or_else(|| manager.revision.to_string(), str::to_owned);
         Self {
             title: visitor.lang().with("idm-change-one", "name", manager.name.as_str()),
@@ -194,7 +195,7 @@ impl Sheet {
     }
 }
 
-/// What there is to choose from or, with a preset, its form.
+/// Shows the available presets or, if one is selected, its form.
 pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     if let Some(sheet) = Sheet::of_preset(&visitor, visitor.asked(PRESET)) {

@@ -1,4 +1,4 @@
-//! Identity managers: connecting a directory or a provider, seeing how it fares, and trying its settings on a person.
+//! Identity sources: connecting a directory or a provider, checking its status, and previewing its settings for a user.
 
 mod act;
 mod fields;
@@ -33,12 +33,12 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     ]
 }
 
-/// The page of an identity manager.
+/// Returns the URL of an identity source's page.
 pub(crate) fn href(id: &str) -> String {
     format!("{LIST}/{id}")
 }
 
-/// What somebody has to see to, a sentence each.
+/// Returns a sentence for each problem that needs an administrator's attention.
 pub(crate) fn warnings(lang: Lang, manager: &Status) -> Vec<String> {
     let on = |key, ms| lang.with(key, "day", moment::day(lang, ms).words);
     let words = |attention: &Attention| match *attention {
@@ -53,7 +53,7 @@ pub(crate) fn warnings(lang: Lang, manager: &Status) -> Vec<String> {
     manager.attention.iter().map(words).collect()
 }
 
-/// The identity manager in the path.
+/// Loads the status of the identity source named in the path.
 async fn named(visitor: &Visitor) -> Result<(ManagerId, Status), PageError> {
     let id = ManagerId::parse(visitor.path(0)).map_err(|_| visitor.visit.fail(PageFault::NotFound))?;
     let status = visitor
@@ -66,7 +66,7 @@ fn asker(visitor: &Visitor) -> Asker<'_> {
     Asker { caller: visitor.caller.clone(), ..Asker::of(&visitor.visit.services, &visitor.visit.call.context) }
 }
 
-/// What its kind is called.
+/// Returns the display name of a kind of identity source.
 fn kind(lang: Lang, name: &str) -> String {
     match name {
         "ldap" => lang.text("idm-kind-directory"),

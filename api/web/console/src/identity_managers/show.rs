@@ -1,4 +1,4 @@
-//! `GET /identity-managers/{id}`: how it fares, and what can be done with it.
+//! `GET /identity-managers/{id}`: shows an identity source's status and the available actions.
 
 use askama::Template;
 use axum::response::Response;
@@ -18,14 +18,14 @@ use woad_ui::{moment, page};
 
 use super::{fields, href, kind, named, warnings};
 
-/// What a step has brought that only this one page shows.
+/// The output of an action, which is shown only in its response.
 #[derive(Default)]
 pub(super) struct Brought {
-    /// A new key of the SCIM address.
+    /// A newly generated key for the SCIM endpoint.
     pub(super) key: Option<String>,
-    /// For whom a preview was asked.
+    /// The user for whom a preview was requested.
     pub(super) person: String,
-    /// The preview, or why there is none.
+    /// The preview, or the reason it failed.
     pub(super) preview: Option<Result<Preview, String>>,
 }
 
@@ -39,17 +39,17 @@ struct ManagerTemplate {
     kind: String,
     warnings: Vec<String>,
     facts: Vec<(String, String)>,
-    /// How the last reading went: a sentence, and its numbers.
+    /// The last synchronisation: a summary and its counts.
     last: Option<(String, Vec<(String, String)>)>,
-    /// Each key's id, and what there is to say of it.
+    /// The ID and details of each key.
     keys: Vec<(String, String)>,
-    /// Each part of an account: what it is called, as it is, and as it would be.
+    /// For each part of an account: its label, its current value and its previewed value.
     account: Vec<[String; 3]>,
     manager: Status,
     brought: Brought,
 }
 
-/// Of a load of metadata, which is kept only if somebody asked for it or it found something new.
+/// Summarises a metadata load. A load is recorded only if it was requested manually or found changes.
 fn last_load(lang: Lang, report: &Report, feeds: &[Feed]) -> (String, Vec<(String, String)>) {
     let number = |count: u64| lang.number(usize::try_from(count).unwrap_or(usize::MAX));
     let counts = [

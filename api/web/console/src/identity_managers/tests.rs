@@ -1,4 +1,4 @@
-//! The pages of identity managers, as far as no other server is asked.
+//! Tests of the identity source pages that need no external server.
 
 use woad_identity_sources::setting::{PRESETS, SETTINGS};
 use woad_ui::text::Lang;

@@ -1,28 +1,29 @@
-//! How much the organisation was used in the last two weeks: a number each, in words what it is and how it compares, and a thin line.
+//! Usage statistics for the last two weeks. Each has a number, a description with a comparison, and a sparkline.
 
 use fluent_bundle::FluentArgs;
 use woad_identity::figures::{Course, Fortnight};
 use woad_ui::text::Lang;
 
-/// Width of a day, and height of the whole line, in units of the picture.
+/// The width of one day in SVG units. `HEIGHT` is the height of the sparkline.
 const DAY: usize = 10;
 const HEIGHT: u64 = 26;
-/// Free above and below, so that the line is not cut.
+/// The margin above and below the sparkline, so that it is not clipped.
 const MARGIN: u64 = 2;
-/// Percent that make no difference.
+/// Differences below this percentage are reported as no change.
 const SAME: u64 = 5;
 
-/// See the module's documentation.
+/// One statistic on the dashboard.
 pub(super) struct Figure {
-    /// The number.
+    /// The formatted total.
     pub(super) number: String,
-    /// What it is, and how it compares with the two weeks before.
+    /// The description, with a comparison to the previous two weeks.
     pub(super) words: String,
-    /// The line's points, as SVG writes them.
+    /// The sparkline's points, in SVG syntax.
     pub(super) points: String,
 }
 
-/// The figures that the person may see; none if nothing was counted yet. `people`: how many there are.
+/// Builds the statistics that the caller may see; empty if nothing has been counted yet. `people` is the total number
+/// of users.
 pub(super) fn of(lang: Lang, fortnight: &Fortnight, people: Option<usize>) -> Vec<Figure> {
     let Fortnight { sign_ins, people: signed_in, tokens } = fortnight;
     let all = [("overview-sign-ins", sign_ins), ("overview-signed-in", signed_in), ("overview-tokens", tokens)];
@@ -55,7 +56,7 @@ fn with(lang: Lang, what: String, how: String) -> String {
     lang.format("overview-compared", &args)
 }
 
-/// "a fifth more than before"; `None`: there is nothing to compare with.
+/// Describes the change from the previous period. Returns `None` if there is nothing to compare with.
 fn compared(lang: Lang, course: &Course) -> Option<String> {
     let before = course.before.filter(|before| *before != 0)?;
     let percent = course.total.abs_diff(before).saturating_mul(100) / before;
@@ -67,7 +68,7 @@ fn compared(lang: Lang, course: &Course) -> Option<String> {
     })
 }
 
-/// Left to right, the highest number at the top.
+/// Returns the sparkline's points from left to right, with the highest value at the top.
 fn points(days: &[u64]) -> String {
     let highest = days.iter().copied().max().unwrap_or_default().max(1);
     let point = |(place, number): (usize, &u64)| {

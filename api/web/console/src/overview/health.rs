@@ -1,4 +1,4 @@
-//! One line on the cluster, for realms whose operators allow it.
+//! A one-line summary of cluster health, for realms whose operators allow it.
 
 use fluent_bundle::FluentArgs;
 use woad_http::{Fares, Services};
@@ -6,7 +6,7 @@ use woad_identity::realm::Realm;
 use woad_ui::moment;
 use woad_ui::text::Lang;
 
-/// "All three nodes are up. The last backup is 40 minutes old."
+/// Returns a summary such as "All three nodes are up. The last backup is 40 minutes old."
 pub(super) fn line(lang: Lang, realm: &Realm, services: &Services, now: u64) -> Option<String> {
     let fares = services.cluster.as_ref().filter(|_| realm.cluster_health)?.fares()?;
     let Fares { nodes, answering, saved_ms } = fares;

@@ -1,4 +1,4 @@
-//! `/overview`: what needs whoever looks after the organisation, how much it is used, and what changed lately.
+//! `/overview`: the admin dashboard, with pending tasks, usage statistics and recent changes.
 
 mod figures;
 mod health;

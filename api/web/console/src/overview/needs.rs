@@ -1,4 +1,4 @@
-//! What needs somebody: a line each, with one button. Whoever can't do anything about it is not shown it.
+//! The dashboard's pending tasks, each a line with one button. A task is shown only to users who can act on it.
 
 use fluent_bundle::FluentArgs;
 use raft_store_core::{Abort, Read as _, View};
@@ -17,18 +17,18 @@ use woad_ui::visitor::Visitor;
 use crate::identity_managers;
 use crate::people::filter;
 
-/// Accounts of which it is looked up who still uses them.
+/// The maximum number of expiring accounts that are checked for recent use.
 const LOOKED_UP: usize = 500;
-/// Whoever signed in within this time uses their account.
+/// An account counts as in use if its user signed in within this time.
 const LATELY_MS: u64 = 7 * 86_400_000;
 
-/// See the module's documentation.
+/// A pending task on the dashboard.
 pub(super) struct Need {
-    /// What it is.
+    /// The task's summary.
     pub(super) words: String,
-    /// What more there is to know; empty: nothing.
+    /// Further details; may be empty.
     pub(super) detail: String,
-    /// Where it is seen to, and what the button says; `None`: not on a page of ours.
+    /// The URL and label of the button; `None` if the task cannot be resolved in the console.
     pub(super) button: Option<(String, String)>,
 }
 
@@ -38,7 +38,7 @@ impl Need {
     }
 }
 
-/// What waits for this person's decision.
+/// Lists the requests that await the caller's decision.
 pub(super) fn decisions(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, Abort> {
     let (lang, now) = (visitor.lang(), view.now().0);
     let waiting = Waiting::of(view, &visitor.visit.call.realm, &visitor.caller)?;
@@ -68,7 +68,7 @@ pub(super) fn decisions(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>,
     Ok(needs)
 }
 
-/// What administrators alone can see to.
+/// Lists the tasks that only administrators can resolve.
 pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, Abort> {
     if !visitor.has(view, Right::Administer)? {
         return Ok(Vec::new());
@@ -109,7 +109,7 @@ pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, A
     Ok(needs)
 }
 
-/// Accounts that end soon.
+/// Builds the task for accounts that expire soon.
 pub(super) fn ending(lang: Lang, now: u64, seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<Option<Need>, Abort> {
     let found = filter::ending(now).everybody(&lists.users);
     let count = found.len();
@@ -117,7 +117,7 @@ pub(super) fn ending(lang: Lang, now: u64, seen: Seen<'_, View<'_>>, lists: &OfR
         return Ok(None);
     }
     let mut used = 0;
-    // Of more it is not worth the time.
+    // With more accounts, the lookup is not worth the time.
     for (id, _) in lists.users.rows(Some(&found)).take(if count > LOOKED_UP { 0 } else { LOOKED_UP }) {
         used += usize::from(seen.last_login(UserId(id))?.is_some_and(|last| last.plus_ms(LATELY_MS).0 > now));
     }

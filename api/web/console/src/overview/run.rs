@@ -1,4 +1,5 @@
-//! `/overview/ends`: many accounts or applications would be suspended or removed at once, and wait until somebody agrees.
+//! `/overview/ends`: approval of mass expiries. When many accounts or clients would be suspended or removed at once,
+//! they wait for an administrator's approval.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
@@ -23,13 +24,13 @@ use woad_ui::visitor::Visitor;
 use crate::applications;
 
 const PATH: &str = "/overview/ends";
-/// The field with whoever is to stay.
+/// The form field with the account or client to exempt.
 const KEEP: &str = "keep";
-/// Ends that are read, and agreed to, at once.
+/// The number of expiries read, or approved, at once.
 const PIECE: usize = 500;
-/// How often that is done for one page.
+/// The maximum number of batches read for one page.
 const PIECES: usize = 40;
-/// Those whom the page names.
+/// The maximum number of entries listed on the page.
 const NAMED: usize = 100;
 
 #[derive(Template)]
@@ -38,23 +39,23 @@ struct EndsTemplate {
     shell: Shell,
     csrf: String,
     title: String,
-    /// What the person agrees to.
+    /// The fingerprint of the list that the user confirms.
     sure: String,
-    /// Whether others wait than when the page was shown.
+    /// Whether the list has changed since the page was last shown.
     changed: bool,
     lines: Vec<Line>,
-    /// "And 12 more"; empty: these are all.
+    /// Text such as "And 12 more"; empty if all entries are listed.
     more: String,
 }
 
-/// Somebody's account, or an application.
+/// An account or a client whose expiry awaits approval.
 struct Line {
     name: String,
     href: String,
-    /// What will become of it, and why.
+    /// The pending action. `why` is its cause.
     what: String,
     why: String,
-    /// Its place in the form, and what the button says.
+    /// The form value and the label of the button that exempts it.
     keep: (String, String),
 }
 
@@ -75,7 +76,7 @@ impl Line {
     }
 }
 
-/// Whom a button names.
+/// Parses the account or client from a button's value.
 fn named(value: &str) -> Option<Whose> {
     match value.split_once('/')? {
         ("account", id) => UserId::parse(id).ok().map(Whose::Person),
@@ -84,7 +85,7 @@ fn named(value: &str) -> Option<Whose> {
     }
 }
 
-/// All that waits for somebody's agreement.
+/// Lists all expiries that await approval.
 async fn waiting(visitor: &Visitor) -> Result<Vec<Shown>, PageError> {
     let (mut all, mut after) = (Vec::new(), None);
     for _ in 0..PIECES {
@@ -102,7 +103,7 @@ async fn waiting(visitor: &Visitor) -> Result<Vec<Shown>, PageError> {
     Ok(all)
 }
 
-/// Stands for these ends alone.
+/// Returns a value that identifies exactly these expiries.
 fn fingerprint(all: &[Shown]) -> String {
     let mut hasher = DefaultHasher::new();
     for one in all {
@@ -153,7 +154,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     visitor.tell("/overview", Outcome::good(visitor.lang().with("overview-agreed", "count", agreed))).await
 }
 
-/// Takes somebody's account, or an application, out of it.
+/// Exempts an account or a client from the pending expiry.
 async fn keep(visitor: &Visitor, all: &[Shown], whose: &Whose) -> Result<Response, PageError> {
     let done = visitor.transact(|tx| match realm::get(tx, visitor.realm())? {
         Some(realm) => lifecycle::spare(tx, &realm, whose, &visitor.caller),

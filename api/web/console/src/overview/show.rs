@@ -22,9 +22,9 @@ use super::health;
 use super::needs::{self, Need};
 use crate::history::latest;
 
-/// Changes that are told.
+/// The number of recent changes shown.
 const CHANGES: usize = 6;
-/// So long it is said how long ago something was, in ms; then, on which day.
+/// Events up to this age, in ms, are shown with a relative time; older ones with their date.
 const AGO_MS: u64 = 36 * 3_600_000;
 
 #[derive(Template)]
@@ -35,18 +35,18 @@ struct OverviewTemplate {
     needs: Vec<Need>,
     figures: Vec<Figure>,
     changes: Vec<Change>,
-    /// How the cluster fares.
+    /// The cluster health summary.
     health: Option<String>,
 }
 
-/// Something that changed.
+/// A recent change.
 struct Change {
     what: Safe<String>,
     by: Safe<String>,
     when: Moment,
 }
 
-/// What is read at once.
+/// The dashboard's data, read from one view.
 struct Known {
     shell: Shell,
     now: u64,
@@ -54,7 +54,7 @@ struct Known {
     fortnight: Fortnight,
     changes: Vec<Change>,
     health: Option<String>,
-    /// Whether the person may see the others, and whether they look after their accounts.
+    /// Whether the caller may read other users, and whether they may manage their accounts.
     people: (bool, bool),
 }
 
@@ -81,7 +81,7 @@ fn known(view: &View<'_>, visitor: &Visitor) -> Result<Known, Abort> {
     })
 }
 
-/// "10 minutes ago", and later the day.
+/// Formats a time as "10 minutes ago", or as a date if it is older.
 fn ago(lang: Lang, now: u64, at: u64) -> String {
     let past = now.saturating_sub(at);
     if past > AGO_MS {

@@ -32,7 +32,7 @@ async fn nothing_waits_and_there_is_no_list() {
     assert!(page.says("What changed"));
 }
 
-/// Ben asks to join a group, and his account ends in a week.
+/// Makes Ben request to join a group, and sets his account to expire in a week.
 fn busy(world: &World) {
     let (atlas, system) = (GroupId([1; 16]), Caller::system());
     let new = NewGroup { id: atlas, name: "atlas".into(), ..NewGroup::default() };
@@ -75,10 +75,10 @@ async fn each_role_sees_what_it_can_act_on() {
     assert_eq!(world.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
 }
 
-/// What a node counted some days ago.
+/// Records the counts of one node for a past day.
 fn counted(world: &World, node: u64, days_ago: u64, sign_ins: u64, tokens: u64) {
     let mut counted = Counted { sign_ins, tokens, ..Counted::default() };
-    // Each of them is somebody who had not signed in for long.
+    // Each sign-in is by a user who had not signed in for a long time.
     counted.people[DAYS - 1] = sign_ins;
     let day = figures::day(Timestamp(NOW_MS - days_ago * DAY_MS));
     world.memory.run(|tx| figures::write(tx, node, day, &[(vo(), counted.clone())])).unwrap();
@@ -114,7 +114,7 @@ async fn a_day_counts_once_it_is_over() {
     assert!(ada.get("/overview").await.says("<strong>5</strong> <span class=\"quiet small\">sign-ins"));
 }
 
-/// Signs somebody in, as a page does.
+/// Signs a user in, as the login page does.
 fn signs_in(world: &World, figures: &Figures, name: &str) {
     let (nobody, random) = (Caller::anonymous(None, "r1"), [world.revision().0.to_be_bytes(); 4].concat());
     let attempt = world.decided(|tx| signin::begin(tx, &vo(), name, None, &nobody));
@@ -149,7 +149,7 @@ async fn whoever_signs_in_on_several_days_is_one_person() {
     assert_eq!(people.before, None, "nobody counted then");
 }
 
-/// The accounts of Mira and Ben have ended, and are to be suspended today.
+/// Expires the accounts of Mira and Ben, so that they are due for suspension today.
 fn ended(world: &World) {
     let system = Caller::system();
     let settings = SettingsPatch { end_grace_days: Some(7), ..SettingsPatch::default() };
@@ -173,7 +173,7 @@ fn ended(world: &World) {
     world.commit(|tx| last_use::note(tx, &vo(), Moment::Asked).unwrap());
 }
 
-/// "all" was more than one had seen.
+/// Guards against an approval of "all" that covers more entries than the administrator saw.
 #[tokio::test]
 async fn ends_are_agreed_to_as_they_were_shown() {
     let world = World::new();

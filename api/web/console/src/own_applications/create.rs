@@ -1,4 +1,4 @@
-//! `/account/applications/new`: somebody registers an application.
+//! `/account/applications/new`: lets a user register a client.
 
 use askama::Template;
 use axum::response::Response;
@@ -24,7 +24,7 @@ use super::{csrf, href, look, refused, unchanged};
 use crate::client_form::{Credentials, FORM, NAME, Questions, faults, fields};
 
 pub(super) const PATH: &str = "/account/applications/new";
-/// The field by which the same form makes one application, however often it is sent.
+/// The form field that makes a form create only one client, however often it is submitted.
 const ONCE: &str = "once";
 
 #[derive(Template)]
@@ -38,10 +38,10 @@ struct NewTemplate {
     faults: Faults,
 }
 
-/// What became of a form.
+/// The outcome of a submitted registration form.
 enum Made {
     New(Box<Registered>),
-    /// It was sent before.
+    /// The same form was submitted before.
     Before,
     Refused(RegistrationError),
 }
@@ -77,7 +77,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if fields.get("client_name").is_none_or(|name| name == "") {
         return draw(&visitor, Faults::one(NAME, visitor.lang().text("client-form-wrong-name"))).await;
     }
-    // Both call the fields by the same names.
+    // The form fields and `Metadata` use the same names.
     let metadata: Metadata = serde_json::from_value(Value::Object(fields)).unwrap_or_default();
     let secret = ClientSecret::from_random(&visitor.visit.random()?);
     let fresh = Fresh { secret, token: OpaqueToken::from_random(&visitor.visit.random()?) };
@@ -102,7 +102,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// The id of the application that a form makes. Nobody can choose it, and nobody else's form makes the same.
+/// Derives the ID of the client that a form creates. The user cannot choose it, and no other user's form yields the
+/// same ID.
 fn id_of(once: &TokenHash, person: UserId) -> ClientId {
     let mut id = person.0;
     for (byte, random) in id.iter_mut().zip(once.as_bytes()) {
@@ -131,7 +132,7 @@ fn register(
     }))
 }
 
-/// The page with what the application needs to know.
+/// Renders the page with the new client's credentials.
 async fn ready(
     visitor: &Visitor,
     id: &ClientId,

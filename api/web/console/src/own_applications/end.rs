@@ -19,7 +19,7 @@ use woad_ui::visitor::Visitor;
 
 use super::{PATH, href, look, named, refused};
 
-/// An application, with how many people use it.
+/// A client, with the number of its users.
 type Used = (Stored<Clients>, Users);
 
 fn used(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Result<Used, RegistrationError>, Abort> {
@@ -34,7 +34,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let (lang, id) = (visitor.lang(), named(&visitor)?);
     let (client, users) = match visitor.read(|view| used(&visitor, view, &id)).await? {
         Ok(used) => used,
-        // Whoever pressed twice has what they wanted.
+        // On a repeated submission the client is already gone, which counts as success.
         Err(RegistrationError::NotOwner) => {
             return visitor.tell(PATH, Outcome::good(lang.text("own-applications-gone"))).await;
         }

@@ -1,4 +1,4 @@
-//! What somebody changed of an application of theirs, as the application itself would say it.
+//! Converts a user's edits of their own client to client registration metadata.
 
 use raft_store_core::Abort;
 use woad_http::Form;
@@ -10,25 +10,25 @@ use woad_ui::written::Written;
 
 use crate::client_form::{ADDRESSES, CONTACTS, HOME, NAME, SCOPE, addresses, lines};
 
-/// Longest text that an address takes along, so that a change can be taken back.
+/// The maximum size of the undo fields, which are carried in a URL.
 const ROOM: usize = 1024;
 
-/// See the module's documentation.
+/// The changes that a form makes to a client's metadata.
 pub(super) struct Changes {
-    /// All that the application says of itself from now on.
+    /// The client's complete new metadata.
     pub(super) metadata: Metadata,
-    /// What others have written meanwhile, by field.
+    /// The values that other users have saved in the meantime, by field.
     pub(super) clashes: Vec<(&'static str, String)>,
-    /// The form that brings back what was there; empty: nothing was changed.
+    /// The form fields that restore the previous values; empty if nothing changed.
     pub(super) undo: Vec<(String, String)>,
 }
 
-/// What it says of itself now.
+/// Returns the client's current registration metadata.
 fn said(id: &ClientId, client: &Client, realm: &Realm) -> Result<Metadata, Abort> {
     let corrupt = |_| Abort::corrupt("client");
     let said: Metadata = serde_json::to_value(object(id, client)?).and_then(serde_json::from_value).map_err(corrupt)?;
     Ok(Metadata {
-        // Left out, it stays: it may be one that only an operator chooses.
+        // Omitting the method keeps it unchanged. It may be one that only an operator can choose.
         token_endpoint_auth_method: None,
         id_token_signed_response_alg: Some(client.id_token_alg(realm)?.name().to_owned()),
         ..said
@@ -69,7 +69,7 @@ impl Changes {
         }
     }
 
-    /// The way back, if it is short enough for an address.
+    /// Returns the undo fields, if they are short enough for a URL.
     pub(super) fn way_back(&self) -> Option<Vec<(&str, &str)>> {
         let length: usize = self.undo.iter().map(|(name, value)| name.len() + value.len()).sum();
         (length <= ROOM).then(|| self.undo.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect())

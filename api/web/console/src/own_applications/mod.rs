@@ -1,4 +1,4 @@
-//! `/account/applications`: which applications can use somebody's account, and those that they registered themselves.
+//! `/account/applications`: the clients that have access to a user's account, and the clients that the user registered.
 
 mod create;
 mod end;
@@ -22,7 +22,7 @@ use woad_ui::error::PageError;
 use woad_ui::shell::Shell;
 use woad_ui::visitor::Visitor;
 
-/// The page from which all others of this part are reached.
+/// The page from which all other pages of this section are reached.
 const PATH: &str = "/account/applications";
 
 pub(crate) fn routes() -> Vec<Route<Services>> {
@@ -38,22 +38,22 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     ]
 }
 
-/// Where an application of one's own is.
+/// Returns the URL of the page for one of the user's own clients.
 fn href(id: &ClientId) -> String {
     address::below("/account/applications/own", id.as_str())
 }
 
-/// The proof for the forms of a page.
+/// Returns the CSRF token for a page's forms.
 fn csrf(shell: &Shell) -> String {
     shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default()
 }
 
-/// The application that the address names.
+/// Parses the client ID from the path.
 fn named(visitor: &Visitor) -> Result<ClientId, PageError> {
     ClientId::parse(visitor.path(0)).map_err(|_| visitor.visit.fail(PageFault::NotFound))
 }
 
-/// An application, if it is the visitor's to manage.
+/// Loads a client, provided that the caller may manage it.
 fn look(
     visitor: &Visitor,
     read: &impl Read,
@@ -62,7 +62,7 @@ fn look(
     registration::look(read, visitor.realm(), Managed { id, token: None }, &visitor.caller)
 }
 
-/// What becomes of a step that was refused for another reason than what somebody typed.
+/// Converts an error that was not caused by form input to an error page.
 fn refused(visitor: &Visitor, error: &RegistrationError) -> PageError {
     let fault = match error {
         RegistrationError::NotOwner | RegistrationError::Unproved => PageFault::NotFound,
@@ -72,8 +72,8 @@ fn refused(visitor: &Visitor, error: &RegistrationError) -> PageError {
     visitor.visit.fail(fault)
 }
 
-/// Nothing is written, and this is the answer.
-#[expect(clippy::unnecessary_wraps, reason = "what a transaction answers may be an error")]
+/// Ends a transaction with `answer`, without writing.
+#[expect(clippy::unnecessary_wraps, reason = "returns the result type that a transaction closure needs")]
 fn unchanged<T>(answer: T) -> Result<TxDecision<T>, Abort> {
     Ok(TxDecision::NoWrite(answer))
 }

@@ -1,4 +1,4 @@
-//! `/account/applications/own/{id}`: an application that somebody looks after.
+//! `/account/applications/own/{id}`: shows and edits a client that the user owns.
 
 use askama::Template;
 use axum::response::Response;
@@ -33,25 +33,26 @@ struct ApplicationTemplate {
     name: String,
     id: String,
     issuer: String,
-    /// Whether it proves who it is by a secret.
+    /// Whether the client authenticates with a secret.
     has_secret: bool,
-    /// Where its person sees what it learns.
+    /// The URL of the page that previews the claims that the client receives.
     try_it: String,
     questions: Questions,
     faults: Faults,
 }
 
-/// What became of a form.
-#[expect(clippy::large_enum_variant, reason = "there is one for a form")]
+/// The outcome of a submitted form.
+#[expect(clippy::large_enum_variant, reason = "only one value exists per request")]
 enum Saved {
-    /// With the scopes that it doesn't get.
+    /// The client was updated. Also holds the scopes that it was not granted.
     Now(Changes, ScopeList),
     Same,
     Clash(Vec<(&'static str, String)>),
     Refused(RegistrationError),
 }
 
-/// Draws the page. What others wrote meanwhile stands beside what was typed; saving again replaces it.
+/// Renders the page. Conflicting values from other users are shown beside the submitted ones; saving again overwrites
+/// them.
 async fn draw(
     visitor: &Visitor,
     client: &Stored<Clients>,
@@ -106,7 +107,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if visitor.form().get(&format!("was-{NAME}")).is_some() && !visitor.form().has(NAME) {
         return draw(&visitor, &client, Vec::new(), Faults::one(NAME, lang.text("client-form-wrong-name"))).await;
     }
-    // Neither is given to a client that has what it needs.
+    // Neither credential is issued to a client that already has what it needs.
     let secret = ClientSecret::from_random(&visitor.visit.random()?);
     let fresh = Fresh { secret, token: OpaqueToken::from_random(&visitor.visit.random()?) };
     let saved = visitor.transact(|tx| {

@@ -1,4 +1,4 @@
-//! `POST /account/applications/own/{id}/secret`: a new secret, shown once.
+//! `POST /account/applications/own/{id}/secret`: generates a new client secret, which is shown once.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -17,7 +17,8 @@ use woad_ui::{client_words, page};
 use super::{href, look, named, refused, unchanged};
 use crate::client_form::Credentials;
 
-/// What the person agrees to replace: the secret of this time. So a page that is loaded again asks again.
+/// Returns the value that the user confirms: the creation time of the current secret. Reloading the result page
+/// therefore asks again.
 fn sure(client: &Client) -> String {
     client.secrets.iter().map(|secret| secret.created_ms).max().unwrap_or(0).to_string()
 }
@@ -26,7 +27,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let visitor = Visitor::sending(services, call).await?;
     let (lang, id) = (visitor.lang(), named(&visitor)?);
     let secret = ClientSecret::from_random(&visitor.visit.random()?);
-    // `None`: they have not agreed to this yet.
+    // `None` means that the user has not confirmed yet.
     let renewed = visitor.transact(|tx| {
         let client = match look(&visitor, tx, &id)? {
             Ok(client) => client,

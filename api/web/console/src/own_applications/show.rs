@@ -29,14 +29,14 @@ struct ApplicationsTemplate {
     csrf: String,
     heading: String,
     allowed: Vec<Allowed>,
-    /// Whether more applications have access than are shown.
+    /// Whether more clients have access than are shown.
     more: bool,
     own: Vec<Own>,
-    /// Where one more is registered; `None`: nobody may do that here.
+    /// The URL for registering a client; `None` if the realm allows no registration.
     new: Option<&'static str>,
 }
 
-/// An application with access: by a remembered approval, by refresh tokens, or by both.
+/// A client with access to the account, through a remembered consent, refresh tokens or both.
 struct Allowed {
     id: String,
     name: String,
@@ -44,18 +44,18 @@ struct Allowed {
     audiences: Option<Safe<String>>,
     since: Moment,
     until: Option<Moment>,
-    /// What is special about it.
+    /// A note on how the client obtained access, if that is unusual.
     note: Option<String>,
-    /// What the button does, with the application's name.
+    /// The label of the revoke button, including the client's name.
     withdraw: String,
 }
 
-/// An application that the person looks after.
+/// A client that the user owns.
 struct Own {
     name: String,
-    /// `None`: it is suspended, and can't be changed.
+    /// `None` if the client is suspended and cannot be edited.
     href: Option<String>,
-    /// When it is deleted unless somebody uses it.
+    /// The day the client will be deleted unless it is used.
     ends: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! What applications may do for somebody, and the applications that they registered, in a browser.
+//! Browser tests of the clients that have access to an account and of the clients that a user registered.
 
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::{ClientId, UserId};
@@ -13,7 +13,7 @@ fn own(world: &World, person: UserId) -> Vec<ClientId> {
     world.seen(|seen| seen.clients_of(person))
 }
 
-/// Registers the application and gives the address of its page.
+/// Registers the client and returns the URL of its page.
 async fn registered(world: &World, mira: &Browser<'_>) -> String {
     let made = mira.fill(NEW, &SKY).await;
     assert_eq!(made.status, 200, "{}", made.text);
@@ -31,13 +31,13 @@ async fn a_form_makes_one_application_and_its_secret_is_shown_once() {
     let form = mira.get(NEW).await;
     let made = mira.answer_to(NEW, &form, NEW, &SKY).await;
     assert!(made.says("Sky viewer is ready") && secret(&made).is_some_and(|secret| secret.len() > 40));
-    // Going back and sending the form again makes no other one.
+    // Going back and submitting the form again creates no second client.
     let again = mira.answer_to(NEW, &form, NEW, &SKY).await;
     let page = mira.get(again.location()).await;
     assert!(page.says("This application was made already") && secret(&page).is_none());
     assert_eq!(own(&world, MIRA).len(), 1);
     assert!(mira.get(PATH).await.says("Sky viewer"));
-    // Whatever a page links to works for whoever sees the link.
+    // Every link on the page works for the user who sees it.
     let page = mira.get(&super::href(&own(&world, MIRA)[0])).await;
     let elements = page.page();
     let try_it =
@@ -60,7 +60,7 @@ async fn a_wrong_address_is_named_beside_its_field() {
     assert!(own(&world, MIRA).is_empty());
 }
 
-/// Signed out in the middle of a form.
+/// The session ends while a form is being filled in.
 #[tokio::test]
 async fn what_was_typed_comes_back_to_whoever_typed_it() {
     let world = World::new();
@@ -76,7 +76,7 @@ async fn what_was_typed_comes_back_to_whoever_typed_it() {
     assert!(own(&world, MIRA).is_empty() && own(&world, BEN).is_empty(), "nothing is saved yet");
 }
 
-/// Saving one form undoes another.
+/// Guards against one saved form reverting another.
 #[tokio::test]
 async fn a_change_undoes_no_other_and_can_be_taken_back() {
     let world = World::new();
@@ -96,7 +96,7 @@ async fn a_change_undoes_no_other_and_can_be_taken_back() {
     assert!(clash.says("Somebody else wrote “Stars” here meanwhile."));
     let replaced = mira.answer_to(&href, &clash, &href, &typed("Clouds", there)).await;
     assert_eq!(mira.get(&href).await.field("name"), "Clouds");
-    // The way back from the first change leads nowhere now, and says so.
+    // Undoing the first change is no longer possible, and reports a conflict.
     let told = mira.get(renamed.location()).await;
     assert_eq!(mira.answer_to(&href, &told, &href, &[]).await.status, 409);
     let told = mira.get(replaced.location()).await;
@@ -104,7 +104,7 @@ async fn a_change_undoes_no_other_and_can_be_taken_back() {
     assert_eq!(mira.get(&href).await.field("name"), "Stars");
 }
 
-/// Loading a page again repeats nothing.
+/// Reloading a page does not repeat its action.
 #[tokio::test]
 async fn a_new_secret_is_made_once_and_for_whoever_agrees() {
     let world = World::new();

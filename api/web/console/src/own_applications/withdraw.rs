@@ -1,4 +1,4 @@
-//! `POST /account/applications/withdraw`: takes back what an application may do in somebody's name.
+//! `POST /account/applications/withdraw`: revokes a client's access to the user's account.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -25,7 +25,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let all = visitor.see(view, Right::ActFor(me))?.accesses(me)?;
         Ok(all.clients.into_iter().find(|access| access.client.key.1 == id))
     });
-    // Whoever pressed twice has what they wanted.
+    // On a repeated submission the access is already revoked, which counts as success.
     let Some(access) = access.await? else {
         return visitor.tell(PATH, Outcome::good(lang.text("own-applications-withdrawn-all"))).await;
     };

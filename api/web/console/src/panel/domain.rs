@@ -1,4 +1,4 @@
-//! Calling the domain from a panel, and saying why it refused.
+//! Calls domain functions from a panel and translates their errors.
 
 use raft_store_core::{Abort, Tx, View};
 use woad_authorization::Done;
@@ -9,7 +9,7 @@ use woad_ui::outcome::Outcome;
 use woad_ui::text::Lang;
 use woad_ui::visitor::Visitor;
 
-/// Reads.
+/// Runs a read, separating domain errors from storage failures.
 pub(crate) async fn look<T: Send>(
     visitor: &Visitor,
     read: impl Fn(&View<'_>) -> Done<T> + Send + Sync,
@@ -24,7 +24,7 @@ pub(crate) async fn look<T: Send>(
     visitor.read(answer).await
 }
 
-/// Writes.
+/// Runs a write in a transaction, separating domain errors from storage failures.
 pub(crate) async fn change<T: Send>(
     visitor: &Visitor,
     act: impl Fn(&mut Tx<'_>) -> Done<T> + Send + Sync,
@@ -32,7 +32,8 @@ pub(crate) async fn change<T: Send>(
     visitor.transact(|tx| step::all(tx, |tx| Ok(act(tx)?))).await
 }
 
-/// A refusal in the visitor's language. Rare ones, and what Cedar says of a policy, stay in English behind a few words.
+/// Returns an error's message in the user's language. Rare errors and Cedar's policy errors stay in English after a
+/// short introduction.
 pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
     let key = match refused.code {
         "no-such-user" => "refused-no-user",
@@ -53,7 +54,7 @@ pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
     lang.text(key)
 }
 
-/// What became of a button's step.
+/// Converts the result of a button's action to an outcome message.
 pub(crate) fn outcome(lang: Lang, done: Result<(), DomainError>) -> Outcome {
     done.map_or_else(|refused| Outcome::bad(words(lang, &refused)), |()| Outcome::good(lang.text("panel-done")))
 }

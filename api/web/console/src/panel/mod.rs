@@ -1,4 +1,4 @@
-//! A page of headings, tables and forms, of which those about roles, policies, receivers, organisations and reports are made.
+//! A generic page of headings, tables and forms, used for roles, policies, subscriptions, organisations and reports.
 
 mod domain;
 mod parts;
@@ -23,20 +23,20 @@ pub(crate) use domain::{change, look, outcome, words};
 pub(crate) use parts::{Button, Cell, Form, Part, table};
 pub(crate) use report::{cell_of, fill, report, shown};
 
-/// The field that says which of a page's forms was sent.
+/// The form field that identifies which of a page's forms was submitted.
 pub(crate) const ACT: &str = "act";
 
-/// See the module's documentation.
+/// The content of a generic page.
 #[derive(Default)]
 pub(crate) struct Panel {
     pub(crate) title: String,
-    /// The page that it belongs to, and what that is called.
+    /// The URL and label of the parent page.
     pub(crate) back: Option<(&'static str, String)>,
     pub(crate) tabs: Vec<(String, String, bool)>,
     pub(crate) notes: Vec<String>,
-    /// A secret that is shown this once, after some words.
+    /// An introductory text and a secret that is shown only once.
     pub(crate) once: Option<(String, String)>,
-    /// Where its forms are sent to.
+    /// The URL to which the page's forms are submitted.
     pub(crate) action: String,
     pub(crate) parts: Vec<Part>,
     pub(crate) faults: Faults,
@@ -61,50 +61,52 @@ impl Panel {
     }
 }
 
-/// What a form says in a field, without blanks around it.
+/// Returns the submitted value of a field, trimmed.
 pub(crate) fn sent<'a>(visitor: &'a Visitor, name: &str) -> &'a str {
     trimmed(visitor.form().get(name).unwrap_or_default())
 }
 
-/// The same, if it says anything.
+/// Returns the submitted value of a field, or `None` if it is empty.
 pub(crate) fn given(visitor: &Visitor, name: &str) -> Option<String> {
     Some(sent(visitor, name).to_owned()).filter(|text| !text.is_empty())
 }
 
-/// The lines of a field that are not empty.
+/// Returns the non-empty lines of a field.
 pub(crate) fn lines(visitor: &Visitor, name: &str) -> Vec<String> {
     sent(visitor, name).lines().map(trimmed).filter(|line| !line.is_empty()).map(str::to_owned).collect()
 }
 
-/// Which form was sent; none if it is only to be shown again.
+/// Returns the action of the submitted form; empty if the form is only to be shown again.
 pub(crate) fn act(visitor: &Visitor) -> &str {
     if visitor.only_shows() { "" } else { sent(visitor, ACT) }
 }
 
-/// The end of the day that a field names, cluster time in ms; zero: it is empty.
+/// Returns the end of the day given in a field, as cluster time in ms. Returns zero if the field is empty.
 pub(crate) fn day(visitor: &Visitor, name: &'static str) -> Result<u64, Faults> {
     let wrong = || Faults::one(name, visitor.lang().text("panel-day-hint"));
     given(visitor, name).map_or(Ok(0), |text| last_day::end_of(&text).ok_or_else(wrong))
 }
 
-/// A field that may be left empty. Several lines if its name says so; `label` and `hint` are messages, the latter perhaps empty.
+/// Builds an optional input, which is multi-line if its name starts with `lines-`. `label` and `hint` are message keys;
+/// `hint` may be empty.
 pub(crate) fn input(lang: Lang, id: &str, [label, hint]: [&str; 2], value: impl Into<String>) -> Input {
     let (typed, max) = if id.starts_with("lines-") { (Typed::Lines, 40_000) } else { (Typed::Line("text"), 2_048) };
     let hint = if hint.is_empty() { String::new() } else { lang.text(hint) };
     Input { typed, max, hint, value: value.into(), required: false, ..Input::line(id, lang.text(label), "off") }
 }
 
-/// The same for one that has to be filled in.
+/// Builds a required input.
 pub(crate) fn required(lang: Lang, id: &str, words: [&str; 2], value: impl Into<String>) -> Input {
     Input { required: true, ..input(lang, id, words, value) }
 }
 
-/// A box to tick.
+/// Builds a checkbox.
 pub(crate) fn tick(lang: Lang, id: &str, words: [&str; 2], is_ticked: bool) -> Input {
     Input { typed: Typed::Tick, ..input(lang, id, words, if is_ticked { "true" } else { "" }) }
 }
 
-/// Asks before something is deleted, and sends the same form again. `sure` is what they agree to.
+/// Shows a confirmation page before a deletion, which submits the same form again. `sure` is the value that the user
+/// confirms.
 pub(crate) async fn confirm(
     visitor: &Visitor,
     (place, action, back): (Place, &str, String),

@@ -1,27 +1,27 @@
-//! What a panel is made of.
+//! The building blocks of a panel.
 
 use woad_ui::input::Input;
 use woad_ui::text::Lang;
 use woad_ui::visitor::Visitor;
 
-/// Rows of a table that a page shows.
+/// The maximum number of rows shown in a table.
 const MOST_ROWS: usize = 100;
 
-/// A form that is a button alone.
+/// A form that consists of a single button.
 pub(crate) struct Button {
     pub(crate) words: String,
-    /// What screen readers add, to tell it from others of its name.
+    /// Text that only screen readers announce, to distinguish buttons with the same label.
     pub(crate) unseen: String,
     pub(crate) fields: Vec<(&'static str, String)>,
 }
 
 impl Button {
-    /// `act` and `name` say what is done, and to what.
+    /// Creates a button that applies the action `act` to the object `name`.
     pub(crate) fn new(words: String, act: &str, name: &str) -> Self {
         Self { words, unseen: String::new(), fields: vec![("act", act.to_owned()), ("name", name.to_owned())] }
     }
 
-    /// With further fields, and for whom it is.
+    /// Adds form fields, and the name of the target for screen readers.
     pub(crate) fn about(mut self, whom: &str, fields: &[(&'static str, &str)]) -> Self {
         self.fields.extend(fields.iter().map(|(name, value)| (*name, (*value).to_owned())));
         Self { unseen: whom.to_owned(), ..self }
@@ -52,7 +52,7 @@ impl Cell {
 }
 
 pub(crate) struct Form {
-    /// Whether it changes nothing, and is sent by GET.
+    /// Whether the form changes nothing and is submitted with GET.
     pub(crate) only_asks: bool,
     pub(crate) hidden: Vec<(&'static str, String)>,
     pub(crate) inputs: Vec<Input>,
@@ -60,7 +60,8 @@ pub(crate) struct Form {
 }
 
 impl Form {
-    /// One that changes something. If it is the one that was sent, it has what was typed, but for secrets.
+    /// Builds a form that changes something. If it is the form that was submitted, it keeps the submitted values,
+    /// except secrets.
     pub(crate) fn post(visitor: &Visitor, act: &str, mut inputs: Vec<Input>, submit: &str) -> Self {
         if visitor.form().get("act") == Some(act) {
             let again =
@@ -85,14 +86,14 @@ pub(crate) enum Part {
     Text(String),
     Warning(String),
     Code(String),
-    /// Addresses and their words, in a row.
+    /// A row of links, each a URL and a label.
     Links(Vec<(String, String)>),
     Buttons(Vec<Button>),
     Table(Vec<String>, Vec<Vec<Cell>>),
     Form(Form),
 }
 
-/// A table with these messages as heads, and how many rows there are if it shows only the first.
+/// Builds a table whose headers are the given message keys. If only the first rows are shown, adds the total.
 pub(crate) fn table(lang: Lang, heads: &[&str], rows: impl ExactSizeIterator<Item = Vec<Cell>>) -> Vec<Part> {
     let total = rows.len();
     if total == 0 {

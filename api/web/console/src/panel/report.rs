@@ -1,4 +1,4 @@
-//! Making a report, and showing its table.
+//! Runs a report and displays its table.
 
 use std::time::Duration;
 
@@ -15,12 +15,12 @@ use woad_ui::visitor::Visitor;
 use super::domain::look;
 use super::parts::{Cell, Part, table};
 
-/// How long a page waits for a report. What it has by then is marked as a part.
+/// How long a page waits for a report. Whatever is ready by then is marked as partial.
 const LONGEST: Duration = Duration::from_secs(50);
-/// Rows that are held in memory for a page or a file.
+/// The maximum number of rows held in memory for a page or a download.
 const MOST_ROWS: usize = 500_000;
 
-/// The columns that pages show, each with its message. Ids and codes are for files.
+/// The columns that pages show, each with its message key. IDs and codes appear only in downloads.
 const COLUMNS: &[(&str, &str)] = &[
     ("user_name", "column-user-name"),
     ("active", "column-active"),
@@ -48,7 +48,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("gains", "column-gains"),
     ("loses", "column-loses"),
 ];
-/// The words that stand in the columns `kind`, `holder`, `answer` and `active`.
+/// The message keys for the values of the columns `kind`, `holder`, `answer` and `active`.
 const WORDS: &[(&str, &str)] = &[
     ("user", "word-user"),
     ("group", "word-group"),
@@ -60,7 +60,7 @@ const WORDS: &[(&str, &str)] = &[
     ("true", "word-true"),
     ("false", "word-false"),
 ];
-/// Each weakness with its finding and its cure.
+/// Each weakness, with the message keys for its finding and its remedy.
 const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("no-second-factor", ["weak-no-second-factor", "weak-no-second-factor-cure"]),
     ("one-administrator", ["weak-one-administrator", "weak-one-administrator-cure"]),
@@ -96,7 +96,7 @@ impl From<DomainError> for Halt {
     }
 }
 
-/// Takes a report to its end, or as far as there is time.
+/// Runs a report to completion, or until the time limit.
 pub(crate) async fn fill(visitor: &Visitor, mut report: Report) -> Result<Result<Table, DomainError>, PageError> {
     let request = visitor.visit.call.context.request();
     match in_steps(&visitor.visit.services.store, &request, LONGEST, |view| Ok(report.step(view, MOST_ROWS)?)).await {
@@ -106,7 +106,7 @@ pub(crate) async fn fill(visitor: &Visitor, mut report: Report) -> Result<Result
     }
 }
 
-/// The report of this name.
+/// Runs the report with the given name.
 pub(crate) async fn report(
     visitor: &Visitor,
     name: &str,
@@ -118,7 +118,7 @@ pub(crate) async fn report(
     }
 }
 
-/// A cell of a row as it stands in a file.
+/// Returns a cell's text as it appears in a CSV file.
 pub(crate) fn cell_of(table: &Table, row: &[Value], column: &str) -> String {
     table
         .columns
@@ -145,11 +145,11 @@ fn cell(lang: Lang, table: &Table, row: &[Value], column: &str) -> Cell {
     }
 }
 
-/// Makes the last cell of a row.
+/// Builds the last cell of a row.
 type Buttons<'a> = &'a dyn Fn(&[Value]) -> Cell;
 
-/// A table with its number of rows, and whether that is all. `leaves` are columns that say nothing here; `last` gives each row a cell
-/// with buttons.
+/// Builds a report's table, preceded by its row count and a warning if it is partial. `leaves` lists the columns to
+/// omit; `last` adds a cell with buttons to each row.
 pub(crate) fn shown(lang: Lang, found: &Table, leaves: &[&str], last: Option<Buttons<'_>>) -> Vec<Part> {
     let is_shown = |name: &&str| !leaves.contains(name);
     let columns: Vec<_> = found

@@ -1,4 +1,4 @@
-//! What is done with a person, or with many at once, and the way back from it.
+//! Actions that apply to one user or to many at once, and their inverses for undo.
 
 use raft_store_core::{Stored, Tx};
 use woad_http::Form;
@@ -11,7 +11,7 @@ use woad_identity::{Caller, Decided, DomainError, GroupId, RealmId, UserId};
 
 use crate::groups::before::{Memberships, memberships};
 
-/// An act without what it is about.
+/// The kind of a bulk action, without its argument.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Suspend,
@@ -30,18 +30,19 @@ impl Kind {
         (Self::End, "end"),
     ];
 
-    /// The one that a form names.
+    /// Parses the kind from a form.
     pub(super) fn of(form: &Form) -> Option<Self> {
         let name = form.get("act")?;
         Self::ALL.into_iter().find(|(_, known)| *known == name).map(|(kind, _)| kind)
     }
 
-    /// As [`of`](Self::of) reads it.
+    /// Returns the name that [`of`](Self::of) parses.
     pub(super) fn name(self) -> &'static str {
         Self::ALL.into_iter().find(|(kind, _)| *kind == self).map_or("", |(_, name)| name)
     }
 
-    /// Whether somebody must be active, or suspended, for it to change anything; `None`: no matter.
+    /// Returns whether a user must be active (`true`) or suspended (`false`) for the action to have an effect, or
+    /// `None` if it does not matter.
     pub(super) const fn active(self) -> Option<bool> {
         match self {
             Self::Suspend => Some(true),
@@ -51,26 +52,26 @@ impl Kind {
     }
 }
 
-/// See the module's documentation.
+/// An action on a user that can also be applied in bulk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Act {
     Suspend,
     LetIn,
-    /// Into a group, and those above it.
+    /// Adds the user to a group and its ancestors.
     Join(GroupId),
-    /// Out of a group, and those below it.
+    /// Removes the user from a group and its subgroups.
     Leave(GroupId),
-    /// The account ends then, cluster time in ms; zero: never.
+    /// Sets the account's expiry, as cluster time in ms. Zero means never.
     End(u64),
 }
 
-/// What an act has changed.
+/// The effect of an action on one user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Changed {
     Nothing,
-    /// This takes it back.
+    /// The account changed. Holds the action that undoes the change.
     Person(Act),
-    /// Somebody's groups before and after.
+    /// The user's memberships before and after.
     Groups(Memberships, Memberships),
 }
 
@@ -85,7 +86,7 @@ impl Act {
         }
     }
 
-    /// What it is about, as forms have it in `about`.
+    /// Returns the action's argument, as forms carry it in the field named "about".
     pub(super) fn about(self) -> String {
         match self {
             Self::Suspend | Self::LetIn => String::new(),
@@ -94,7 +95,7 @@ impl Act {
         }
     }
 
-    /// Does it.
+    /// Applies the action to one user.
     pub(super) fn take(
         self,
         tx: &mut Tx<'_>,

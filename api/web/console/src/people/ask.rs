@@ -1,4 +1,4 @@
-//! The question before something is done with people: who they are, how many, and what it means for them.
+//! The confirmation page for a bulk action: which users it affects, how many, and how.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -16,23 +16,23 @@ use woad_ui::visitor::Visitor;
 use super::act::Kind;
 use super::several::{Back, Found, NAMED, Whom};
 
-/// What a question is about.
+/// The content of a confirmation page.
 pub(super) struct Asked {
     pub(super) kind: Kind,
     pub(super) whom: Whom,
     pub(super) back: Back,
     pub(super) found: Found,
-    /// The last person for whom it is done.
+    /// The last user already processed.
     pub(super) after: Option<UserId>,
-    /// See [`Act::about`](super::act::Act::about); `None`: it is asked for.
+    /// The value of [`Act::about`](super::act::Act::about); `None` if the page asks for it.
     pub(super) about: Option<String>,
     pub(super) inputs: Vec<Input>,
     pub(super) faults: Faults,
-    /// What became of the people before these.
+    /// The outcome messages for the users already processed.
     pub(super) done: Vec<String>,
 }
 
-/// Whether a step is asked about that has a way back, and needs nothing more.
+/// Returns whether an action needs confirmation even though it can be undone and needs no further input.
 pub(super) const fn is_needed(kind: Kind, people: usize) -> bool {
     match kind {
         Kind::LetIn | Kind::Leave => people > 1,
@@ -40,7 +40,7 @@ pub(super) const fn is_needed(kind: Kind, people: usize) -> bool {
     }
 }
 
-/// A message about people: by name for one, else by `$count` and `$number`.
+/// Formats a message about users: with the name for one user, otherwise with `$count` and `$number`.
 pub(super) fn about(lang: Lang, (one, several): (&str, &str), names: &[String], count: usize) -> String {
     if let ([name], 1) = (names, count) {
         return lang.with(one, "name", name.as_str());
@@ -58,7 +58,7 @@ const fn title(kind: Kind) -> (&'static str, &'static str) {
     }
 }
 
-/// What the step is called, on its button.
+/// Returns the message key for an action's button.
 pub(super) const fn name(kind: Kind) -> &'static str {
     match kind {
         Kind::Suspend => "people-suspend",
@@ -69,7 +69,7 @@ pub(super) const fn name(kind: Kind) -> &'static str {
     }
 }
 
-/// Who they are: by name, or by what the list shows.
+/// Describes the affected users, by name or by the list's filter.
 fn who(lang: Lang, asked: &Asked) -> Option<Safe<String>> {
     let Found { ids, names } = &asked.found;
     match &asked.whom {
@@ -83,7 +83,7 @@ fn who(lang: Lang, asked: &Asked) -> Option<Safe<String>> {
     }
 }
 
-/// What it means for them.
+/// Describes the action's effects on the users.
 async fn meaning(visitor: &Visitor, asked: &Asked) -> Result<Vec<String>, PageError> {
     let lang = visitor.lang();
     let one = match asked.found.ids.as_slice() {
@@ -93,7 +93,7 @@ async fn meaning(visitor: &Visitor, asked: &Asked) -> Result<Vec<String>, PageEr
     Ok(match (asked.kind, one) {
         (Kind::Suspend, Some(id)) => {
             let counts = visitor.read(|view| {
-                // Whoever helps people need not see what they use.
+                // Help desk staff may lack the permission to see a user's sessions and clients.
                 if !visitor.has(view, Right::ReadOwned(id))? {
                     return Ok(None);
                 }
@@ -117,7 +117,7 @@ async fn meaning(visitor: &Visitor, asked: &Asked) -> Result<Vec<String>, PageEr
     })
 }
 
-/// Asks.
+/// Renders the confirmation page.
 pub(super) async fn ask(visitor: &Visitor, asked: Asked) -> Result<Response, PageError> {
     let (lang, count) = (visitor.lang(), asked.found.ids.len());
     let mut words: Vec<Safe<String>> = asked.done.iter().map(|line| plain(line)).collect();

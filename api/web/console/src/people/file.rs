@@ -1,4 +1,5 @@
-//! The list of people as a file, in pieces: however many there are, a node holds few of them at a time. `woadctl import` reads it.
+//! Exports the user list as CSV, streamed in batches so that a node holds few users in memory. `woadctl import` reads
+//! this format.
 
 use std::future::ready;
 use std::io;
@@ -20,9 +21,9 @@ use woad_ui::visitor::Visitor;
 use super::filter::Filter;
 use super::list::ordered;
 
-/// People of a piece.
+/// The number of users per batch.
 const PIECE: usize = 1000;
-/// The columns, as `woadctl import` knows them.
+/// The CSV columns, as `woadctl import` expects them.
 const HEADS: [&str; 8] =
     ["user_name", "given_name", "family_name", "display_name", "email", "affiliation", "end_time", "active"];
 
@@ -47,7 +48,7 @@ fn row(person: &User) -> String {
     ])
 }
 
-/// The rows behind a place, and where the next ones begin; `None`: these are the last.
+/// Returns the rows after a cursor, and the next cursor (`None` after the last batch).
 async fn piece(visitor: &Visitor, after: Option<Place>) -> Result<(String, Option<Place>), PageError> {
     let query = &visitor.visit.call.query;
     let (filter, now_ms) = (Filter::of(query), super::now(visitor).await?);
@@ -65,14 +66,15 @@ async fn piece(visitor: &Visitor, after: Option<Place>) -> Result<(String, Optio
     found.await
 }
 
-/// See the module's documentation.
+/// Streams all users who match the query string's filter as CSV.
 pub(super) async fn send(visitor: Visitor) -> Result<Response, PageError> {
-    // Whoever may not have it, or comes while the store gives no answer, gets a page that says so, and no broken file.
+    // Read the first batch now, so that a missing permission or a storage failure yields an error page instead of a
+    // broken file.
     let (first, next) = piece(&visitor, None).await?;
     let rest = stream::try_unfold((visitor, next), |(visitor, next)| async move {
         let Some(after) = next else { return Ok(None) };
         let read = piece(&visitor, Some(after)).await;
-        let (rows, next) = read.map_err(|_| io::Error::other("the store gives no answer"))?;
+        let (rows, next) = read.map_err(|_| io::Error::other("the store is unavailable"))?;
         Ok(Some((rows, (visitor, next))))
     });
     let first = stream::once(ready(Ok::<_, io::Error>(csv::heads(HEADS) + &first)));

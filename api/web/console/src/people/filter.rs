@@ -1,4 +1,4 @@
-//! Which people a list is about: as its address says it, and every form about all of them.
+//! The filter of the user list, as given in its query string and in every form that acts on all matching users.
 
 use std::collections::BTreeSet;
 
@@ -14,23 +14,23 @@ use woad_identity::user::Authority;
 use woad_ui::address;
 use woad_ui::text::Lang;
 
-/// Records of roles that are read at once.
+/// The number of role records read at once.
 const PIECE: usize = 500;
 
-/// A part of all people.
+/// A predefined subset of users.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Only {
     #[default]
     All,
     Suspended,
-    /// With a role for the whole organisation.
+    /// Users with a role for the whole organisation.
     WithRole,
-    /// Their account ends so soon that they have been told.
+    /// Users whose account expires so soon that they have been notified.
     Ending,
 }
 
 impl Only {
-    /// Each with its name in addresses, and what it is called.
+    /// Each category, with its name in the query string and the message key for its label.
     pub(super) const ALL: [(Self, &'static str, &'static str); 4] = [
         (Self::All, "", "people-only-all"),
         (Self::Suspended, "suspended", "people-only-suspended"),
@@ -43,16 +43,16 @@ impl Only {
     }
 }
 
-/// See the module's documentation.
+/// The criteria that select users.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Filter {
-    /// A part of a name, an address, or a certificate's subject.
+    /// Part of a name, an email address or a certificate subject.
     pub(super) search: String,
     pub(super) only: Only,
 }
 
 impl Filter {
-    /// What an address or a form says.
+    /// Parses the filter from a query string or a form.
     pub(super) fn of(form: &Form) -> Self {
         let only = form.get("only").unwrap_or_default();
         let only = Only::ALL.into_iter().find(|(_, name, _)| *name == only);
@@ -62,17 +62,17 @@ impl Filter {
         }
     }
 
-    /// What [`of`](Self::of) reads.
+    /// Returns the fields that [`of`](Self::of) parses.
     pub(super) fn fields(&self) -> [(&'static str, &str); 2] {
         [("search", &self.search), ("only", self.only.name())]
     }
 
-    /// The list that shows just these people.
+    /// Returns the URL of the list with this filter.
     pub(super) fn href(&self) -> String {
         address::of("/people", &self.fields())
     }
 
-    /// The same for the lists in memory. `now_ms` is cluster time.
+    /// Converts the filter to a query on the in-memory lists. `now_ms` is cluster time.
     pub(super) fn query(&self, seen: Seen<'_, View<'_>>, lists: &OfRealm, now_ms: u64) -> Result<Query, Abort> {
         let mut query = Query { words: Query::words(&self.search), certificates: true, ..Query::default() };
         match self.only {
@@ -84,7 +84,8 @@ impl Filter {
         Ok(query)
     }
 
-    /// "12 people, suspended, with “vogt”". `None`: more than are counted.
+    /// Describes the result, such as "12 people, suspended, with “vogt”". `number` is `None` if there are more users
+    /// than are counted.
     pub(super) fn count(&self, lang: Lang, number: Option<usize>) -> String {
         let only = match self.only {
             Only::All => None,
@@ -101,13 +102,13 @@ impl Filter {
     }
 }
 
-/// Those whose accounts end so soon that they have been told, the next one first.
+/// Returns the query for users whose account expires so soon that they have been notified, earliest first.
 pub(crate) fn ending(now_ms: u64) -> Query {
     let soon = u64::try_from(lifecycle::NOTICE.as_millis()).unwrap_or(u64::MAX);
     Query { ends: Some(now_ms..now_ms.saturating_add(soon)), active: Some(true), by: Field::Ends, ..Query::default() }
 }
 
-/// "12 people". `None`: more than are counted.
+/// Formats a number of users. `number` is `None` if there are more than are counted.
 pub(crate) fn counted(lang: Lang, number: Option<usize>) -> String {
     match number {
         Some(number) => lang.counted("people-count", number),
@@ -115,7 +116,8 @@ pub(crate) fn counted(lang: Lang, number: Option<usize>) -> String {
     }
 }
 
-/// Who has a role for the whole organisation that was given to them. Whoever has one by a group is on that group's page.
+/// Returns the users who were directly granted a role for the whole organisation. Those who hold one through a group
+/// are listed on that group's page.
 fn with_role(seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<BTreeSet<Id>, Abort> {
     let mut all = BTreeSet::new();
     for authority in [Authority::Administrator, Authority::Reader] {

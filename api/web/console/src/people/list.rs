@@ -1,4 +1,4 @@
-//! `GET /people`: everybody, or those whom a text and a filter find; with boxes for whoever does something with several.
+//! `GET /people`: lists all users, or those who match a search text and a filter, with checkboxes for bulk actions.
 
 use askama::Template;
 use axum::response::Response;
@@ -25,21 +25,21 @@ use super::act::Kind;
 use super::filter::{Filter, Only};
 use super::{ask, file, roles};
 
-/// How a list can be sorted: the name in addresses, the field, whether it is turned round, and what it is called.
+/// The sort orders: name in the query string, field, whether it is reversed, and the message key for the label.
 const ORDERS: [(&str, Field, bool, &str); 3] = [
-    // Everybody has one.
+    // The default, because every user has a username.
     ("", Field::UserName, false, "people-by-user-name"),
     ("name", Field::FamilyName, false, "people-by-name"),
     ("newest", Field::Created, true, "people-by-newest"),
 ];
 
-/// What a visitor may do with people.
+/// The caller's permissions on users.
 struct Rights {
-    /// To see more than names.
+    /// May see more than names.
     reads: bool,
-    /// To make accounts, and to suspend them.
+    /// May create and suspend accounts.
     changes: bool,
-    /// To put people into groups.
+    /// May add users to groups.
     joins: bool,
 }
 
@@ -49,38 +49,38 @@ struct ListTemplate {
     shell: Shell,
     rights: Rights,
     search: String,
-    /// Hidden fields of the search.
+    /// The hidden fields of the search form.
     kept: Vec<(String, String)>,
     filters: Vec<(String, String, bool)>,
     orders: Vec<(String, String, bool)>,
     count: String,
     rows: Vec<Row>,
     paging: Paging,
-    /// Where several people can be chosen; `None`: they are being chosen, or there is nothing to do with them.
+    /// The URL that enables bulk selection; `None` if it is already enabled or no action is available.
     choose: Option<String>,
     boxes: Option<Boxes>,
 }
 
-/// A form about several people.
+/// The form for a bulk action on the selected users.
 struct Boxes {
     csrf: String,
     fields: Vec<(String, String)>,
-    /// What can be done: the value of the button, and its words.
+    /// The available actions, each a button value and a label.
     acts: Vec<(&'static str, String)>,
-    /// "All 1,234 people", where there are more than this page shows.
+    /// The label for selecting all matching users, if there are more than this page shows.
     all: Option<String>,
-    /// Back to the list without boxes.
+    /// The URL of the list without checkboxes.
     end: String,
 }
 
-/// A person, as the list shows them.
+/// A row of the user list.
 struct Row {
     id: String,
     name: String,
     user_name: String,
     email: String,
     since: Moment,
-    /// What is not as usual.
+    /// Notes on anything unusual, such as a suspension or an expiry.
     notes: Vec<String>,
 }
 
@@ -106,12 +106,12 @@ impl Row {
     }
 }
 
-/// Brings what is looked for into the order that the address names, at its place.
+/// Applies the sort order and the cursor from the query string to a query.
 pub(super) fn ordered(query: Query, form: &Form) -> Query {
     let sort = form.get("sort").unwrap_or_default();
     let order = ORDERS.into_iter().find(|(name, ..)| *name == sort);
     let (_, by, is_reverse, _) = order.unwrap_or(ORDERS[0]);
-    // Those whose accounts end come with the next one first, unless somebody wants another order.
+    // Expiring accounts are sorted by earliest expiry, unless the user chose another order.
     let by = if query.by == Field::Ends && sort.is_empty() { Field::Ends } else { by };
     let after = form.get("after").and_then(|after| people::Place::parse(by, is_reverse, after));
     Query { by, is_reverse, after, ..query }
@@ -127,7 +127,7 @@ fn acts(lang: Lang, rights: &Rights) -> Vec<(&'static str, String)> {
     all.into_iter().filter(|(_, may)| *may).map(|(kind, _)| (kind.name(), lang.text(ask::name(kind)))).collect()
 }
 
-/// See the module's documentation.
+/// Renders the user list, or returns it as CSV.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let (lang, call) = (visitor.lang(), &visitor.visit.call);
@@ -145,7 +145,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (shell, rights, now_ms) = begun.await?;
     let mut filter = Filter::of(&call.query);
     if !rights.reads {
-        // Who sees only names does not learn by a filter who is suspended.
+        // A caller who sees only names must not learn through a filter who is suspended.
         filter.only = Only::All;
     }
     let acts = acts(lang, &rights);

@@ -1,4 +1,4 @@
-//! `/people`: everybody, what is done with several of them, and a page for each.
+//! `/people`: the user list, bulk actions, and a page for each user.
 
 mod act;
 mod ask;
@@ -33,7 +33,7 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
     ]
 }
 
-/// Cluster time in ms.
+/// Returns the cluster time in ms.
 async fn now(visitor: &Visitor) -> Result<u64, PageError> {
     visitor.read(|view| Ok(view.now().0)).await
 }

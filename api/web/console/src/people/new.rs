@@ -1,4 +1,4 @@
-//! `/people/new`: an account for somebody, and the link by which they choose their password.
+//! `/people/new`: creates a user, and the link with which they set their password.
 
 use askama::Template;
 use axum::response::Response;
@@ -29,13 +29,13 @@ const GIVEN: &str = "given";
 const FAMILY: &str = "family";
 const EMAIL: &str = "email";
 const USER_NAME: &str = "user-name";
-/// How they get the link.
+/// The form field that selects how the link is delivered.
 const LINK: &str = "link";
 const BY_MAIL: &str = "mail";
 const SHOWN: &str = "show";
-/// The id of the account: sent twice, the form makes one.
+/// The form field with the new user's ID, so that submitting the form twice creates only one account.
 const ID: &str = "id";
-/// Names that are tried if the one made of the address is taken: `mira`, `mira2`, `mira3`…
+/// The number of usernames tried if the one derived from the email address is taken: `mira`, `mira2`, `mira3`…
 const NAMES: u32 = 100;
 
 #[derive(Template)]
@@ -80,7 +80,7 @@ async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> 
             Input { required: false, hint, max: 128, ..line(USER_NAME, "account-user-name") }.typed_in(form),
         ]
         .into_iter()
-        // Without mails there is one way, and nothing to ask.
+        // Without email there is only one delivery method, so there is nothing to choose.
         .chain(is_mailed.then_some(way))
         .collect(),
         shell: Shell { failed, ..shell },
@@ -89,10 +89,10 @@ async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> 
     Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
-/// What is missing or can't be so.
+/// Returns the errors for missing or invalid fields.
 fn faults(lang: Lang, fields: &[(&'static str, &str)]) -> Faults {
     let mut faults = Faults::none();
-    // Some people have a single name.
+    // Some users have only one name.
     if fields.iter().all(|(id, value)| ![GIVEN, FAMILY].contains(id) || value.is_empty()) {
         faults.add(GIVEN, lang.text("register-needed"));
     }
@@ -109,14 +109,14 @@ fn faults(lang: Lang, fields: &[(&'static str, &str)]) -> Faults {
     faults
 }
 
-/// Makes the account under the first free name. Inner: why there is none.
+/// Creates the account with the first free username. The inner error says why that failed.
 async fn make(
     visitor: &Visitor,
     id: UserId,
     name: &str,
     fields: &UserPatch,
 ) -> Result<Result<(), CreateUserError>, PageError> {
-    // A name that somebody chose is not changed.
+    // An explicitly chosen username is not altered.
     let tries = if name.is_empty() { NAMES } else { 1 };
     let email = fields.emails.iter().flatten().next().map(|email| email.value.as_str()).unwrap_or_default();
     let begin = if name.is_empty() { email.split('@').next().unwrap_or_default() } else { name };
@@ -176,7 +176,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     };
     match make(&visitor, id, text(USER_NAME), &fields).await? {
         Ok(()) => {}
-        // The form was sent twice.
+        // The form was submitted twice.
         Err(CreateUserError::IdInUse) => {
             return visitor.tell(&href(id), Outcome::good(lang.text("person-new-made"))).await;
         }

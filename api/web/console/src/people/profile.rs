@@ -1,6 +1,7 @@
-//! `/people/{id}/profile`: somebody's names, address and details.
+//! `/people/{id}/profile`: edits a user's names, email address and other profile fields.
 //!
-//! The form changes only what was changed in it. If somebody else has changed the same field meanwhile, both values are seen.
+//! The form updates only the fields that were changed in it. If another user has changed the same field in the
+//! meantime, both values are shown.
 
 use askama::Template;
 use axum::response::Response;
@@ -24,7 +25,7 @@ use woad_ui::written::Written;
 
 use super::person::{href, name, open};
 
-/// A field of the form.
+/// A field of the profile form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Field {
     Given,
@@ -35,11 +36,11 @@ enum Field {
     Asked(Asked),
     Language,
     ExternalId,
-    /// Whether the account is that of a program.
+    /// Whether the account is a service account.
     Program,
 }
 
-/// Fields of [`ProfileField`].
+/// The form's fields that map to a [`ProfileField`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Asked {
     Affiliation,
@@ -61,7 +62,8 @@ impl Asked {
     }
 }
 
-/// The fields that are seen, and those that are folded; each with its name and what it is called.
+/// The fields that are always shown; `MORE` has the collapsed ones. Each comes with its form name and the message key
+/// for its label.
 const SEEN: [(Field, &str, &str); 6] = [
     (Field::Given, "given", "register-given-name"),
     (Field::Family, "family", "register-family-name"),
@@ -102,13 +104,13 @@ impl Field {
         }
     }
 
-    /// Puts a new value into a patch; `false`: it is none.
+    /// Writes a new value into a patch. Returns `false` if the value is invalid.
     fn set(self, value: &str, person: &User, patch: &mut UserPatch) -> bool {
         let text = || Some(value.to_owned());
         match self {
             Self::Given | Self::Family => {
                 let mut parts = patch.name.clone().or_else(|| person.name.clone()).unwrap_or_default();
-                // It was put together of the former parts.
+                // The formatted name was built from the previous parts.
                 parts.formatted.clear();
                 value.clone_into(if self == Self::Given { &mut parts.given } else { &mut parts.family });
                 patch.name = Some(parts);
@@ -124,7 +126,7 @@ impl Field {
         true
     }
 
-    /// SCIM's name of what it changes, by which the domain names a field at fault.
+    /// Returns the SCIM attribute name, which domain errors use to identify the field.
     const fn of_scim(self) -> &'static str {
         match self {
             Self::Given | Self::Family => "name",
@@ -138,7 +140,8 @@ impl Field {
     }
 }
 
-/// The addresses with another one in the place of that which counts. Whoever looks after the account answers for it.
+/// Returns the user's email addresses with the primary one replaced. The new address counts as verified, because the
+/// administrator vouches for it.
 fn with_address(person: &User, value: &str) -> Vec<Email> {
     let first = person.primary_email().map(|email| email.value.clone());
     let mut all: Vec<Email> = person.emails.clone();
@@ -159,7 +162,7 @@ struct ProfileTemplate {
     href: String,
     seen: Vec<Input>,
     more: Vec<Input>,
-    /// Whether something that is folded needs to be looked at.
+    /// Whether the collapsed fields are expanded because they need attention.
     opened: bool,
     faults: Faults,
 }
@@ -177,7 +180,7 @@ fn input(lang: Lang, (field, id, key): (Field, &str, &str), person: &User, form:
     };
     let mut input = Input { typed, required: field == Field::UserName, ..stored }.typed_in(form);
     if faults.has(id) {
-        // Whoever has seen another's value may replace it.
+        // A user who has seen the conflicting value may overwrite it.
         input.was = Some(now);
     }
     input
@@ -204,7 +207,7 @@ async fn draw(visitor: &Visitor, person: &Stored<Users>, faults: Faults) -> Resu
     Ok(page::show_console(if failed { StatusCode::BAD_REQUEST } else { StatusCode::OK }, &template))
 }
 
-/// What the form changes of a person.
+/// Builds the patch from the fields that the form changes.
 fn changes(lang: Lang, form: &Form, person: &User) -> Result<UserPatch, Faults> {
     let (mut patch, mut faults) = (UserPatch::default(), Faults::none());
     for (field, id, _) in SEEN.into_iter().chain(MORE) {
@@ -215,7 +218,7 @@ fn changes(lang: Lang, form: &Form, person: &User) -> Result<UserPatch, Faults> 
             Written::New(_) => faults.add(id, lang.text("register-wrong")),
         }
     }
-    // Where the shown name was the whole name, it goes on being that.
+    // If the display name was the full name, keep it in step.
     let whole = |name: &user::Name| format!("{} {}", name.given, name.family).trim().to_owned();
     if let (Some(new), Some(old), None) = (&patch.name, &person.name, &patch.display_name)
         && person.display_name == whole(old)
@@ -225,7 +228,7 @@ fn changes(lang: Lang, form: &Form, person: &User) -> Result<UserPatch, Faults> 
     if faults.is_empty() { Ok(patch) } else { Err(faults) }
 }
 
-/// What the domain refuses, at its field.
+/// Converts a domain error to a form error on the field that caused it.
 fn refused(lang: Lang, error: UpdateUserError) -> Faults {
     let (field, key) = match error {
         UpdateUserError::NameTaken => ("user-name", "person-name-taken"),
@@ -278,7 +281,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match done.await? {
         Ok(()) => visitor.tell(&href(id), Outcome::good(lang.text("person-done-profile"))).await,
         Err(faults) => {
-            // As it is by now: somebody else may have changed it.
+            // Reload the user, whom another administrator may have changed.
             let now = visitor.read(|view| visitor.see(view, Right::ReadPerson(id))?.user(id)).await?;
             let now = now.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
             draw(&visitor, &now, faults).await

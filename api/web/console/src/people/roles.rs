@@ -1,11 +1,12 @@
-//! What roles are called.
+//! The display names of roles.
 
 use std::collections::BTreeSet;
 
 use woad_identity::role::{Held, Role};
 use woad_ui::text::Lang;
 
-/// Those for the whole organisation, the usual one first, each with what it gives.
+/// The roles for the whole organisation, the most common first, each with the message keys for its label and
+/// description.
 pub(super) const OF_REALM: [(Role, &str, &str); 5] = [
     (Role::Reader, "person-role-reader", "person-role-reader-gives"),
     (Role::Auditor, "person-role-auditor", "person-role-auditor-gives"),
@@ -14,12 +15,12 @@ pub(super) const OF_REALM: [(Role, &str, &str); 5] = [
     (Role::Administrator, "person-role-administrator", "person-role-administrator-gives"),
 ];
 
-/// What a role for the whole organisation is called; `None`: it is that of a group's manager.
+/// Returns the label of a role for the whole organisation, or `None` for the group manager role.
 pub(super) fn word(lang: Lang, role: Role) -> Option<String> {
     OF_REALM.iter().find(|(known, ..)| *known == role).map(|(_, key, _)| lang.text(key))
 }
 
-/// Those that somebody has for the whole organisation, each once.
+/// Returns the labels of a user's roles for the whole organisation, without duplicates.
 pub(super) fn of_realm(lang: Lang, held: &[Held]) -> Vec<String> {
     let roles: BTreeSet<Role> = held.iter().map(|held| held.role).collect();
     roles.into_iter().filter_map(|role| word(lang, role)).collect()

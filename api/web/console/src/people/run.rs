@@ -1,4 +1,4 @@
-//! Takes a step for people, each by itself: one for whom it can't be done keeps none of the others back.
+//! Applies a bulk action to each user independently, so that a failure for one does not block the others.
 
 use std::time::{Duration, Instant};
 
@@ -21,21 +21,22 @@ use super::several::{Back, NAME, NAMED, sure};
 use crate::groups::before::{self, Before};
 use crate::groups::{lines, undone_by};
 
-/// People for whom it is done at the same time: the store writes them together.
+/// The number of users processed concurrently. The store writes their changes together.
 const AT_ONCE: usize = 64;
-/// How long it goes on: browsers and proxies wait for a minute. Tests see what is left.
+/// The time limit for one request, because browsers and proxies wait for only a minute. It is zero in tests, so that
+/// they see unfinished work.
 const TIME: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(20) };
 
-/// Why it was not done for somebody.
+/// The reason a user was skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Why {
-    /// They have rights that whoever asks has not, or the group is somebody else's.
+    /// The user has permissions that the caller lacks, or the caller does not manage the group.
     Denied,
-    /// By the domain's code.
+    /// The domain rejected the action with this error code.
     Refused(&'static str),
-    /// The store gave no answer.
+    /// The store did not respond, so the outcome is unknown.
     Unknown,
-    /// The store could not do it now.
+    /// The store is temporarily unavailable.
     NotNow,
 }
 
@@ -54,12 +55,12 @@ impl Why {
     }
 }
 
-/// What became of a step.
+/// The result of a bulk action.
 #[derive(Default)]
 pub(super) struct Done {
-    /// Those for whom it was done, and how it is taken back, unless it is about groups.
+    /// The users who were changed, each with the action that undoes the change. Group changes have none.
     changed: Vec<(Id, Option<Act>)>,
-    /// The groups that they were in.
+    /// The users' previous memberships.
     before: Before,
     refused: Vec<(Id, Why)>,
     last: Option<UserId>,
@@ -80,7 +81,7 @@ async fn one(visitor: &Visitor, id: Id, act: Act) -> Result<Result<Changed, Why>
     }
 }
 
-/// What people are called.
+/// Loads the display names of users.
 async fn named(visitor: &Visitor, ids: &[Id]) -> Result<Vec<String>, PageError> {
     let names = visitor.read(|view| {
         let seen = visitor.see(view, Right::FindPeople)?;
@@ -93,7 +94,7 @@ async fn named(visitor: &Visitor, ids: &[Id]) -> Result<Vec<String>, PageError> 
     names.await
 }
 
-/// Takes it for these people, as far as there is time.
+/// Applies the action to these users until the time limit is reached.
 pub(super) async fn all(visitor: &Visitor, ids: &[Id], act: Act) -> Result<Done, PageError> {
     let (begun, mut done) = (Instant::now(), Done::default());
     for some in ids.chunks(AT_ONCE) {
@@ -128,12 +129,13 @@ const fn words(kind: Kind) -> (&'static str, &'static str) {
 }
 
 impl Done {
-    /// The last one for whom it was tried.
+    /// Returns the last user for whom the action was attempted.
     pub(super) const fn last(&self) -> Option<UserId> {
         self.last
     }
 
-    /// What is told: how many, and by name those for whom it was not done. With the way back, if an address has room for it.
+    /// Builds the outcome: the number of changed users and the names of the skipped ones. It has an undo button if the
+    /// undo data fits into a URL.
     pub(super) async fn outcome(self, visitor: &Visitor, act: Act, back: &Back) -> Result<Outcome, PageError> {
         let (lang, changed, refused) = (visitor.lang(), self.changed.len(), self.refused.len());
         let mut all = Vec::new();
@@ -158,7 +160,7 @@ impl Done {
         if let Some(were) = were {
             fields.push(("were".to_owned(), were));
         } else {
-            // One form takes back the same for all.
+            // A single undo form can only apply the same action to all users.
             let Some((_, Some(undo))) = self.changed.first().copied() else { return outcome };
             if self.changed.iter().any(|(_, other)| *other != Some(undo)) {
                 return outcome;
@@ -177,7 +179,7 @@ impl Done {
     }
 }
 
-/// Puts people back into the groups that they were in, and out of those that they were not.
+/// Restores users' previous memberships, adding and removing them as needed.
 pub(super) async fn bring_back(visitor: &Visitor, were: &str) -> Result<Outcome, PageError> {
     let before = Before::parse(were).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
     let (lang, mut refused) = (visitor.lang(), 0_usize);

@@ -1,7 +1,7 @@
-//! `POST /people`: does something with those who were chosen, or with all that a filter finds.
+//! `POST /people`: applies a bulk action to the selected users, or to all who match a filter.
 //!
-//! The question before it names their number, and the answer counts for just these people: if others are among them by then, it is
-//! asked again.
+//! The confirmation page states their number, and the confirmation is valid for exactly those users. If the set has
+//! changed by then, it is asked for again.
 
 use std::collections::BTreeSet;
 
@@ -28,21 +28,21 @@ use super::filter::Filter;
 use super::run::{self, bring_back};
 use crate::groups::choose::{self, Chosen, Reach};
 
-/// How the names of the boxes begin; the person's id follows.
+/// The prefix of the checkbox names, which is followed by the user ID.
 const PERSON: &str = "person-";
-/// What a group is chosen in, and a day typed.
+/// The form field that selects a group. `DAY` is the field for a date.
 pub(super) const GROUP: &str = "group";
 pub(super) const DAY: &str = "day";
-/// People who are named, where there are no more.
+/// Users are listed by name if there are at most this many.
 pub(super) const NAMED: usize = 10;
-/// Characters of a name beside others.
+/// The maximum number of characters of a name in a list.
 pub(super) const NAME: usize = 40;
 
-/// Whom a form is about.
+/// The users that a form selects.
 #[derive(Clone, Debug)]
 pub(super) enum Whom {
     These(BTreeSet<Id>),
-    /// All that the list shows, on whatever page.
+    /// All users who match the filter, on any page of the list.
     All(Filter),
 }
 
@@ -56,7 +56,7 @@ impl Whom {
         Self::These(ticked.chain(named).filter_map(|id| UserId::parse(id).ok()).map(|id| id.0).collect())
     }
 
-    /// What [`of`](Self::of) reads.
+    /// Returns the fields that [`of`](Self::of) parses.
     pub(super) fn fields(&self) -> Vec<(String, String)> {
         match self {
             Self::These(ids) => {
@@ -68,10 +68,10 @@ impl Whom {
     }
 }
 
-/// The page to which the answer leads, as the fields of a form say it.
+/// The page to return to after the action, as given in the form.
 pub(super) struct Back {
     filter: Filter,
-    /// Whether it is the page of the one person whom the form is about.
+    /// The user whose page to return to, if the form came from there.
     person: Option<UserId>,
 }
 
@@ -91,28 +91,29 @@ impl Back {
     }
 }
 
-/// The people whom a step is for.
+/// The users to whom an action applies.
 pub(super) struct Found {
-    /// By id.
+    /// The user IDs, sorted.
     pub(super) ids: Vec<Id>,
-    /// The names of some.
+    /// The names of the first few users.
     pub(super) names: Vec<String>,
 }
 
 impl Found {
-    /// What somebody agrees to who says yes to a step for just these people.
+    /// Returns the value that confirms an action for exactly these users.
     pub(super) fn sure(&self, kind: Kind) -> String {
         sure(kind, &self.ids)
     }
 }
 
-/// See [`Found::sure`].
+/// Computes the value for [`Found::sure`].
 pub(super) fn sure(kind: Kind, ids: &[Id]) -> String {
     let sum = ids.iter().fold(0_u128, |sum, id| sum.wrapping_add(u128::from_be_bytes(*id)));
     format!("{} {} {sum:x}", kind.name(), ids.len())
 }
 
-/// Those of them for whom it would change something, behind an id. Nobody suspends themselves.
+/// Finds the selected users on whom the action would have an effect, starting after the ID `after`. Callers cannot
+/// suspend themselves.
 async fn find(visitor: &Visitor, whom: &Whom, kind: Kind, after: Option<UserId>) -> Result<Found, PageError> {
     let now_ms = super::now(visitor).await?;
     let right = if matches!(whom, Whom::All(_)) { Right::ReadPeople } else { Right::FindPeople };
@@ -139,7 +140,7 @@ async fn find(visitor: &Visitor, whom: &Whom, kind: Kind, after: Option<UserId>)
     found.await
 }
 
-/// What a form says of a step beside whom it is for: all of it, or what is still to be asked for.
+/// Parses the action and its argument from the form. The inner `Err` means that the argument still has to be asked for.
 async fn act(visitor: &Visitor, kind: Kind, agreed: bool) -> Result<Result<Act, Faults>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let about = form.get("about");
@@ -163,7 +164,7 @@ async fn act(visitor: &Visitor, kind: Kind, agreed: bool) -> Result<Result<Act, 
     })
 }
 
-/// What the question asks for as well.
+/// Builds the inputs for the action's argument on the confirmation page.
 async fn inputs(visitor: &Visitor, kind: Kind) -> Result<Vec<Input>, PageError> {
     let lang = visitor.lang();
     match kind {
@@ -180,7 +181,7 @@ async fn inputs(visitor: &Visitor, kind: Kind) -> Result<Vec<Input>, PageError> 
     }
 }
 
-/// That there is nobody for whom it would change anything.
+/// Returns the outcome for an action that would affect no user.
 fn nobody(lang: Lang, kind: Kind, whom: &Whom) -> Outcome {
     Outcome::bad(match (kind, whom) {
         (_, Whom::These(ids)) if ids.is_empty() => lang.text("people-none-chosen"),
@@ -190,7 +191,7 @@ fn nobody(lang: Lang, kind: Kind, whom: &Whom) -> Outcome {
     })
 }
 
-/// See the module's documentation.
+/// Confirms, applies or undoes a bulk action.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, form) = (visitor.lang(), visitor.form());
@@ -218,7 +219,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     };
     let done = run::all(&visitor, &found.ids, act).await?;
     let (last, outcome) = (done.last(), done.outcome(&visitor, act, &back).await?);
-    // There may have been no time for all: whoever wants goes on with the others.
+    // The time limit may have been reached: offer to continue with the remaining users.
     if last.map(|id| id.0) != found.ids.last().copied() {
         let found = find(&visitor, &whom, kind, last).await?;
         if !found.ids.is_empty() {

@@ -1,4 +1,4 @@
-//! People, as administrators and those who look after groups see them.
+//! Tests of the user pages, as administrators and group managers see them.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use woad_identity::{Caller, GroupId, UserId};
 use crate::testing::{ADA, Answer, BEN, Browser, MIRA, Page, World, vo};
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
-/// Some day in 2028.
+/// A day in 2028.
 const END: u64 = 1_850_000_000_000;
 
 fn world_with_atlas() -> World {
@@ -27,7 +27,7 @@ fn join(world: &World, person: UserId, span: Option<Span>) {
     world.decided(|tx| group::add_member(tx, &vo(), person, ATLAS, span, by, &Caller::system()));
 }
 
-/// When somebody's time in the group ends; `None`: they are not in it.
+/// Returns the expiry of a user's membership in atlas, or `None` if they are not a member.
 fn ends(world: &World, person: UserId) -> Option<u64> {
     world.seen(|seen| Ok(seen.membership(person, ATLAS)?.map(|one| one.row.ends_ms)))
 }
@@ -40,7 +40,7 @@ fn is_active(world: &World, id: UserId) -> bool {
     person(world, id).status().unwrap() == Status::Active
 }
 
-/// The page that follows a step.
+/// Follows the redirect after an action.
 async fn next(browser: &Browser<'_>, answer: &Answer) -> Answer {
     assert_eq!(answer.status, 303, "{}", answer.text);
     browser.get(answer.location()).await
@@ -50,17 +50,17 @@ fn page(id: UserId) -> String {
     format!("/people/{id}")
 }
 
-/// People called `kai00`, `kai01`…
+/// Creates users named `kai00`, `kai01`…
 fn crowd(world: &World, numbers: std::ops::Range<u8>) {
     for number in numbers {
         world.person(UserId([number; 16]), &format!("kai{number:02}"), &format!("Kai {number:02}"), None);
     }
 }
 
-/// What a form sends.
+/// The fields that a form submits.
 type Fields<'a> = &'a [(&'a str, &'a str)];
 
-/// Taking somebody out of a group deletes neither of them.
+/// Removing a user from a group deletes neither the user nor the group.
 #[tokio::test]
 async fn whoever_leaves_a_group_stays_and_so_does_the_group_and_undo_brings_the_old_end_back() {
     let world = world_with_atlas();
@@ -111,7 +111,7 @@ async fn a_search_counts_up_to_a_thousand_and_the_question_about_all_names_their
     assert!(asked.says("Suspend 1,003 people?"), "{}", asked.text);
 }
 
-/// "All" is what the question named, and no more.
+/// "All" means the users that the confirmation page counted, and no others.
 #[tokio::test]
 async fn all_are_those_that_the_list_finds_and_another_one_is_asked_about() {
     let world = World::new();
@@ -149,7 +149,6 @@ async fn what_there_was_no_time_for_is_told_and_can_go_on() {
     assert!((100..170).all(|number| !is_active(&world, UserId([number; 16]))));
 }
 
-/// A form changes only what was changed in it.
 #[tokio::test]
 async fn a_form_changes_only_what_was_changed_in_it() {
     let world = World::new();
@@ -172,7 +171,7 @@ async fn a_form_changes_only_what_was_changed_in_it() {
     assert_eq!(person(&world, MIRA).name.unwrap().given, "Miriam");
 }
 
-/// The answer names what became of each.
+/// The outcome reports the result for each user.
 #[tokio::test]
 async fn each_for_whom_it_was_not_done_is_named_and_pressing_twice_repeats_nothing() {
     let world = World::new();
@@ -193,7 +192,6 @@ async fn each_for_whom_it_was_not_done_is_named_and_pressing_twice_repeats_nothi
     assert_eq!(world.revision(), revision);
 }
 
-/// A person's page shows that person's things.
 #[tokio::test]
 async fn a_persons_page_shows_what_is_theirs() {
     let world = world_with_atlas();
@@ -212,7 +210,7 @@ async fn a_persons_page_shows_what_is_theirs() {
     );
 }
 
-/// What became of a step can be read and undone until one goes on.
+/// An action's outcome can be read and undone until the user leaves the page.
 #[tokio::test]
 async fn what_became_of_a_step_stays_and_can_be_undone_after_a_while() {
     let world = World::new();
@@ -277,7 +275,7 @@ async fn a_new_person_gets_a_link_and_the_form_makes_one_account() {
     assert!(wrong.status == 400 && wrong.says("This is not an e-mail address."), "{}", wrong.text);
     let made = ada.answer("/people/new", &form, &fields).await;
     assert!(made.status == 200 && made.says("https://iam.example.org/link/"), "{}", made.text);
-    // Somebody has the name that the address makes.
+    // The username derived from the email address is taken.
     let eva = world.seen(|seen| seen.user_by_name("mira2")).unwrap();
     assert_eq!(eva.row.display_name, "Eva Lund");
     let twice = ada.answer("/people/new", &form, &fields).await;

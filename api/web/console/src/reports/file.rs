@@ -1,4 +1,4 @@
-//! A report as a file.
+//! Exports a report as CSV or JSON.
 
 use axum::Json;
 use axum::response::{IntoResponse as _, Response};
@@ -10,7 +10,8 @@ use woad_ui::{address, csv};
 
 use crate::panel::Part;
 
-/// The file that an address asks for with `as`. A part of a report says so in its name and, as CSV, in its last row.
+/// Returns the report in the format given by the `as` parameter. A partial report is marked in the file name and, for
+/// CSV, in the last row.
 pub(super) fn download(format: &str, name: &str, table: &Table) -> Option<Response> {
     let name = if table.complete { name.to_owned() } else { format!("{name}-partial") };
     match format {
@@ -34,7 +35,7 @@ pub(super) fn download(format: &str, name: &str, table: &Table) -> Option<Respon
     }
 }
 
-/// The links to both files of the page at this path and query.
+/// Builds the CSV and JSON download links for the page at this path and query.
 pub(super) fn links(lang: Lang, path: &str, query: &[(&str, &str)]) -> Part {
     let link = |(format, key)| (address::of(path, &[query, &[("as", format)]].concat()), lang.text(key));
     Part::Links([("csv", "paging-csv"), ("json", "report-json")].map(link).into())

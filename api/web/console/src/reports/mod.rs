@@ -1,4 +1,4 @@
-//! Who has access to what, how much is used, what is weak; and campaigns in which access is reviewed.
+//! Reports on access, usage and security weaknesses, and access review campaigns.
 
 mod file;
 mod one;

@@ -14,7 +14,7 @@ use woad_ui::visitor::Visitor;
 use super::file;
 use crate::panel::{self, Cell, Form, Panel, Part, input, table};
 
-/// The fields of a report's form, each with its messages.
+/// The fields of a report's form, each with the message keys for its label and hint.
 type Fields = &'static [(&'static str, [&'static str; 2])];
 
 const DAYS: Fields = &[("days", ["report-days", ""])];
@@ -26,7 +26,7 @@ const ACCESS: Fields = &[
     ("scope", ["word-scope", ""]),
     ("on", ["report-on", "panel-day-hint"]),
 ];
-/// Each report's name, title, explanation and fields. The last one belongs to the page of a receiver.
+/// Each report's name, title, explanation and form fields. The last one is linked only from a subscription's page.
 const REPORTS: [(&str, &str, &str, Fields); 7] = [
     ("access", "report-access", "report-access-intro", ACCESS),
     ("weak", "report-weak", "report-weak-intro", &[]),
@@ -69,7 +69,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (mut parts, mut faults) = (Vec::new(), Faults::none());
     match query.iter().map(parameter).collect() {
         None => faults.add("on", lang.text("panel-day-hint")),
-        // These need to be told what they are about.
+        // These reports need at least one parameter.
         Some(_) if query.is_empty() && matches!(name, "access" | "refused-people") => {}
         Some(asked) => match (panel::report(&visitor, name, &asked).await?, query.first()) {
             (Ok(found), _) => {

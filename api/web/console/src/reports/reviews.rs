@@ -1,4 +1,5 @@
-//! `/reviews`: the campaigns that the visitor may see; with `name`, one with each of its accesses.
+//! `/reviews`: lists the access review campaigns that the caller may see. With the `name` parameter, shows one campaign
+//! and its items.
 
 use axum::response::Response;
 use fluent_bundle::FluentArgs;
@@ -38,7 +39,7 @@ fn state(lang: Lang, one: &ReviewView) -> String {
     }
 }
 
-/// The group or application that is reviewed.
+/// Returns the group or client under review.
 fn subject(lang: Lang, one: &ReviewView) -> String {
     one.group.as_ref().or(one.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
 }
@@ -69,12 +70,13 @@ fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
 }
 
-/// The arguments of the messages about a held campaign.
+/// Returns the message arguments for a held campaign.
 pub(crate) fn held_counts(review: &ReviewView) -> FluentArgs<'static> {
     FluentArgs::from_iter([("count", review.held), ("users", review.held_users)])
 }
 
-/// Why a campaign is held or will be, and the forms by which an administrator approves, extends or cancels it.
+/// Builds the warnings about why a campaign is or will be held, and the forms with which an administrator approves,
+/// extends or cancels it.
 fn controls(visitor: &Visitor, one: &ReviewView) -> Vec<Part> {
     let (lang, id, mut parts) = (visitor.lang(), one.id.to_string(), Vec::new());
     if one.held != 0 {
@@ -106,7 +108,7 @@ async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, P
         if let Some(download) = file::download(visitor.asked("as"), &format!("review-{id}"), &items) {
             return Ok(download);
         }
-        // What waits for an answer comes first: a page shows only some.
+        // Unanswered items come first, because a page shows only some of the rows.
         let mut rows = std::mem::take(&mut items.rows);
         rows.sort_by_cached_key(|row| (cell_of(&items, row, "answer"), cell_of(&items, row, "name")));
         items.rows = rows;

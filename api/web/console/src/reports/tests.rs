@@ -1,4 +1,4 @@
-//! The pages for roles, policies, receivers, organisations, reviews and reports.
+//! Tests of the pages for roles, policies, subscriptions, organisations, reviews and reports.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::testing::{Browser, Page as _, World};
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
 const POLICY: &str = "permit (principal in Role::\"editor\", action, resource);";
 
-/// With the role `robot/editor`, which Mira has.
+/// Creates the role `robot/editor`, grants it to Mira and returns Ada's browser.
 async fn with_role(world: &World) -> Browser<'_> {
     world.robot();
     let ada = world.browser("ada");
@@ -86,7 +86,7 @@ async fn members_see_none_of_these_pages() {
     }
 }
 
-/// Two reviews of a role with twelve holders, which have ended without an answer.
+/// Creates two reviews of a role with twelve holders, and lets both end unanswered.
 fn hold_two_reviews(world: &World) {
     let (by, staff) = (Caller::system(), role::named("staff").unwrap());
     world.commit(|tx| role::define(tx, &vo(), &staff, &RoleFields::default(), &by).unwrap());
@@ -102,7 +102,7 @@ fn hold_two_reviews(world: &World) {
     for number in [1, 2] {
         world.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &by).unwrap(), number));
     }
-    // The first run makes the list, and the second one counts the answers.
+    // The first run builds the list of items; the second counts the decisions.
     for _ in 0..2 {
         for number in [1, 2] {
             let mut progress = None;

@@ -1,4 +1,4 @@
-//! `POST /requests`: approves or refuses the registrations that were chosen.
+//! `POST /requests`: approves or rejects the selected registration requests.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -17,7 +17,7 @@ use super::show::draw;
 use woad_ui::error::PageError;
 use woad_ui::page;
 
-/// The decision in a form; `None`: it has none.
+/// Parses the decision in a form; `None` if the form has none.
 pub(super) fn decision(form: &Form) -> Option<Decision> {
     match form.get("act")? {
         "approve" => Some(Decision::Approve { labels: Vec::new() }),
@@ -29,14 +29,15 @@ pub(super) fn decision(form: &Form) -> Option<Decision> {
     }
 }
 
-/// Decides on one registration.
+/// Decides one registration request.
 pub(super) async fn settle(visitor: &Visitor, id: RequestId, decision: &Decision) -> Result<Settled, PageError> {
     let (visit, caller) = (&visitor.visit, &visitor.caller);
     let fresh = Fresh::new(visit.random()?, visit.random()?);
     let gone = || Ok(TxDecision::NoWrite(Err(DecideError::from(NoSuchRequest))));
     let done = visitor.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return gone() };
-        // It has ended since, or is others' affair by now: that keeps back none of those chosen with it.
+        // The request has since lapsed, or is now for others to decide. That must not block the other selected
+        // requests.
         if registration::one(tx, &realm.key, id, caller)?.is_none() {
             return gone();
         }
@@ -45,7 +46,8 @@ pub(super) async fn settle(visitor: &Visitor, id: RequestId, decision: &Decision
     Ok(Settled::new(id, &done.await?))
 }
 
-/// See the module's documentation. Each is decided on by itself: one that can't be keeps none of the others back.
+/// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
+/// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

@@ -1,4 +1,4 @@
-//! `/requests/invitations`: whoever may decide on registrations invites people, and decides who may use an invitation.
+//! `/requests/invitations`: approvers of registration requests invite users, and decide who may use an invitation.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -31,10 +31,10 @@ struct InvitationsTemplate {
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
-    /// Those that wait for a decision.
+    /// The invitations with a claim that awaits a decision.
     claims: Vec<InvitationLine>,
     open: Vec<InvitationLine>,
-    /// `None`: they may invite nobody.
+    /// The invitation form; `None` if the visitor may not invite anyone.
     form: Option<InviteForm>,
 }
 
@@ -50,16 +50,16 @@ struct InvitationLine {
     email: String,
     name: String,
     groups: Vec<String>,
-    /// Who invited; `None`: an operator, or somebody who is gone.
+    /// The inviter's name; `None` for an operator or a deleted user.
     inviter: Option<String>,
     sent: Moment,
     ends: Moment,
-    /// What is wrong with the mail.
+    /// The email's delivery problem, if any.
     trouble: Option<String>,
     claim: Option<Claim>,
 }
 
-/// A member waits for approval to use an invitation.
+/// A member's claim on an invitation, which awaits approval.
 struct Claim {
     name: String,
     address: String,
@@ -91,7 +91,7 @@ impl InvitationLine {
     }
 }
 
-/// What the page says beside its lists.
+/// The HTTP status and the messages shown with the lists.
 #[derive(Default)]
 pub(super) struct Said {
     pub(super) status: StatusCode,
@@ -100,7 +100,7 @@ pub(super) struct Said {
     pub(super) faults: Faults,
 }
 
-/// The page.
+/// Renders the page.
 pub(super) async fn draw(visitor: &Visitor, said: Said) -> Result<Response, PageError> {
     let once = visitor.visit.random()?;
     let template = visitor.read(|view| template(visitor, view, once)).await?;
@@ -131,7 +131,7 @@ fn template(visitor: &Visitor, view: &View<'_>, once: [u8; 16]) -> Result<Invita
     })
 }
 
-/// `GET /requests/invitations`.
+/// Handles `GET /requests/invitations`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let notice = match visitor.asked("done") {

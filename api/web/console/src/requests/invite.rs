@@ -1,4 +1,4 @@
-//! `POST /requests/invitations`: invites somebody, or changes an invitation.
+//! `POST /requests/invitations`: creates or updates an invitation.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use axum::response::Response;
@@ -28,24 +28,24 @@ use woad_ui::visit::Visit;
 
 const EMAIL: &str = "email";
 const NAME: &str = "name";
-/// Full names of groups, between commas.
+/// The field with comma-separated full group names.
 const GROUPS: &str = "groups";
-/// How the names of the fields for single groups begin; the id follows.
+/// The prefix of the checkbox names for individual groups; the group's ID follows.
 const GROUP: &str = "group-";
 const LANGUAGE: &str = "language";
-/// Random text that stands for the page: sent twice, its form invites once.
+/// The field with a nonce that identifies the page, so that submitting its form twice creates only one invitation.
 const ONCE: &str = "once";
 
-/// The form by which somebody is invited.
+/// The form for inviting a user.
 pub(super) struct InviteForm {
     pub(super) once: String,
     pub(super) email: Input,
     pub(super) name: Input,
-    /// The groups to tick: the field's name, the group's, and whether it is ticked.
+    /// The group checkboxes: the field name, the group name, and whether it is checked.
     pub(super) groups: Vec<(String, String, bool)>,
-    /// For further groups; `None`: those above are all that this person may invite to.
+    /// The input for additional groups; `None` if this user may invite only to the groups above.
     pub(super) further: Option<Input>,
-    /// Tag, name, and whether it is chosen.
+    /// The language options: the tag, the name, and whether it is selected.
     pub(super) languages: Vec<(&'static str, &'static str, bool)>,
     pub(super) faults: Faults,
 }
@@ -88,7 +88,7 @@ impl InviteForm {
     }
 }
 
-/// What the form asks for.
+/// The action that the form requests.
 enum Act {
     Invite,
     Again(InvitationId),
@@ -111,7 +111,8 @@ impl Act {
     }
 }
 
-/// The same page and address stand for the same invitation, however often the form is sent.
+/// Derives the invitation ID from the page's nonce and the email address, so that resubmitting the form refers to the
+/// same invitation.
 fn id(once: &str, email: &str) -> InvitationId {
     let hash = digest(&SHA256, format!("{once} {}", fold::email(email)).as_bytes());
     let mut first = [0; 16];
@@ -119,7 +120,7 @@ fn id(once: &str, email: &str) -> InvitationId {
     InvitationId::from_random(first)
 }
 
-/// The groups that the form names; or a name that is none's.
+/// Resolves the groups in the form, or returns a name that matches no group.
 fn groups(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -138,7 +139,7 @@ fn groups(
     Ok(Ok(all))
 }
 
-/// Why nobody was invited: of the whole form, or beside the field at fault.
+/// The reason why an invitation action failed, shown for the whole form or beside the invalid field.
 enum Refused {
     Group(String),
     Domain(InviteError),
@@ -194,7 +195,7 @@ fn run(
     Ok(decided.map(|done| done.map_err(Refused::Domain)))
 }
 
-/// See the module's documentation.
+/// Creates, resends or revokes an invitation, or approves or rejects a claim on it.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

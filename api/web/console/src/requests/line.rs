@@ -1,4 +1,4 @@
-//! A registration, as those who may decide on it see it.
+//! A registration request, as approvers see it in a list.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, Read as _, View};
@@ -15,39 +15,39 @@ use woad_ui::text::Lang;
 use woad_ui::visit::Visit;
 use woad_ui::{mail_words, moment};
 
-/// How the names of the boxes begin; the id follows.
+/// The prefix of the checkbox names; the request's ID follows.
 pub(super) const REQUEST: &str = "request-";
 
-/// See the module's documentation.
+/// One registration request in the list.
 pub(super) struct RequestLine {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) email: String,
-    /// Whether the address is shown to be theirs.
+    /// Whether the applicant has verified the email address.
     pub(super) proved: bool,
-    /// How long they wait.
+    /// How long the request has been waiting, as text.
     pub(super) waits: String,
     pub(super) groups: Vec<String>,
     pub(super) notes: String,
-    /// Whether a form that is shown again had chosen it.
+    /// Whether it was selected in a form that is being redisplayed.
     pub(super) ticked: bool,
-    /// What to know before deciding: who it may be, and what is wrong with the mail.
+    /// Warnings for the approver: possible duplicates, and email delivery problems.
     pub(super) warnings: Vec<Safe<String>>,
 }
 
-/// A member who may be the same person.
+/// An existing member who may be the same user as the applicant.
 pub(super) struct Alike {
     pub(super) id: UserId,
     pub(super) row: User,
     pub(super) why: Vec<Likeness>,
 }
 
-/// Whether what people know of somebody who applied holds these words, which are folded.
+/// Returns whether the applicant's name, username or email address contains the search text, which must be folded.
 pub(super) fn holds(row: &RegistrationRequest, words: &str) -> bool {
     [&row.full_name(), &row.user_name, &row.email].into_iter().any(|text| fold::word(text).contains(words))
 }
 
-/// The members who may be the same person, as far as the caller may know who is a member.
+/// Finds the members who may be the applicant, as far as the caller is allowed to see members.
 pub(super) fn alike(
     visit: &Visit,
     view: &View<'_>,
@@ -70,7 +70,7 @@ pub(super) fn alike(
     Ok(all)
 }
 
-/// "May be Mira Vogt (mvogt): same certificate and similar name."
+/// Describes a possible duplicate, such as "May be Mira Vogt (mvogt): same certificate and similar name."
 pub(super) fn alike_words(lang: Lang, one: &Alike) -> Safe<String> {
     let why = one.why.iter().map(|why| {
         lang.text(match why {
@@ -85,7 +85,7 @@ pub(super) fn alike_words(lang: Lang, one: &Alike) -> Safe<String> {
     fill(lang, "requests-alike", &[("name", name), ("why", plain(&why).0)])
 }
 
-/// How somebody was invited who answers an invitation, and yet needs a decision.
+/// Describes the invitation of an applicant who responded to one but still needs approval.
 pub(super) fn invited(
     visit: &Visit,
     view: &View<'_>,
@@ -105,7 +105,7 @@ impl RequestLine {
         let mut warnings: Vec<Safe<String>> =
             alike(visit, view, &row, caller)?.iter().map(|one| alike_words(lang, one)).collect();
         warnings.extend(invited(visit, view, &row)?);
-        // Whoever has confirmed the address has got the mail, however.
+        // An applicant who has verified the address did receive the email, whatever its status says.
         let lost = one.mail.filter(|mail| !row.proved && mail_words::is_lost(mail));
         warnings.extend(lost.and_then(|mail| mail_words::trouble(lang, &mail)).map(|words| plain(&words)));
         let span = moment::span(lang, view.now().0.saturating_sub(row.created_ms) / 1000);

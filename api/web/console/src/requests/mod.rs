@@ -1,4 +1,4 @@
-//! `/requests`: whoever may decide on registrations does so, singly or many at once, and invites people.
+//! `/requests`: approvers decide registration requests, individually or in bulk, and invite users.
 
 mod decide;
 mod groups;
@@ -12,7 +12,7 @@ mod tabs;
 
 use woad_http::{Route, Services};
 
-/// How many registrations a page shows: so many can be decided on at once.
+/// The number of registration requests on a page, which is also how many can be decided at once.
 const LISTED: usize = 50;
 
 pub(crate) fn routes() -> Vec<Route<Services>> {

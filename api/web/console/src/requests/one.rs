@@ -1,4 +1,4 @@
-//! `/requests/{id}`: all that is known of a registration, and what can be done about it.
+//! `/requests/{id}`: the details of a registration request, and the actions on it.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -30,7 +30,7 @@ use woad_ui::visit::Visit;
 use woad_ui::{mail_words, page, profile_inputs};
 
 const EMAIL: &str = "email";
-/// The address that the page began with.
+/// The field with the email address that the page was loaded with.
 const BEFORE: &str = "before";
 
 #[derive(Template)]
@@ -47,23 +47,23 @@ struct RequestTemplate {
     faults: Faults,
     name: String,
     state: String,
-    /// What the person says of themselves.
+    /// The details that the applicant entered, as pairs of label and value.
     facts: Vec<(String, String)>,
     since: Moment,
     groups: Vec<String>,
     notes: String,
-    /// Members who may be the same person: who, their id, and whether they were asked.
+    /// The possible duplicates: a description, the member's ID, and whether the applicant was asked about that account.
     alike: Vec<(Safe<String>, String, bool)>,
-    /// How they were invited, if they were.
+    /// The description of the applicant's invitation, if there was one.
     invited: Option<Safe<String>>,
-    /// What is wrong with the last mail.
+    /// The delivery problem of the last email, if any.
     trouble: Option<String>,
     is_open: bool,
-    /// The reason that was typed for a refusal.
+    /// The rejection reason that was entered.
     reason: String,
     /// Whether the applicant can be asked about another account.
     can_ask: bool,
-    /// The address to which the mail can be sent again, and the one to which it was sent.
+    /// The input for the address to resend the email to, and the address to which it was sent.
     again: Option<(Input, String)>,
 }
 
@@ -158,7 +158,7 @@ fn template(visitor: &Visitor, view: &View<'_>, id: RequestId) -> Result<Option<
     }))
 }
 
-/// `GET /requests/{id}`.
+/// Handles `GET /requests/{id}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let notice = match visitor.asked("sent") {
@@ -170,7 +170,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, id(&visitor.visit)?, said).await
 }
 
-/// `POST /requests/{id}`.
+/// Handles `POST /requests/{id}`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let id = id(&visitor.visit)?;
@@ -183,14 +183,14 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         _ => {
             let decision = decision(visitor.form()).ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?;
             let settled = settle(&visitor, id, &decision).await?;
-            // One that is decided needs nobody any more.
+            // A decided request needs no more attention, so return to the list.
             let path = if settled.refused.is_none() { "/requests".to_owned() } else { format!("/requests/{id}") };
             Ok(page::see_other(&address(&path, &decision, &[settled])))
         }
     }
 }
 
-/// Sends the mail to the applicant again, also to another address.
+/// Resends the email to the applicant, optionally to a corrected address.
 async fn send_again(visitor: &Visitor, id: RequestId) -> Result<Response, PageError> {
     let (visit, caller) = (&visitor.visit, &visitor.caller);
     let fresh = Fresh::new(visit.random()?, visit.random()?);
@@ -231,7 +231,7 @@ async fn ask(visitor: &Visitor, id: RequestId) -> Result<Response, PageError> {
         Ok(()) => return Ok(page::see_other(&format!("/requests/{id}?sent=asked"))),
         Err(MergeError::Mail(_)) => "requests-no-mail",
         Err(error) => {
-            tracing::info!(reason = DomainError::from(error).code, "applicant not asked about an account");
+            tracing::info!(reason = DomainError::from(error).code, "could not ask the applicant about an existing account");
             "requests-final"
         }
     };

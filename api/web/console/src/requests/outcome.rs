@@ -1,5 +1,5 @@
-//! What became of registrations that somebody has just decided on. The page's address names them, and they are looked at anew: so
-//! the page tells what is true, also when it is opened again.
+//! The outcomes of registration requests that were just decided. The page's URL lists the requests, and they are read
+//! again, so that the page shows their true state even when it is reloaded.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, View};
@@ -14,13 +14,13 @@ use woad_ui::html::{around, around_two, plain};
 use woad_ui::text::Lang;
 use woad_ui::visit::Visit;
 
-/// The parameter that names them, each with why it was not done.
+/// The query parameter that lists the requests, each with an error code if its decision failed.
 const DONE: &str = "done";
 
-/// What somebody wanted, and why it did not happen.
+/// The outcome of deciding one request.
 pub(super) struct Settled {
     pub(super) id: RequestId,
-    /// The code of the refusal; `None`: it was done.
+    /// The error code; `None` if the decision was applied.
     pub(super) refused: Option<&'static str>,
 }
 
@@ -30,7 +30,7 @@ impl Settled {
     }
 }
 
-/// The address of a page that tells what became of these.
+/// Returns the URL of a page that reports these outcomes.
 pub(super) fn address(path: &str, decision: &Decision, all: &[Settled]) -> String {
     let wanted = match decision {
         Decision::Approve { .. } => "approve",
@@ -44,7 +44,7 @@ pub(super) fn address(path: &str, decision: &Decision, all: &[Settled]) -> Strin
     format!("{path}?wanted={wanted}&{DONE}={}", all.join(","))
 }
 
-/// Who else has decided.
+/// Returns the name of the user who decided the request, if that is not the caller.
 fn somebody_else(
     visit: &Visit,
     view: &View<'_>,
@@ -66,7 +66,7 @@ fn decided(lang: Lang, name: &str, by: Option<&str>, [alone, with_decider]: [&st
     }
 }
 
-/// A sentence for each registration that the address names, and whether all went as somebody wanted.
+/// Returns a sentence for each request in the URL, and whether all of them were decided as intended.
 pub(super) fn told(visit: &Visit, view: &View<'_>, caller: &Caller) -> Result<(Vec<Safe<String>>, bool), Abort> {
     let (lang, query) = (visit.lang, &visit.call.query);
     let wanted = if query.get("wanted") == Some("refuse") { RequestStatus::Refused } else { RequestStatus::Approved };
@@ -75,7 +75,7 @@ pub(super) fn told(visit: &Visit, view: &View<'_>, caller: &Caller) -> Result<(V
         let (id, code) = part.split_once(':').unwrap_or((part, ""));
         let Ok(id) = RequestId::parse(id) else { continue };
         let Some(one) = registration::one(view, &visit.call.realm.key, id, caller)? else {
-            // Without the code somebody made up the address.
+            // Without this error code, the URL was made up.
             if code == NoSuchRequest.kind().1 {
                 all.push(plain(&lang.text("requests-final")));
                 went_well = false;

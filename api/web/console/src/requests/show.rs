@@ -1,4 +1,4 @@
-//! `GET /requests`: the registrations that wait, the oldest first.
+//! `GET /requests`: the pending registration requests, oldest first.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -21,9 +21,9 @@ use woad_ui::page;
 use woad_ui::shell::Shell;
 
 const SEARCH: &str = "search";
-/// How many to leave out, because a page before has shown them.
+/// The query parameter with the number of requests to skip, because earlier pages showed them.
 const AFTER: &str = "after";
-/// With fewer nobody needs a search.
+/// The search field is shown only if there are more requests than this.
 const MANY: usize = 10;
 
 #[derive(Template)]
@@ -37,16 +37,16 @@ struct RequestsTemplate {
     went_well: bool,
     refusal: Option<String>,
     count: String,
-    /// What is looked for; `None`: there are few.
+    /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
     lines: Vec<RequestLine>,
-    /// The reason that was typed for a refusal.
+    /// The rejection reason that was entered.
     reason: String,
-    /// Where the next ones are.
+    /// The URL of the next page.
     next: Option<String>,
 }
 
-/// The page, with what was wrong before.
+/// Renders the page, with the errors of the previous submission.
 pub(super) async fn draw(
     visitor: &Visitor,
     (status, refusal): (StatusCode, Option<String>),
@@ -98,7 +98,7 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
     })
 }
 
-/// See the module's documentation.
+/// Lists the pending registration requests.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     draw(&visitor, (StatusCode::OK, None)).await

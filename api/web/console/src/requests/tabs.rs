@@ -1,11 +1,11 @@
-//! The pages for whoever decides who joins what, each with how many wait there.
+//! The tabs of the approval pages, each with its number of pending items.
 
 use fluent_bundle::FluentArgs;
 use raft_store_core::{Abort, View};
 use woad_enrolment::Waiting;
 use woad_ui::visitor::Visitor;
 
-/// One of these pages.
+/// One of the approval pages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tab {
     Registrations,
@@ -29,7 +29,7 @@ impl Tab {
     }
 }
 
-/// All of them, for `lists::filter`: address, words, and whether it is this one.
+/// Returns all tabs, for `lists::filter`: the URL, the label, and whether it is the current one.
 pub(crate) fn tabs(
     visitor: &Visitor,
     view: &View<'_>,

@@ -1,4 +1,4 @@
-//! Looks for words in all that a visitor may see.
+//! Searches everything that the caller may see.
 
 use raft_store_core::Abort;
 use woad_enrolment::group_request::called;
@@ -15,37 +15,37 @@ use crate::applications::href;
 use crate::groups::reach::Reach;
 use crate::people::filter::counted;
 
-/// Links of each kind that one page shows.
+/// The maximum number of results shown per kind.
 const SHOWN: usize = 10;
 
-/// A way to something that was found.
+/// A link to a search result.
 pub(super) struct Link {
     pub(super) href: String,
     pub(super) name: String,
-    /// What tells it from others of this name; empty: nothing.
+    /// Text that distinguishes results with the same name; may be empty.
     pub(super) words: String,
 }
 
-/// The messages about a kind.
+/// The message keys for one kind of result.
 pub(super) struct Words {
     pub(super) heading: &'static str,
     pub(super) all: &'static str,
 }
 
-/// What was found of a kind.
+/// The results of one kind.
 pub(super) struct Found {
     pub(super) words: Words,
-    /// "12 people".
+    /// The formatted count, such as "12 people".
     pub(super) count: String,
-    /// Whether there are more than are shown.
+    /// Whether there are more results than are shown.
     pub(super) has_more: bool,
-    /// The first ones.
+    /// The first results.
     pub(super) links: Vec<Link>,
-    /// Where all of them are.
+    /// The URL of the full list.
     pub(super) all: String,
 }
 
-/// The kinds that a visitor may see, in their order.
+/// Searches each kind of object that the caller may see, in display order.
 pub(super) async fn look(visitor: &Visitor, search: &str) -> Result<Vec<Found>, PageError> {
     let rights = [Right::FindPeople, Right::ReadClients];
     let may = visitor.read(|view| {
@@ -106,7 +106,7 @@ async fn groups(visitor: &Visitor, reach: &Reach, search: &str) -> Result<Found,
     Ok(Found { words, count, has_more: total > SHOWN, links, all: address::of("/groups", &[("search", search)]) })
 }
 
-/// `None`: there are more applications than can be looked through; their own page says so.
+/// Searches clients. Returns `None` if there are too many to scan, which the client list page reports.
 async fn applications(visitor: &Visitor, search: &str) -> Result<Option<Found>, PageError> {
     let found = find(visitor, search, Only::All, |client| Ok(client_words::name(client).to_owned())).await?;
     let words = Words { heading: "menu-applications", all: "search-all-applications" };

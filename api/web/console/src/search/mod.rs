@@ -1,4 +1,4 @@
-//! `GET /search`: people, groups and applications that hold the words from the field in every page's head.
+//! `GET /search`: finds users, groups and clients that match the search field in every page's header.
 
 mod look;
 
@@ -28,16 +28,16 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
 struct SearchTemplate {
     shell: Shell,
     search: String,
-    /// How many were found of each kind.
+    /// The number of results of each kind, as a sentence.
     count: String,
     kinds: Vec<Kind>,
 }
 
-/// What was found of one kind.
+/// The results of one kind.
 struct Kind {
     heading: String,
     links: Vec<Link>,
-    /// The list with all of them, if there are more.
+    /// The URL and label of the full list, if there are more results.
     all: Option<(String, String)>,
 }
 
@@ -46,12 +46,12 @@ fn kind(lang: Lang, found: Found) -> Kind {
     Kind { heading: lang.text(found.words.heading), links: found.links, all }
 }
 
-/// See the module's documentation.
+/// Renders the search results.
 async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let (lang, search) = (visitor.lang(), visitor.asked("search"));
     let mut shell = visitor.read(|view| visitor.shell(view, Place::Home)).await?;
-    // This page belongs to no entry of the navigation.
+    // This page has no navigation entry.
     for entry in shell.menu.iter_mut().flat_map(|menu| menu.own.iter_mut()) {
         entry.here = false;
     }

@@ -1,4 +1,4 @@
-//! The search in the head of every page.
+//! Tests of the search in every page's header.
 
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::group::{NewGroup, add_manager, create};
@@ -20,7 +20,7 @@ fn world() -> World {
     world
 }
 
-/// Only the eye sees the result.
+/// Guards against results that are shown visually but not announced to screen readers.
 #[tokio::test]
 async fn an_administrator_finds_everything_and_is_told_how_much() {
     let world = world();
@@ -35,7 +35,7 @@ async fn an_administrator_finds_everything_and_is_told_how_much() {
     assert_eq!(ada.get("/search").await.status, 200);
 }
 
-/// Made and tested for the administrator.
+/// Guards against a search that works only for administrators.
 #[tokio::test]
 async fn everybody_finds_what_they_may_open() {
     let world = world();

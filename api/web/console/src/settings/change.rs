@@ -1,4 +1,5 @@
-//! `/settings/{sheet}`: changes a few settings. What somebody else changed meanwhile stays, unless both changed the same.
+//! `/settings/{sheet}`: edits one group of settings. Concurrent changes by other users are kept, unless both changed
+//! the same setting.
 
 use askama::Template;
 use axum::response::Response;
@@ -31,7 +32,7 @@ struct ChangeTemplate {
     action: String,
     inputs: Vec<Input>,
     faults: Faults,
-    /// The logo, on the page for the name.
+    /// The logo, shown on the page for the organisation's name.
     picture: Option<Picture>,
 }
 
@@ -39,12 +40,12 @@ fn sheet(visitor: &Visitor) -> Result<&'static Sheet, PageError> {
     Sheet::by_name(visitor.path(0)).ok_or_else(|| visitor.visit.fail(PageFault::NotFound))
 }
 
-/// The realm as it is stored.
+/// Loads the stored realm.
 pub(super) fn here(read: &impl Read, visitor: &Visitor) -> Result<Stored<Realms>, Abort> {
     realm::get(read, visitor.realm())?.ok_or_else(|| Abort::corrupt("realm"))
 }
 
-/// A page with what is stored, and what was typed. `picture`: what is wrong with a logo that was sent.
+/// Renders the form with the stored and the submitted values. `picture` is the error message for a rejected logo.
 pub(super) async fn draw(
     visitor: &Visitor,
     sheet: &Sheet,
@@ -54,7 +55,7 @@ pub(super) async fn draw(
     let lang = visitor.lang();
     let found = visitor.read(|view| {
         let realm = here(view, visitor)?;
-        // Whoever may not change them gets no form.
+        // A caller who may not change these settings gets no form.
         visitor.see(view, sheet.right(&realm)?)?;
         let logo = realm::logo(view, &realm.key)?.map(|logo| logo.revision);
         Ok((visitor.shell(view, Place::Settings)?, sheet.inputs(lang, view, &realm)?, logo))
@@ -63,7 +64,7 @@ pub(super) async fn draw(
     let inputs = stored.into_iter().map(|input| {
         let now = input.was.clone();
         let typed = input.typed_in(visitor.form());
-        // Whoever has seen another's value may replace it.
+        // A user who has seen the conflicting value may overwrite it.
         if faults.has(&typed.id) { Input { was: now, ..typed } } else { typed }
     });
     let failed = !faults.is_empty() || picture.is_some();
@@ -87,11 +88,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, sheet, Faults::none(), None).await
 }
 
-/// What a form changes.
+/// Collects the fields that the form changes.
 fn changes(lang: Lang, form: &Form, stored: Vec<Input>) -> Result<Vec<Change>, Faults> {
     let (mut changes, mut faults) = (Vec::new(), Faults::none());
     for input in stored {
-        // One of a few is always chosen: a form without any says nothing of it.
+        // A required choice always has a value, so a form that omits it leaves it unchanged.
         let is_chosen =
             input.choices().is_some_and(|(choices, _)| choices.iter().all(|choice| !choice.value.is_empty()));
         let Input { id: field, value: from, .. } = input;
@@ -107,7 +108,7 @@ fn changes(lang: Lang, form: &Form, stored: Vec<Input>) -> Result<Vec<Change>, F
     if faults.is_empty() { Ok(changes) } else { Err(faults) }
 }
 
-/// What is to be said of a change that the domain refuses.
+/// Converts a domain error to an error on a form field.
 fn refused(sheet: &Sheet, changes: &[Change], error: &UpdateRealmError) -> Refused {
     let named = match error {
         UpdateRealmError::Setting(fault) => sheet.fault(fault.name),

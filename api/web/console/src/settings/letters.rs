@@ -1,9 +1,9 @@
-//! What each kind of mail is called.
+//! The display name of each kind of email.
 
 use woad_enrolment::letter::Letter;
 use woad_ui::text::Lang;
 
-/// See the module's documentation.
+/// Returns the localised name of a kind of email.
 pub(super) fn name(lang: Lang, letter: Letter) -> String {
     lang.text(match letter {
         Letter::ForgottenPassword => "settings-letter-forgotten-password",

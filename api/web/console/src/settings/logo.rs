@@ -1,4 +1,4 @@
-//! `POST /settings/logo`: the picture beside the organisation's name.
+//! `POST /settings/logo`: uploads or removes the logo shown beside the organisation's name.
 
 use axum::response::Response;
 use raft_store_core::Revision;
@@ -13,14 +13,14 @@ use woad_ui::visitor::Visitor;
 use super::change::draw;
 use super::sheet::Sheet;
 
-/// The field with the file.
+/// The form field with the file.
 const LOGO: &str = "logo";
 
-/// The logo, for the page on which it is changed.
+/// The logo, as shown on its settings page.
 pub(super) struct Picture {
-    /// Where it is; `None`: there is none.
+    /// The logo's URL; `None` if there is no logo.
     pub(super) href: Option<String>,
-    /// What is wrong with the one that was sent.
+    /// The errors for a rejected upload.
     pub(super) faults: Faults,
 }
 
@@ -33,12 +33,12 @@ impl Picture {
     }
 }
 
-/// See the module's documentation. The button "Remove" sends no file.
+/// Saves the uploaded logo or removes the current one. The "Remove" button submits no file.
 pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let UploadCall { page, files } = call;
     let visitor = Visitor::sending(services, page).await?;
     let sheet = Sheet::by_name("name").ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
-    // Files don't survive the end of a session.
+    // Uploaded files are not preserved when a session expires.
     if visitor.only_shows() {
         return draw(&visitor, sheet, Faults::none(), None).await;
     }

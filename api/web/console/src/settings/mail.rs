@@ -1,4 +1,4 @@
-//! `/settings/mails/{letter}/{language}`: what a kind of mail says, with a preview.
+//! `/settings/mails/{letter}/{language}`: edits an email template, with a preview.
 
 use askama::Template;
 use axum::response::Response;
@@ -26,7 +26,7 @@ use super::change::here;
 use super::letters;
 
 const TEXT: &str = "lines-text";
-/// What a button does other than to save.
+/// The form field for actions other than saving.
 const ACT: &str = "act";
 const PREVIEW: &str = "preview";
 const RESET: &str = "reset";
@@ -42,19 +42,19 @@ struct MailTemplate {
     languages: Vec<(String, String, bool)>,
     input: Input,
     faults: Faults,
-    /// What the text can name, with an example of each.
+    /// The variables that the template can use, each with an example.
     values: Vec<(String, String)>,
-    /// Whether it is the organisation's own.
+    /// Whether the organisation has customised the template.
     replaced: bool,
     mail: Option<Mail>,
 }
 
-/// The kind of mail and the language that the address names.
+/// Parses the kind of email and the language from the path.
 fn at(visitor: &Visitor) -> Result<At, PageError> {
     At::parse(visitor.path(0), visitor.path(1)).map_err(|_| visitor.visit.fail(PageFault::NotFound))
 }
 
-/// The address of this page.
+/// Returns the URL of this page.
 fn href(visitor: &Visitor) -> String {
     format!("/settings/mails/{}/{}", visitor.path(0), visitor.path(1))
 }
@@ -67,7 +67,7 @@ fn said(lang: Lang, error: &TextError) -> String {
     lang.format("settings-mail-fault", &args)
 }
 
-/// The values that a text can name, as it names them.
+/// Returns the variables that a template can use, in template syntax, each with an example.
 fn values(letter: Letter) -> Vec<(String, String)> {
     let shown = |value: Value| match value {
         Value::String(text) => text,
@@ -120,7 +120,7 @@ async fn draw(visitor: &Visitor, at: &At, mut faults: Faults) -> Result<Response
         title: letters::name(lang, letter),
         action: href(visitor),
         languages: languages.into_iter().map(tab).collect(),
-        // Whoever has seen another's text may replace it.
+        // A user who has seen the conflicting text may overwrite it.
         input: if failed { Input { was: now, ..typed } } else { typed },
         values: values(letter),
         replaced,
@@ -146,7 +146,7 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
         return draw(&visitor, &at, Faults::none()).await;
     }
     if act == Some(RESET) {
-        // Whoever presses twice finds the usual text there already.
+        // On a repeated submission the default template is already in place.
         let reset =
             visitor.transact(|tx| Ok(own::reset(tx, visitor.realm(), &at, &visitor.caller)?.map(|done| done.is_ok())));
         reset.await?;
@@ -169,7 +169,8 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     match done.await? {
         Ok(had_own) => {
             let outcome = Outcome::good(lang.text("settings-mail-saved"));
-            // The way back leads to the usual text, and no address has room for one that was there before.
+            // Undo resets to the default template. It is not offered after a custom one, which would not fit into a
+            // URL.
             let outcome = if had_own { outcome } else { outcome.with_undo(href(&visitor), &[(ACT, RESET)]) };
             visitor.tell(&href(&visitor), outcome).await
         }

@@ -1,4 +1,4 @@
-//! `GET /settings/mails`: in which language mails are, and what each says.
+//! `GET /settings/mails`: shows the language of emails and lists the email templates.
 
 use askama::Template;
 use axum::response::Response;
@@ -20,13 +20,13 @@ use super::{letters, now};
 #[template(path = "settings_mails.html")]
 struct MailsTemplate {
     shell: Shell,
-    /// In which language they are.
+    /// A sentence that states the language of emails.
     language: String,
-    /// Each kind of mail: its page, what it is called, and whether it has a text of the organisation's own.
+    /// For each kind of email: its URL, its name, and whether the organisation has customised it.
     mails: Vec<(String, String, bool)>,
 }
 
-/// See the module's documentation.
+/// Renders the list of email templates.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let lang = visitor.lang();

@@ -1,7 +1,7 @@
-//! `/settings`: how the organisation is called and looks, how people join, stay and leave, what they sign, and what mails say.
+//! `/settings`: the organisation's name and logo, registration, account lifecycle, the AUP and email templates.
 //!
-//! Each group of settings says in a sentence what it does now, and is changed on a page of its own. Whose a setting is, the domain
-//! says (`RealmPatch::right`): what is the operator's, administrators read here.
+//! Each group of settings is summarised in a sentence and edited on its own page. The domain decides who may change a
+//! setting (`RealmPatch::right`); administrators can only read the operator's settings here.
 
 mod change;
 mod letters;

@@ -1,4 +1,4 @@
-//! What the settings do now, in a sentence or two for each group.
+//! Summarises the current settings in a sentence or two per group.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_identity::realm::{Admission, Realm, Realms, Registrants, SecondFactorFor};
@@ -10,7 +10,7 @@ use woad_ui::text::Lang;
 
 use super::profile::{asked_words, own_words};
 
-/// What the settings of a sheet do.
+/// Summarises the settings of one section.
 pub(super) fn of_sheet(lang: Lang, sheet: &str, realm: &Stored<Realms>) -> Result<String, Abort> {
     let row = &realm.row;
     Ok(match sheet {
@@ -62,7 +62,7 @@ fn leaving(lang: Lang, row: &Realm) -> String {
     if said.is_empty() { lang.text("settings-leaving-none") } else { said.join(" ") }
 }
 
-/// In which language mails are.
+/// Describes the language of emails.
 pub(super) fn language(lang: Lang, row: &Realm) -> String {
     let tag = row.mail_language.as_str();
     let known = Lang::ALL.into_iter().find(|known| known.tag() == tag);
@@ -72,7 +72,7 @@ pub(super) fn language(lang: Lang, row: &Realm) -> String {
     }
 }
 
-/// What the rules of use ask for.
+/// Describes the current state of the AUP.
 pub(super) fn rules(lang: Lang, rules: Option<&Rules>) -> String {
     rules.map_or_else(
         || lang.text("settings-rules-none"),
@@ -80,7 +80,7 @@ pub(super) fn rules(lang: Lang, rules: Option<&Rules>) -> String {
     )
 }
 
-/// What the operator has set: what it is about, and the sentences.
+/// Summarises the settings that the operator controls, as titles with their sentences.
 pub(super) fn of_operator(
     lang: Lang,
     view: &View<'_>,

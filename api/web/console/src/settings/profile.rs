@@ -1,4 +1,5 @@
-//! What people are asked for, and what they change themselves: two settings that are lists of words, as a field for each word.
+//! The settings for which profile fields users are asked for and which they may edit. Both are stored as lists of words
+//! and shown as one input per word.
 
 use woad_identity::realm::{EditableField, Need, ProfileField, ProfileFields, Realm, RealmPatch, SettingsPatch};
 use woad_ui::input::{Choice, Input, Typed};
@@ -6,15 +7,15 @@ use woad_ui::text::Lang;
 
 use super::sheet::{Change, Refused};
 
-/// Why somebody wants to join, and their certificate: both are asked of applicants alone.
+/// The reason for joining, and the certificate. Both are asked for only at registration.
 const NOTES: &str = "notes";
 const CERTIFICATE: &str = "certificate";
-/// The field for one more attribute of the organisation's own.
+/// The form field for adding a custom attribute.
 const NEW: &str = "attribute";
-/// How attributes begin among the words.
+/// The prefix of attributes in the list of words.
 const ATTRIBUTE: &str = "attribute:";
 
-/// What a field is called; attributes have the organisation's own word.
+/// Returns a field's label. Custom attributes are shown by their own name.
 fn label(lang: Lang, name: &str) -> String {
     let message = match name {
         "affiliation" => "field-affiliation",
@@ -36,7 +37,7 @@ fn label(lang: Lang, name: &str) -> String {
     lang.text(message)
 }
 
-/// Each field with whether people are asked for it: those that every realm has, and its own.
+/// Returns each built-in field and custom attribute with its requirement: hidden, optional or mandatory.
 fn asked(realm: &Realm) -> Vec<(String, Need)> {
     let fields = realm.profile_fields();
     let mut all: Vec<(String, Need)> = fields.iter().map(|(field, need)| (field.name().to_owned(), need)).collect();
@@ -50,7 +51,7 @@ fn asked(realm: &Realm) -> Vec<(String, Need)> {
     all
 }
 
-/// A choice for each field that people can be asked for.
+/// Builds a selector for each field that users can be asked for.
 pub(super) fn needs(lang: Lang, realm: &Realm) -> Vec<Input> {
     let choices = [
         (Need::Hidden, "settings-need-hidden"),
@@ -67,7 +68,7 @@ pub(super) fn needs(lang: Lang, realm: &Realm) -> Vec<Input> {
     asked(realm).into_iter().map(input).chain([new]).collect()
 }
 
-/// The setting with these changes.
+/// Builds the patch that applies these changes to the `profile_fields` setting.
 pub(super) fn with_needs(realm: &Realm, changes: &[Change]) -> Result<RealmPatch, Refused> {
     let mut all = asked(realm);
     for Change { field, to, .. } in changes {
@@ -86,14 +87,14 @@ pub(super) fn with_needs(realm: &Realm, changes: &[Change]) -> Result<RealmPatch
         all.iter().filter(says_something).map(|(name, need)| format!("{name}={}", need.name())).collect();
     let words = words.join(" ");
     if ProfileFields::parse(&words).is_err() {
-        // All others are chosen from a list.
+        // Only the new attribute can be invalid: all other values are chosen from a list.
         return Err(Refused { field: NEW.to_owned(), message: "settings-no-attribute" });
     }
     let settings = SettingsPatch { profile_fields: Some(words), ..SettingsPatch::default() };
     Ok(RealmPatch { settings, ..RealmPatch::default() })
 }
 
-/// Each part of a profile with whether people change it themselves.
+/// Returns each profile field with whether users may edit it themselves.
 fn editable(realm: &Realm) -> Vec<(String, bool)> {
     let now = realm.editable_fields();
     let parts = [
@@ -117,7 +118,7 @@ const fn ticked(is: bool) -> &'static str {
     if is { "true" } else { "" }
 }
 
-/// A box for each part of a profile.
+/// Builds a checkbox for each profile field.
 pub(super) fn own(lang: Lang, realm: &Realm) -> Vec<Input> {
     let input = |(name, is): (String, bool)| Input {
         typed: Typed::Tick,
@@ -126,24 +127,24 @@ pub(super) fn own(lang: Lang, realm: &Realm) -> Vec<Input> {
     editable(realm).into_iter().map(input).collect()
 }
 
-/// The setting with these changes.
+/// Builds the patch that applies these changes to the `editable_fields` setting.
 pub(super) fn with_own(realm: &Realm, changes: &[Change]) -> RealmPatch {
     let is_theirs = |(name, is): &(String, bool)| {
         changes.iter().find(|change| change.field == *name).map_or(*is, |change| !change.to.is_empty())
     };
     let words: Vec<String> = editable(realm).into_iter().filter(is_theirs).map(|(name, _)| name).collect();
-    // No word would mean the usual ones.
+    // An empty list would mean the default fields.
     let words = if words.is_empty() { "none".to_owned() } else { words.join(" ") };
     let settings = SettingsPatch { editable_fields: Some(words), ..SettingsPatch::default() };
     RealmPatch { settings, ..RealmPatch::default() }
 }
 
-/// What people are asked for, beside names and address.
+/// Returns the labels of the fields that users are asked for, besides their names and email address.
 pub(super) fn asked_words(lang: Lang, realm: &Realm) -> Vec<String> {
     realm.profile_fields().iter().map(|(field, _)| label(lang, field.name())).collect()
 }
 
-/// What people change themselves.
+/// Returns the labels of the fields that users may edit themselves.
 pub(super) fn own_words(lang: Lang, realm: &Realm) -> Vec<String> {
     editable(realm).into_iter().filter(|(_, is)| *is).map(|(name, _)| label(lang, &name)).collect()
 }

@@ -1,4 +1,5 @@
-//! `/settings/rules`: the rules of use. Before people have to sign, the page says how many, until when, and what they will read.
+//! `/settings/rules`: edits the acceptable use policy (AUP). Before a change that requires signatures, the page shows
+//! how many users must sign, by when, and the text that they will read.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -27,7 +28,7 @@ use super::now;
 use super::rules_form::{inputs, patch, refused};
 
 const PATH: &str = "/settings/rules";
-/// What a button does other than to save.
+/// The form field for actions other than saving.
 const ACT: &str = "act";
 const REMOVE: &str = "remove";
 
@@ -37,9 +38,9 @@ struct RulesTemplate {
     shell: Shell,
     csrf: String,
     by: String,
-    /// Since when there are rules, or that there are none.
+    /// A sentence that says since when the AUP applies, or that there is none.
     now: String,
-    /// By when everybody signs, or signed.
+    /// The deadline for signing, which may have passed.
     due: Option<String>,
     inputs: Vec<Input>,
     faults: Faults,
@@ -81,23 +82,24 @@ pub(super) async fn submit(services: Services, call: UploadCall) -> Result<Respo
     if visitor.form().get(ACT) == Some(REMOVE) { remove(&visitor).await } else { save(&visitor).await }
 }
 
-/// Which rules a question was about: if somebody has changed them since, it is asked anew.
+/// Returns the value that identifies the AUP version being confirmed. If the AUP changes in the meantime, confirmation
+/// is asked for again.
 fn version(rules: Option<&Rules>) -> String {
     rules.map_or_else(|| "none".to_owned(), |rules| rules.terms.since_ms.to_string())
 }
 
-/// Why people have to sign.
+/// The reason users have to sign.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Why {
-    /// The rules are new, or others.
+    /// The AUP is new or has changed.
     New,
-    /// The same, and nobody goes on without a signature.
+    /// The AUP is new or has changed, and no user can continue without signing it.
     AtOnce,
-    /// Signatures count for a shorter time.
+    /// Signatures are now valid for a shorter time.
     Shorter,
 }
 
-/// `None`: all signatures stay as good as they were.
+/// Returns the reason a change makes users sign, or `None` if all signatures remain as valid as before.
 fn why(before: Option<&Rules>, after: &Rules, renewal: Renewal) -> Option<Why> {
     let Some(before) = before.filter(|before| before.terms.since_ms == after.terms.since_ms) else {
         return Some(if renewal == Renewal::AtOnce { Why::AtOnce } else { Why::New });
@@ -106,17 +108,17 @@ fn why(before: Option<&Rules>, after: &Rules, renewal: Renewal) -> Option<Why> {
     (new != 0 && (old == 0 || new < old)).then_some(Why::Shorter)
 }
 
-/// What a form would do.
-#[expect(clippy::large_enum_variant, reason = "there is one for a form")]
+/// The effect that saving the form would have.
+#[expect(clippy::large_enum_variant, reason = "only one value exists per request")]
 enum Plan {
     Refused(Faults),
-    /// People sign, or sign again.
+    /// Users must sign, or sign again.
     Asks {
         before: Option<Rules>,
         after: Rules,
         why: Why,
     },
-    /// Signatures stay.
+    /// Existing signatures remain valid.
     Quiet,
 }
 
@@ -159,13 +161,13 @@ async fn save(visitor: &Visitor) -> Result<Response, PageError> {
     }
 }
 
-/// How many people may sign in, and so have to sign.
+/// Counts the users who can sign in and therefore have to sign.
 async fn people(visitor: &Visitor) -> Result<usize, PageError> {
     let active = Query { active: Some(true), ..Query::default() };
     visitor.lists(Right::ReadPeople, |_, lists| Ok::<_, Abort>(active.number(&lists.users))).await
 }
 
-/// The text as people will read it: a paragraph each.
+/// Renders the AUP as users will read it, one paragraph per item.
 fn preview(lang: Lang, rules: &Rules) -> Vec<Safe<String>> {
     let paragraph = |text: &str| Safe(text.lines().map(escaped).collect::<Vec<_>>().join("<br>"));
     let heading = plain(&lang.text("settings-rules-preview"));
@@ -224,7 +226,7 @@ async fn remove(visitor: &Visitor) -> Result<Response, PageError> {
         return visitor.ask(Place::Settings, question).await;
     }
     let done = visitor.transact(|tx| Ok(rules::remove(tx, visitor.realm(), &visitor.caller)?.map(|done| done.is_ok())));
-    // If somebody else has removed them already, there are none, as was wished.
+    // If another administrator has already removed the AUP, that counts as success.
     done.await?;
     visitor.tell(PATH, Outcome::good(lang.text("settings-rules-removed"))).await
 }

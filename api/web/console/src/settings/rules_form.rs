@@ -1,4 +1,4 @@
-//! The form for the rules of use, and what it changes.
+//! The form for the acceptable use policy, and its conversion to a patch.
 
 use woad_http::Form;
 use woad_identity::rules::{Renewal, Rules, RulesError, RulesFault, RulesPatch};
@@ -12,11 +12,11 @@ use woad_ui::written::Written;
 pub(super) const TEXT: &str = "lines-text";
 const URL: &str = "url";
 const DAYS: &str = "days";
-/// What becomes of signatures, and by which day people sign again.
+/// The form field that decides what happens to existing signatures. `LAST_DAY` is the deadline for signing again.
 const RENEWAL: &str = "renewal";
 const LAST_DAY: &str = "last-day";
 
-/// The fields that stand for what is stored, with it.
+/// Builds the inputs for the stored fields, with their current values.
 fn stored(lang: Lang, rules: Option<&Rules>) -> [Input; 3] {
     let (text, url) = rules.map_or(("", ""), |rules| (&rules.row.text, &rules.row.url));
     let days = rules.map_or(0, |rules| rules.terms.validity_days);
@@ -37,12 +37,12 @@ fn stored(lang: Lang, rules: Option<&Rules>) -> [Input; 3] {
     ]
 }
 
-/// All fields, as they are stored or were typed.
+/// Builds all inputs, with the stored or the submitted values.
 pub(super) fn inputs(lang: Lang, rules: Option<&Rules>, form: &Form, faults: &Faults) -> Vec<Input> {
     let stored = stored(lang, rules).map(|input| {
         let now = input.was.clone();
         let typed = input.typed_in(form);
-        // Whoever has seen another's value may replace it.
+        // A user who has seen the conflicting value may overwrite it.
         if faults.has(&typed.id) { Input { was: now, ..typed } } else { typed }
     });
     let choice = |value: &str, words: &str| Choice::new(value, lang.text(words));
@@ -58,10 +58,10 @@ pub(super) fn inputs(lang: Lang, rules: Option<&Rules>, form: &Form, faults: &Fa
     stored.into_iter().chain([renewal, last_day.typed_in(form)]).collect()
 }
 
-/// What the form changes.
+/// Builds the patch from the fields that the form changes.
 ///
 /// # Errors
-/// The fields that can't be as they are.
+/// When a field is invalid or conflicts with a concurrent change.
 pub(super) fn patch(lang: Lang, form: &Form, rules: Option<&Rules>) -> Result<RulesPatch, Faults> {
     let (mut patch, mut faults) = (RulesPatch::default(), Faults::none());
     for Input { id, value: now, .. } in stored(lang, rules) {
@@ -99,7 +99,7 @@ pub(super) fn patch(lang: Lang, form: &Form, rules: Option<&Rules>) -> Result<Ru
     if faults.is_empty() { Ok(patch) } else { Err(faults) }
 }
 
-/// What the domain refuses, at its field.
+/// Converts a domain error to a form error on the field that caused it.
 pub(super) fn refused(lang: Lang, error: RulesError) -> Faults {
     let (field, key) = match error {
         RulesError::TooEarly => (TEXT, "settings-rules-early"),

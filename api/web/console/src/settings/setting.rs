@@ -1,4 +1,4 @@
-//! Settings that a form asks for as they are stored.
+//! Realm settings that map directly to a form input.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde_json::{Map, Value};
@@ -11,39 +11,39 @@ use woad_ui::text::Lang;
 
 use super::sheet::{Change, Refused};
 
-/// The organisation's name, which is no setting but is changed like one.
+/// The organisation's name, which is not a setting but is edited like one.
 pub(super) const NAME: &str = "display_name";
 
-/// See the module's documentation.
+/// A realm setting and its form input.
 pub(super) struct Setting {
-    /// Its name in the domain, and in the form.
+    /// The setting's name, both in the domain and in the form.
     pub(super) name: &'static str,
-    /// What it is called.
+    /// The message key for the label.
     pub(super) label: &'static str,
-    /// What to know before typing; empty: nothing.
+    /// The message key for the hint; empty if there is none.
     pub(super) hint: &'static str,
-    /// How it is typed.
+    /// The kind of input.
     pub(super) kind: Kind,
 }
 
-/// How a setting is typed.
+/// The kind of input used to enter a setting.
 #[derive(Clone, Copy)]
 pub(super) enum Kind {
-    /// A line, with the keyboard for it.
+    /// A single line, with its input mode.
     Line(&'static str),
-    /// A number of days; nothing means zero.
+    /// A number of days. Empty means zero.
     Days,
-    /// Groups by their full names, between commas.
+    /// A comma-separated list of full group names.
     Groups,
-    /// One of these: the value, what it is called, and what it means.
+    /// One of these values, each with the message keys for its label and hint.
     One(&'static [(&'static str, &'static str, &'static str)]),
-    /// A language that mails can have.
+    /// A language for emails.
     Language,
-    /// A box to tick.
+    /// A checkbox.
     Tick,
 }
 
-/// All settings of a realm by their names, as a form has them.
+/// Returns all settings of a realm, keyed by their form names.
 fn stored(realm: &Realm) -> Result<Map<String, Value>, Abort> {
     let all = serde_json::to_value(SettingsPatch::from(&realm.settings()?));
     let Ok(Value::Object(mut all)) = all else { return Err(Abort::corrupt("settings")) };
@@ -55,14 +55,14 @@ fn text(value: Option<&Value>) -> String {
     match value {
         Some(Value::String(text)) => text.clone(),
         Some(Value::Bool(true)) => "true".to_owned(),
-        // Nothing is said of what is not set.
+        // Zero means unset and is shown as an empty field.
         Some(Value::Number(number)) if number.as_u64() != Some(0) => number.to_string(),
         _ => String::new(),
     }
 }
 
 impl Setting {
-    /// What is wrong with a value that the domain refuses.
+    /// Returns the message key for a value that the domain rejects.
     fn fault(&self) -> &'static str {
         match self.kind {
             Kind::Line("email") => "settings-no-mail",
@@ -88,7 +88,7 @@ impl Setting {
             }
             Kind::Language => {
                 let known = Lang::ALL.map(|known| Choice::new(known.tag(), known.name()));
-                // One for which the organisation has texts of its own.
+                // Keep a language for which the organisation has its own templates.
                 let other =
                     (!now.is_empty() && !known.iter().any(|known| known.value == now)).then(|| Choice::new(now, now));
                 let none = Choice::new("", lang.text("settings-no-language"));
@@ -98,7 +98,7 @@ impl Setting {
     }
 }
 
-/// The right that it takes to change these settings.
+/// Returns the permission needed to change these settings.
 pub(super) fn right(realm: &Stored<Realms>, settings: &[Setting]) -> Result<Right, Abort> {
     let mut all = stored(&realm.row)?;
     all.retain(|name, _| name != NAME && settings.iter().any(|setting| setting.name == name));
@@ -106,7 +106,7 @@ pub(super) fn right(realm: &Stored<Realms>, settings: &[Setting]) -> Result<Righ
     Ok(named.right())
 }
 
-/// The fields for these settings, with what is stored.
+/// Builds the inputs for these settings, with their stored values.
 pub(super) fn inputs(
     lang: Lang,
     read: &impl Read,
@@ -126,10 +126,10 @@ pub(super) fn inputs(
     Ok(settings.iter().map(input).collect())
 }
 
-/// What is to be changed of the realm.
+/// Builds the realm patch for these changes.
 ///
 /// # Errors
-/// Inner: the field whose value is none, and what is to be said of it.
+/// The inner error names the field with an invalid value, and the message key.
 pub(super) fn patch(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -169,7 +169,7 @@ pub(super) fn patch(
     Ok(Ok(patch))
 }
 
-/// What is to be said of a setting that the domain refuses.
+/// Returns the form error for a setting that the domain rejects.
 pub(super) fn fault(settings: &[Setting], name: &str) -> Option<Refused> {
     let setting = settings.iter().find(|setting| setting.name == name)?;
     Some(Refused { field: name.to_owned(), message: setting.fault() })

@@ -1,4 +1,4 @@
-//! The pages on which settings are changed, with what each asks for.
+//! The settings pages and the inputs that each contains.
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::access::Right;
@@ -9,7 +9,7 @@ use woad_ui::text::Lang;
 use super::profile;
 use super::setting::{self, Kind, NAME, Setting};
 
-/// A field that somebody changed.
+/// A field that the user changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Change {
     pub(super) field: String,
@@ -17,27 +17,27 @@ pub(super) struct Change {
     pub(super) to: String,
 }
 
-/// A field at fault, and the message that says so.
+/// An invalid field, and the message key for its error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Refused {
     pub(super) field: String,
     pub(super) message: &'static str,
 }
 
-/// See the module's documentation.
+/// A group of settings that is edited on one page.
 pub(super) struct Sheet {
-    /// The end of its address.
+    /// The last segment of the page's URL.
     pub(super) name: &'static str,
-    /// Its heading, which the list of settings has as well.
+    /// The message key for the heading, which the settings overview also uses.
     pub(super) title: &'static str,
     asks: Asks,
 }
 
 enum Asks {
     Settings(&'static [Setting]),
-    /// For each field of a profile, whether people are asked for it.
+    /// For each profile field, whether users are asked for it.
     Needs,
-    /// What people change of their own profile.
+    /// The profile fields that users may edit themselves.
     Own,
 }
 
@@ -45,7 +45,7 @@ const fn setting(name: &'static str, label: &'static str, hint: &'static str, ki
     Setting { name, label, hint, kind }
 }
 
-/// All of them.
+/// All settings sections.
 pub(super) const SHEETS: &[Sheet] = &[
     Sheet {
         name: "name",
@@ -147,17 +147,17 @@ pub(super) const SHEETS: &[Sheet] = &[
 ];
 
 impl Sheet {
-    /// The one with this name.
+    /// Finds the section with this name.
     pub(super) fn by_name(name: &str) -> Option<&'static Self> {
         SHEETS.iter().find(|sheet| sheet.name == name)
     }
 
-    /// Its address.
+    /// Returns the URL of the section's page.
     pub(super) fn href(&self) -> String {
         format!("/settings/{}", self.name)
     }
 
-    /// The right that it takes to change what stands on it.
+    /// Returns the permission needed to change the section's settings.
     pub(super) fn right(&self, realm: &Stored<Realms>) -> Result<Right, Abort> {
         match self.asks {
             Asks::Settings(settings) => setting::right(realm, settings),
@@ -166,7 +166,7 @@ impl Sheet {
         }
     }
 
-    /// Its fields, with what is stored.
+    /// Builds the section's inputs, with their stored values.
     pub(super) fn inputs(&self, lang: Lang, read: &impl Read, realm: &Stored<Realms>) -> Result<Vec<Input>, Abort> {
         match self.asks {
             Asks::Settings(settings) => setting::inputs(lang, read, realm, settings),
@@ -175,10 +175,10 @@ impl Sheet {
         }
     }
 
-    /// What these changes change of the realm.
+    /// Builds the realm patch for these changes.
     ///
     /// # Errors
-    /// Inner: a value is none.
+    /// The inner error reports an invalid value.
     pub(super) fn patch(
         &self,
         read: &impl Read,
@@ -192,7 +192,7 @@ impl Sheet {
         }
     }
 
-    /// The field at fault when the domain refuses a setting.
+    /// Returns the form error for a setting that the domain rejects.
     pub(super) fn fault(&self, name: &str) -> Option<Refused> {
         match self.asks {
             Asks::Settings(settings) => setting::fault(settings, name),

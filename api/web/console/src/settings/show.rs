@@ -1,4 +1,4 @@
-//! `GET /settings`: what the settings do now, each group with the way to change it.
+//! `GET /settings`: summarises the current settings, with a link to edit each group.
 
 use askama::Template;
 use axum::response::Response;
@@ -22,20 +22,20 @@ use super::sheet::SHEETS;
 struct SettingsTemplate {
     shell: Shell,
     groups: Vec<Group>,
-    /// What only the operator changes.
+    /// The settings that only the operator can change.
     others: Vec<(String, Vec<String>)>,
 }
 
-/// A group of settings.
+/// The summary of one group of settings.
 struct Group {
     title: String,
-    /// Where it is changed; `None`: not by whoever looks.
+    /// The URL for editing the group; `None` if the caller may not.
     href: Option<String>,
-    /// What it does now.
+    /// A summary of the current values.
     words: String,
 }
 
-/// See the module's documentation.
+/// Renders the settings overview.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let lang = visitor.lang();
@@ -51,7 +51,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
                 continue;
             }
             groups.push(match sheet.name {
-                // It has a page together with what mails say.
+                // The email language shares a page with the email templates.
                 "mail-language" => group("settings-mails", "/settings/mails".into(), now::language(lang, &realm.row)),
                 name => group(sheet.title, sheet.href(), now::of_sheet(lang, name, &realm)?),
             });

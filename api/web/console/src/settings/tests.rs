@@ -1,4 +1,4 @@
-//! Settings, as administrators change them and others read them.
+//! Tests of the settings pages, as administrators edit them and other roles read them.
 
 use axum::body::Body;
 use http::Request;
@@ -15,7 +15,7 @@ fn stored(world: &World) -> Realm {
     world.memory.look(|view| realm::get(view, &vo())).unwrap().unwrap().row
 }
 
-/// The page to which an answer leads.
+/// Follows a redirect and returns its target and the page.
 async fn next(browser: &Browser<'_>, answer: &Answer) -> (String, Answer) {
     assert_eq!(answer.status, 303, "{}", answer.text);
     let to = answer.location().to_owned();
@@ -39,7 +39,7 @@ async fn a_setting_is_changed_and_changed_back() {
     assert_eq!((stored(&world).registration, stored(&world).requests_mail.as_str()), (0, ""));
 }
 
-/// Saving one form undid what another had changed.
+/// Guards against one saved form reverting what another had changed.
 #[tokio::test]
 async fn two_people_change_different_settings_and_are_asked_about_the_same() {
     let world = World::new();
@@ -89,13 +89,13 @@ async fn what_people_fill_in_and_change_is_chosen_field_by_field() {
     let asked = browser.fill("/settings/fields", &[("affiliation", "mandatory"), ("attribute", "orcid")]).await;
     assert!(next(&browser, &asked).await.1.says("asked for: Institute and orcid"));
     assert_eq!(stored(&world).profile_fields, "affiliation=mandatory attribute:orcid=optional");
-    // A box that is ticked sends its value, and one that is not sends nothing.
+    // A checked checkbox submits its value; an unchecked one submits nothing.
     let own = browser.fill("/settings/own-profile", &[("name", "true"), ("attribute:orcid", "true")]).await;
     next(&browser, &own).await;
     assert_eq!(stored(&world).editable_fields, "name attribute:orcid");
 }
 
-/// Sends a file as browsers do.
+/// Uploads a file as a browser does.
 async fn upload(world: &World, browser: &Browser<'_>, csrf: &str, file: &[u8]) -> Answer {
     let head = format!(
         "--b\r\nContent-Disposition: form-data; name=\"csrf\"\r\n\r\n{csrf}\r\n--b\r\n\
@@ -200,7 +200,7 @@ async fn readers_see_what_the_settings_do_and_change_nothing() {
     assert_eq!(world.browser("ben").get("/settings").await.status, 403);
 }
 
-/// What was typed was gone after signing in again.
+/// Guards against losing form input when the user has to sign in again.
 #[tokio::test]
 async fn what_was_typed_survives_the_end_of_a_session() {
     let world = World::new();

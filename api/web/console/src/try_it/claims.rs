@@ -1,32 +1,32 @@
-//! Claims, read out: what each says, and what it is.
+//! Formats claims for display, each with its value and meaning.
 
 use serde_json::{Map, Value};
 use woad_ui::moment;
 use woad_ui::text::Lang;
 
-/// Claims whose value is a time, in seconds.
+/// The claims whose value is a timestamp in seconds.
 const TIMES: [&str; 5] = ["exp", "iat", "nbf", "auth_time", "updated_at"];
 
-/// A claim in a table.
+/// A row of the claims table.
 pub(super) struct Claim {
     pub(super) name: String,
     pub(super) value: String,
-    /// In words; empty: its name says it.
+    /// The claim's meaning; empty if its name is self-explanatory.
     pub(super) words: String,
 }
 
-/// One thing that an application is told.
+/// One set of claims that a client receives: the ID token, the access token or the userinfo response.
 pub(super) struct Told {
     pub(super) title: String,
     pub(super) words: String,
     pub(super) claims: Vec<Claim>,
-    /// The id of the whole text in the page.
+    /// The HTML ID of the element with the raw JSON.
     pub(super) id: &'static str,
-    /// As programs read it.
+    /// The claims as JSON.
     pub(super) raw: String,
 }
 
-/// The message that says what a claim is.
+/// Returns the message key that describes a claim.
 fn meaning(name: &str) -> Option<&'static str> {
     Some(match name {
         "iss" => "try-it-iss",
@@ -64,7 +64,7 @@ fn read_out(lang: Lang, name: &str, value: &Value) -> String {
 }
 
 impl Told {
-    /// `None`: the application is told no such thing.
+    /// Builds the view of a set of claims. Returns `None` if the client receives no such claims.
     pub(super) fn of(
         lang: Lang,
         id: &'static str,

@@ -1,5 +1,5 @@
-//! `GET /try`: what an application would be told if its visitor signed in there now. Nothing is issued, so that no token stands in
-//! a page.
+//! `GET /try`: previews the claims that a client would receive if the current user signed in to it now. No token is
+//! issued, so none appears in a page.
 
 mod claims;
 mod show;
@@ -15,7 +15,7 @@ use woad_ui::page;
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/try", show::show),
-        // Where INDIGO IAM's test client was.
+        // The URL of INDIGO IAM's test client.
         Route::get("/iam-test-client", from_before),
         Route::get("/iam-test-client/", from_before),
     ]

@@ -1,4 +1,4 @@
-//! The page.
+//! The token preview page.
 
 use askama::Template;
 use axum::response::Response;
@@ -24,9 +24,9 @@ use woad_ui::{address, client_words, page};
 use super::claims::Told;
 use crate::applications;
 
-/// The field with what the application asks for.
+/// The form field with the scopes that the client requests.
 const SCOPE: &str = "scope";
-/// Characters of scopes.
+/// The maximum length of the scope field, in characters.
 const MAX_SCOPE: usize = 4096;
 
 #[derive(Template)]
@@ -34,13 +34,13 @@ const MAX_SCOPE: usize = 4096;
 struct TryTemplate {
     shell: Shell,
     heading: String,
-    /// The page of the application, and what it is called.
+    /// The URL and name of the client's page.
     back: Option<(String, String)>,
-    /// Its id; empty: none was named.
+    /// The client ID; empty if no client was specified.
     client: String,
-    /// Why it would get nothing.
+    /// The reason the client would get no token.
     refused: Option<String>,
-    /// Scopes that it would not get.
+    /// The scopes that the client would not get.
     left_out: Option<String>,
     access: Option<AccessWords>,
     told: Vec<Told>,
@@ -48,7 +48,7 @@ struct TryTemplate {
     faults: Faults,
 }
 
-/// What the address asks for.
+/// The parameters of the query string.
 struct Asked {
     client: Option<ClientId>,
     scopes: Option<ScopeList>,
@@ -112,7 +112,7 @@ fn template(visitor: &Visitor, view: &View<'_>, asked: &Asked, faults: &Faults) 
     }))
 }
 
-/// See the module's documentation.
+/// Renders the token preview page.
 pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let none = || visitor.visit.fail(PageFault::NotFound);

@@ -1,11 +1,11 @@
-//! What an application would be told.
+//! Tests of the token preview page.
 
 use woad_identity::ClientId;
 use woad_identity::client::{ClientPatch, NewClient};
 
 use crate::testing::{Page, World};
 
-/// Tokens are three parts between dots, the first of which begins so.
+/// The prefix of every JWT's first segment.
 const TOKEN: &str = "eyJ";
 
 #[tokio::test]
@@ -18,7 +18,7 @@ async fn everybody_sees_what_an_application_learns_without_one_and_without_a_tok
     assert!(!page.text.contains(TOKEN), "{}", page.text);
     let less = mira.get("/try?scope=openid").await;
     assert!(!less.says("mira@example.org") && less.field("scope") == "openid");
-    // What gives power over the organisation is not hers to give.
+    // She cannot grant a scope that gives administrative access to the organisation.
     assert!(mira.get("/try?scope=openid+iam:admin.write").await.says("It would not get this for you: iam:admin.write"));
     assert_eq!(mira.get("/try?scope=%22").await.status, 400);
 }

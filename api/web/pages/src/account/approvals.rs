@@ -1,4 +1,5 @@
-//! `POST /account/approvals/remove`, for pages of release 0.2 that are still open. The list is at `/account/applications` now.
+//! `POST /account/approvals/remove`, for pages of release 0.2 that are still open. The list is now at
+//! `/account/applications`.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -10,7 +11,7 @@ use woad_ui::visitor::Visitor;
 use crate::error::PageError;
 use crate::page;
 
-/// Withdraws all that the user allowed a client, remembered or not. Succeeds too if there is nothing to withdraw.
+/// Revokes all consent that the user gave a client, remembered or not. Also succeeds if there is nothing to revoke.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

@@ -1,4 +1,4 @@
-//! `GET /account/data`: everything that the realm holds of somebody, as a file.
+//! `GET /account/data`: everything that the realm stores about the user, as a file download.
 
 use axum::Json;
 use axum::response::{IntoResponse, Response};
@@ -15,7 +15,8 @@ use crate::visit::Visit;
 
 const FILE: HeaderValue = HeaderValue::from_static("attachment; filename=\"account.json\"");
 
-/// See the module. Whoever signs in first goes to a page afterwards: a file would leave them on that of the sign-in.
+/// Returns the user's data as a JSON file. A user who has to sign in first is sent to a page afterwards, because a
+/// download would leave them on the sign-in page.
 pub(crate) async fn download(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
@@ -23,7 +24,7 @@ pub(crate) async fn download(services: Services, call: PageCall) -> Result<Respo
     let (store, request) = (&visit.services.store, visit.call.context.request());
     let (of, caller) = ((&visit.call.realm.key, session.user().key.1), visit.call.caller(Some(&session)));
     let found = own_data(store, &request, of, &caller).await.map_err(|error| visit.store(error))?;
-    // Nobody is found who was deleted a moment ago.
+    // The user may have been deleted in the meantime.
     Ok(found
         .map_or_else(|| page::see_other("/login"), |data| ([(CONTENT_DISPOSITION, FILE)], Json(data)).into_response()))
 }

@@ -1,4 +1,5 @@
-//! `/account/email`: people change their e-mail address, and confirm it at `/account/email/{secret}`, which is mailed to the new one.
+//! `/account/email`: users change their email address, and confirm the change at `/account/email/{secret}`, a link that
+//! is sent to the new address.
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
@@ -46,7 +47,8 @@ async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> 
     visitor.ask(Place::Account, question).await
 }
 
-/// Those whose realm lets them change it, and who signed in a short time ago: mails with new passwords go to this address.
+/// Checks that the realm lets users change their email address and that this user signed in recently, because password
+/// reset emails go to this address.
 async fn entered(visitor: Visitor) -> Result<Visitor, PageError> {
     if !new_address::is_offered(&visitor.visit.call.realm.row) {
         return Err(visitor.visit.fail(PageFault::Forbidden));
@@ -55,13 +57,13 @@ async fn entered(visitor: Visitor) -> Result<Visitor, PageError> {
     Ok(visitor)
 }
 
-/// `GET /account/email`.
+/// Handles `GET /account/email`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = entered(Visitor::opening(services, call).await?).await?;
     draw(&visitor, Faults::none()).await
 }
 
-/// `POST /account/email`. The answer is the same whether or not somebody else has the address.
+/// Handles `POST /account/email`. The response is the same whether or not another user has the address.
 pub(crate) async fn ask(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = entered(Visitor::sending(services, call).await?).await?;
     if visitor.only_shows() {
@@ -93,7 +95,8 @@ fn secret(visitor: &Visitor) -> &str {
     visitor.path(0)
 }
 
-/// What the link is for, if it counts; whoever is signed in to another account is told.
+/// Loads the email change that the link refers to, if the link is valid. A user who is signed in to another account is
+/// redirected with a message.
 async fn wish(visitor: &Visitor) -> Result<Result<Wish, Response>, PageError> {
     let found = visitor.read(|view| new_address::look(view, visitor.realm(), secret(visitor))).await?;
     let wish = found.ok_or_else(|| visitor.visit.fail(PageFault::LinkGone))?;
@@ -105,7 +108,7 @@ async fn wish(visitor: &Visitor) -> Result<Result<Wish, Response>, PageError> {
     Ok(Err(visitor.tell("/account", Outcome::bad(words)).await?))
 }
 
-/// `GET /account/email/{secret}`. Nothing happens by opening the link: mail filters do so, too.
+/// Handles `GET /account/email/{secret}`. Opening the link changes nothing, because email filters open links too.
 pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let wish = match wish(&visitor).await? {
@@ -131,7 +134,7 @@ pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Resp
     visitor.ask(Place::Account, question).await
 }
 
-/// `POST /account/email/{secret}`.
+/// Handles `POST /account/email/{secret}`.
 pub(crate) async fn confirm(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

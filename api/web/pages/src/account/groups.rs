@@ -1,4 +1,4 @@
-//! `/account/groups`: the groups that somebody is in or looks after, and those that they asked to join.
+//! `/account/groups`: the groups that a user belongs to or manages, and their requests to join groups.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ use crate::moment::{self, Moment};
 use crate::page;
 use crate::shell::Shell;
 
-/// Requests that the page lists.
+/// The maximum number of requests that the page lists.
 const LISTED: usize = 20;
 
 #[derive(Template)]
@@ -37,38 +37,38 @@ struct GroupsTemplate {
     csrf: String,
     by: String,
     groups: Vec<GroupLine>,
-    /// Whether one of the memberships ends.
+    /// Whether any of the memberships expires.
     ending: bool,
     paging: Paging,
     group: Input,
     notes: Input,
-    /// Groups whose names hold what was typed: where the page is about them, and their full names.
+    /// Suggestions of groups whose names contain the entered text, as pairs of link and full name.
     alike: Vec<(String, String)>,
     requests: Vec<RequestLine>,
 }
 
-/// A group that they are in, or look after.
+/// A group that the user belongs to or manages.
 struct GroupLine {
     id: String,
-    /// `a/b/c`.
+    /// The full path, such as `a/b/c`.
     full_name: String,
-    /// The last day of the membership, if it ends. What ends at midnight ends with the day before.
+    /// The last day of the membership, if it expires. An expiry at midnight is shown as the day before.
     until: Option<Moment>,
     is_member: bool,
     is_manager: bool,
 }
 
-/// A request, as the page shows it.
+/// A request to join a group, as the page shows it.
 struct RequestLine {
     id: String,
     group: String,
     since: Moment,
-    /// What became of it.
+    /// The request's localised status.
     state: String,
     waits: bool,
 }
 
-/// Those that they look after come first.
+/// Lists the user's groups, with those they manage first.
 fn groups(visitor: &Visitor, view: &View<'_>) -> Result<Vec<GroupLine>, Abort> {
     let (lang, id) = (visitor.lang(), visitor.id());
     let seen = visitor.see(view, Right::ActFor(id))?;
@@ -151,13 +151,13 @@ fn template(visitor: &Visitor, view: &View<'_>, faults: &Faults) -> Result<Group
     })
 }
 
-/// `GET /account/groups`.
+/// Handles `GET /account/groups`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     draw(&visitor, Faults::none()).await
 }
 
-/// `POST /account/groups`: asks to join one, takes a request back, or leaves.
+/// Handles `POST /account/groups`: requests to join a group, withdraws a request, or leaves a group.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

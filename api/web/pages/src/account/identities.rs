@@ -1,4 +1,4 @@
-//! By what else somebody is known here: accounts at other providers, certificates, SSH keys.
+//! A user's additional identities: linked accounts at other providers, certificates and SSH keys.
 
 use raft_store_core::Timestamp;
 use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, User};
@@ -6,30 +6,30 @@ use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey
 use crate::moment::{self, Moment};
 use crate::text::Lang;
 
-/// How long before its end a certificate's owner is warned, in seconds.
+/// How long before a certificate expires its owner is warned, in seconds.
 const WARNING: u64 = 30 * 24 * 3600;
 
-/// One of them.
+/// One identity, as the account page shows it.
 pub(super) struct IdentityLine {
-    /// What it is: "Certificate".
+    /// The localised type, such as "Certificate".
     pub(super) kind: String,
-    /// What tells it from others at a glance: what the person or an administrator called it, else its own name.
+    /// A short distinguishing name: the label that the user or an administrator gave it, or else its own name.
     pub(super) name: String,
-    /// Whether it is the one that counts among several of its kind.
+    /// Whether it is the primary one among several of its type.
     pub(super) primary: bool,
-    /// What it is exactly: what is said, and its value.
+    /// The details, as pairs of label and value.
     pub(super) facts: Vec<(String, String)>,
     pub(super) since: Moment,
     pub(super) ends: Option<Moment>,
-    /// That it ends soon, or has ended.
+    /// A warning that it expires soon or has expired.
     pub(super) warning: Option<String>,
-    /// Where it is removed.
+    /// The path to which the removal form posts.
     pub(super) remove: &'static str,
-    /// By which fields.
+    /// The form fields that identify it for removal.
     pub(super) fields: Vec<(&'static str, String)>,
 }
 
-/// All of them, by kind.
+/// Lists all of the user's identities, grouped by type.
 pub(super) fn lines(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityLine> {
     let linked = user.linked.iter().map(|one| linked(lang, one));
     let several = user.certificates.len() > 1;
@@ -39,7 +39,7 @@ pub(super) fn lines(lang: Lang, user: &User, now: Timestamp) -> Vec<IdentityLine
     linked.chain(certificates).chain(keys).collect()
 }
 
-/// The label, if it has one.
+/// Returns the label, or the fallback if the label is empty.
 fn called(label: &str, otherwise: &str) -> String {
     if label.is_empty() { otherwise.to_owned() } else { label.to_owned() }
 }
@@ -67,7 +67,7 @@ fn certificate(lang: Lang, one: &Certificate, several: bool, now: Timestamp) -> 
         }
         Some(_) => None,
     });
-    // As programs of the grid write it.
+    // Use the slash-separated form that grid tools print.
     let readable = |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.readable());
     let subject = readable(&one.subject);
     IdentityLine {
@@ -86,7 +86,7 @@ fn certificate(lang: Lang, one: &Certificate, several: bool, now: Timestamp) -> 
     }
 }
 
-/// With its fingerprint as `ssh-keygen -l` prints it.
+/// Builds the row for an SSH key, with its fingerprint as `ssh-keygen -l` prints it.
 fn ssh_key(lang: Lang, one: &SshKey, several: bool) -> IdentityLine {
     let algorithm = one.value.split(' ').next().unwrap_or_default();
     IdentityLine {

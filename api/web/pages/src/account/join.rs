@@ -1,4 +1,4 @@
-//! Asking to join a group, as everybody does: administrators ask its managers, too.
+//! Requests to join a group. They work the same for all users: administrators also have to ask the group's managers.
 
 use axum::response::Response;
 use raft_store_core::{Abort, TxDecision, View};
@@ -16,12 +16,12 @@ use crate::page;
 
 pub(super) const GROUP: &str = "group";
 pub(super) const NOTES: &str = "notes";
-/// Groups that are offered where somebody has mistyped a name, and those that are looked at for it.
+/// The maximum number of groups suggested for a mistyped name. The next two constants limit the scan for them.
 const ALIKE: usize = 10;
 const LOOKED_AT: usize = 5_000;
 const PIECE: usize = 500;
 
-/// Groups whose own names hold the last part of what was typed.
+/// Suggests groups whose own names contain the last segment of the entered name.
 pub(super) fn alike(visitor: &Visitor, view: &View<'_>, typed: &str) -> Result<Vec<(String, String)>, Abort> {
     let wanted = fold::group_name(typed.rsplit('/').find(|part| !part.is_empty()).unwrap_or_default());
     let seen = visitor.see(view, Right::ReadGroups)?;
@@ -35,7 +35,7 @@ pub(super) fn alike(visitor: &Visitor, view: &View<'_>, typed: &str) -> Result<V
             found.extend(seen.full_name(group.key.1)?);
         }
     }
-    // What was typed whole is known, and something else is wrong with it.
+    // Do not suggest the entered name itself: that group exists, so the error is a different one.
     let typed = fold::group_name(typed.trim().trim_matches('/'));
     found.retain(|name: &String| fold::group_name(name) != typed);
     found.sort();
@@ -47,7 +47,7 @@ pub(super) fn alike(visitor: &Visitor, view: &View<'_>, typed: &str) -> Result<V
     Ok(found.into_iter().map(linked).collect())
 }
 
-/// The field at fault, and what is wrong with it.
+/// Returns the form field that an error belongs to, and its message key.
 const fn fault(error: AskError) -> (&'static str, &'static str) {
     match error {
         AskError::NoSuchGroup => (GROUP, "groups-unknown"),
@@ -60,7 +60,7 @@ const fn fault(error: AskError) -> (&'static str, &'static str) {
     }
 }
 
-/// Asks as the form says; or what is wrong with it.
+/// Submits the join request in the form, or returns the form's errors.
 pub(super) async fn ask(visitor: &Visitor) -> Result<Result<(), Faults>, PageError> {
     let (lang, form, caller) = (visitor.lang(), visitor.form(), &visitor.caller);
     let name = trimmed(form.get(GROUP).unwrap_or_default()).trim_matches('/');
@@ -81,7 +81,7 @@ pub(super) async fn ask(visitor: &Visitor) -> Result<Result<(), Faults>, PageErr
     }))
 }
 
-/// Takes a request back. If it is gone already, the answer is the same.
+/// Withdraws a request. The response is the same if it no longer exists.
 pub(super) async fn withdraw(visitor: &Visitor, id: &str) -> Result<Response, PageError> {
     let id = RequestId::parse(id).map_err(|_| visitor.visit.fail(PageFault::BadRequest))?;
     let (realm, caller) = (visitor.realm(), &visitor.caller);

@@ -34,12 +34,12 @@ async fn groups_free_of_cedar_denials(visitor: &Visitor) -> Result<BTreeSet<Grou
     parsed.await.map_err(|_| visitor.visit.unavailable(Unavailable::NOT_NOW))
 }
 
-/// Asks first: to come back, they need somebody who lets them in.
+/// Removes the user from a group after a confirmation, because rejoining needs someone's approval.
 pub(super) async fn leave(visitor: &Visitor, id: &str) -> Result<Response, PageError> {
     let id = GroupId::parse(id).map_err(|_| visitor.visit.fail(PageFault::BadRequest))?;
     let (lang, person) = (visitor.lang(), visitor.id());
     let groups = visitor.read(|view| visitor.see(view, Right::ActFor(person))?.groups_of(person)).await?;
-    // Whoever has left it already, or in another window, sees that.
+    // A user who has already left, perhaps in another window, is sent to the current list.
     let Some(group) = groups.iter().find(|group| group.id == id) else { return Ok(page::see_other("/account/groups")) };
     let name = group.full_name.as_str();
     let below =
@@ -49,7 +49,7 @@ pub(super) async fn leave(visitor: &Visitor, id: &str) -> Result<Response, PageE
     let free = groups_free_of_cedar_denials(visitor).await?;
     let left = visitor.transact(|tx| {
         let decision = group_request::leave(tx, visitor.realm(), id, &free, &visitor.caller)?;
-        // Before the confirmation this is a dry run, so that nobody confirms what they cannot do.
+        // Before the confirmation this is a dry run, so that the user is not asked to confirm something they cannot do.
         Ok(if is_confirmed { decision } else { TxDecision::NoWrite(decision.into_inner()) })
     });
     if let Err(error) = left.await? {

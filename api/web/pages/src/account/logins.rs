@@ -1,4 +1,4 @@
-//! `/account/logins/…`: people link and unlink their accounts at other providers.
+//! `/account/logins/…`: users link and unlink their accounts at other providers.
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
@@ -22,8 +22,8 @@ const SUBJECT: &str = "subject";
 
 const LINK: &str = "/account/logins/link";
 
-/// The account that this browser has proved at a provider. Whoever signed in here long ago does so again first: a session that
-/// was left open must not be enough to gain a lasting way in.
+/// Loads the external account that this browser has authenticated at a provider. A user who did not sign in here
+/// recently must do so again first: a session left open must not be enough to gain permanent access.
 async fn arrival(visitor: &Visitor) -> Result<Arrival, PageError> {
     let visit = &visitor.visit;
     let (arrival, now) = visitor.read(|view| Ok((login::provider::arrival(visit, view)?, view.now()))).await?;
@@ -54,13 +54,13 @@ async fn ask_to_link(visitor: &Visitor, arrival: &Arrival) -> Result<Response, P
     visitor.ask(Place::Account, question).await
 }
 
-/// `GET /account/logins/link`.
+/// Handles `GET /account/logins/link`.
 pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     ask_to_link(&visitor, &arrival(&visitor).await?).await
 }
 
-/// `POST /account/logins/link`.
+/// Handles `POST /account/logins/link`.
 pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (arrival, lang) = (arrival(&visitor).await?, visitor.lang());
@@ -76,7 +76,8 @@ pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response,
     Ok(response)
 }
 
-/// `POST /account/logins/remove`. Asks first: it may be their usual way in.
+/// Handles `POST /account/logins/remove`. Asks for confirmation first, because the account may be the user's usual way
+/// to sign in.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let sent = |name: &str| visitor.form().get(name).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! `/account`: who somebody is here, how they sign in, and what is held of them. Their groups are on a page of their own.
+//! `/account`: a user's profile, their sign-in methods, and the data stored about them. Their groups are on a separate
+//! page.
 
 mod approvals;
 mod data;

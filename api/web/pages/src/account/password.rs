@@ -1,7 +1,7 @@
 //! `POST /account/password`.
 //!
-//! The user must enter the current password again. A wrong one counts like one on the sign-in page, so that an open
-//! session is no way around the delays.
+//! The user must enter the current password again. A wrong password counts as a failed attempt, as on the sign-in page,
+//! so that an open session cannot be used to bypass the delays.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -20,7 +20,7 @@ use crate::{login, logout, moment, new_password, page};
 
 const CURRENT: &str = "current";
 
-/// Changes the user's password. This ends all their sessions, so they sign in again with the new one.
+/// Changes the user's password. This terminates all their sessions, so they sign in again with the new one.
 pub(crate) async fn change(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

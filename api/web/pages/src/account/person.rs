@@ -1,4 +1,4 @@
-//! A person's profile on their account page.
+//! The user's profile summary on the account page.
 
 use std::collections::BTreeSet;
 
@@ -8,12 +8,12 @@ use woad_identity::user::User;
 use crate::moment::{self, Moment};
 use crate::text::Lang;
 
-/// See the module's documentation.
+/// The user's name, email address, roles and account dates, as the account page shows them.
 pub(super) struct Person {
     pub(super) user_name: String,
     pub(super) name: Option<String>,
     pub(super) email: Option<String>,
-    /// What they may do in this organisation beside using their own account.
+    /// The localised names of the user's roles in this organisation.
     pub(super) authorities: Vec<String>,
     pub(super) since: Moment,
     pub(super) until: Option<Moment>,
@@ -40,7 +40,8 @@ impl Person {
     }
 }
 
-/// How a role is called; `None`: the list of groups says which groups somebody manages.
+/// Returns the message key of a role's name, or `None` for a group manager: the list of groups shows which groups the
+/// user manages.
 const fn message(role: Role) -> Option<&'static str> {
     Some(match role {
         Role::Administrator => "account-administrator",

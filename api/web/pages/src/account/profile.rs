@@ -1,6 +1,7 @@
-//! `/account/profile`: people change what their realm lets them change of their own record.
+//! `/account/profile`: users edit the fields of their own profile that the realm allows.
 //!
-//! The form changes only what was changed in it. If somebody else has changed the same field meanwhile, the person sees both values.
+//! The form updates only the fields that were edited in it. If someone else has changed the same field in the meantime,
+//! the user sees both values.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -23,7 +24,7 @@ use crate::{page, profile_inputs, shell};
 const GIVEN_NAME: &str = "given_name";
 const FAMILY_NAME: &str = "family_name";
 
-/// A field of the page.
+/// A field of the profile form.
 #[derive(Clone, Debug)]
 enum Field {
     Given,
@@ -32,7 +33,7 @@ enum Field {
 }
 
 impl Field {
-    /// Those that people of this realm may change.
+    /// Lists the fields that users of this realm may edit.
     fn all(realm: &Realm) -> Vec<Self> {
         let (editable, asked) = (realm.editable_fields(), realm.profile_fields());
         let need =
@@ -73,24 +74,24 @@ impl Field {
     }
 }
 
-/// Whether people of this realm may change anything of their profile.
+/// Returns whether users of this realm may edit any profile field.
 pub(super) fn is_offered(realm: &Realm) -> bool {
     !Field::all(realm).is_empty()
 }
 
-/// The name with another first or last name in it.
+/// Returns the user's name with a new given or family name.
 fn renamed(person: &User, patch: &UserPatch, field: &Field, value: &str) -> Name {
     let mut name = patch.name.clone().or_else(|| person.name.clone()).unwrap_or_default();
     match field {
         Field::Family => value.clone_into(&mut name.family),
         _ => value.clone_into(&mut name.given),
     }
-    // It was put together of the former parts.
+    // The formatted name was built from the old parts.
     name.formatted.clear();
     name
 }
 
-/// What the form changes of a person.
+/// Builds the patch for the changes made in the form.
 fn changes(lang: Lang, form: &Form, realm: &Realm, person: &User) -> Result<UserPatch, Faults> {
     let (mut patch, mut faults) = (UserPatch::default(), Faults::none());
     for field in Field::all(realm) {
@@ -116,7 +117,7 @@ fn changes(lang: Lang, form: &Form, realm: &Realm, person: &User) -> Result<User
             patch.name = Some(renamed(person, &patch, &field, &new));
         }
     }
-    // Where the shown name was the whole name, it goes on being that.
+    // If the display name was the full name, it follows the new full name.
     let whole = |name: &Name| format!("{} {}", name.given, name.family).trim().to_owned();
     if let (Some(new), Some(old)) = (&patch.name, &person.name)
         && person.display_name == whole(old)
@@ -126,7 +127,8 @@ fn changes(lang: Lang, form: &Form, realm: &Realm, person: &User) -> Result<User
     if faults.is_empty() { Ok(patch) } else { Err(faults) }
 }
 
-/// A field with what is stored or, if they have changed it, with what they typed. Whoever was shown another value decides knowing it.
+/// Builds a field's input with the stored value or, if the user edited it, with their entry. After a conflict, the user
+/// has been shown the other value and decides knowing it.
 fn input(visitor: &Visitor, field: &Field) -> Input {
     let (lang, form, now) = (visitor.lang(), visitor.form(), field.value(&visitor.session.user().row));
     let stored = Input { was: Some(now.to_owned()), ..field.input(lang, now.to_owned()) };
@@ -155,13 +157,13 @@ async fn draw(visitor: &Visitor, said: (StatusCode, Option<String>), faults: Fau
     draw_own(visitor, page, said, faults).await
 }
 
-/// `GET /account/profile`.
+/// Handles `GET /account/profile`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     draw(&visitor, (StatusCode::OK, None), Faults::none()).await
 }
 
-/// `POST /account/profile`.
+/// Handles `POST /account/profile`.
 pub(crate) async fn change(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

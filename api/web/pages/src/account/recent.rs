@@ -1,4 +1,5 @@
-//! What opens an account for good needs more than a browser that was left open: its owner has signed in a short time ago.
+//! The recent sign-in requirement. Actions that give permanent access to an account need more than a browser left open:
+//! the owner must have signed in recently.
 
 use raft_store_core::Read as _;
 use woad_identity::access;
@@ -7,7 +8,8 @@ use woad_ui::visitor::Visitor;
 use crate::come_back;
 use crate::error::PageError;
 
-/// Whoever signed in longer ago does so again, and comes back. While they fill in the page they get as much time again.
+/// Sends a user who has not signed in recently to sign in again and return. For filling in the form, they get the same
+/// amount of time again.
 pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {
     let now = visitor.read(|view| Ok(view.now())).await?;
     if access::can_add_credential(&visitor.session, now, !visitor.form().parameters().is_empty()) {

@@ -1,4 +1,4 @@
-//! Where somebody is signed in: a line for each session, `POST /account/sessions/end` and `/account/sessions/end-all`.
+//! The user's sessions: a row for each session, `POST /account/sessions/end` and `POST /account/sessions/end-all`.
 
 use axum::response::Response;
 use raft_store_core::{Stored, Timestamp};
@@ -15,13 +15,13 @@ use crate::{logout, moment, page};
 /// A session, as the account page shows it.
 pub(super) struct SessionLine {
     pub(super) id: String,
-    /// Whether it is the one that shows the page.
+    /// Whether this is the session that is viewing the page.
     pub(super) this: bool,
     pub(super) device: String,
     pub(super) address: String,
     pub(super) began: Moment,
     pub(super) seen: Moment,
-    /// "active 3 minutes ago".
+    /// The last activity as text, such as "active 3 minutes ago".
     pub(super) active: String,
 }
 
@@ -46,13 +46,14 @@ impl SessionLine {
     }
 }
 
-/// The answer when this browser's own session has ended: clears its cookie and leads to the login page.
+/// Returns the response for when this browser's own session has been terminated: it clears the cookie and redirects to
+/// the sign-in page.
 fn signed_out() -> Response {
     logout::cleared(page::see_other("/login?done=logout"))
 }
 
-/// Ends one of the user's sessions. If there is no such session, or it is another user's, nothing happens, and the
-/// answer is the same.
+/// Terminates one of the user's sessions. If there is no such session, or it is another user's, nothing happens and the
+/// response is the same.
 pub(crate) async fn end(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {
@@ -68,7 +69,7 @@ pub(crate) async fn end(services: Services, call: PageCall) -> Result<Response, 
     Ok(page::see_other("/account?done=session"))
 }
 
-/// Ends all of the user's sessions, this one too, and revokes every token that applications hold for them.
+/// Terminates all of the user's sessions, including this one, and revokes every token that clients hold for the user.
 pub(crate) async fn end_all(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

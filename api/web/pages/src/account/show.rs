@@ -31,52 +31,52 @@ use crate::{certificate, new_password, page, support};
 #[template(path = "account.html")]
 struct AccountTemplate {
     shell: Shell,
-    /// Why something else than a new password was refused.
+    /// An error that does not concern the new password.
     wrong: Option<String>,
     refusal: Option<String>,
     faults: Faults,
     csrf: String,
     person: Person,
-    /// How they stand with the rules of use, if there are any.
+    /// The user's status regarding the acceptable use policy, if the realm has one.
     rules: Option<String>,
-    /// The same if they have to sign soon.
+    /// That status, if the user has to sign soon.
     rules_due: Option<String>,
-    /// Whether there is anything of their profile that they may change.
+    /// Whether the user may edit any profile field.
     can_edit: bool,
-    /// The same for their e-mail address.
+    /// Whether the user may change their email address.
     can_move: bool,
-    /// `None`: nobody can have any yet.
+    /// The user's second factors; `None` if second factors are not available yet.
     factors: Option<OwnFactors>,
     identities: Vec<IdentityLine>,
-    /// Whether the certificate of this browser can be linked.
+    /// Whether this browser's certificate can be linked.
     can_link: bool,
     /// The providers at which an account can be linked.
     providers: Vec<Button>,
     sessions: Vec<SessionLine>,
     hint: String,
-    /// Whom somebody without a password asks for one.
+    /// Tells a user without a password whom to ask for one.
     ask: Safe<String>,
 }
 
 impl AccountTemplate {
-    /// Whether the form for a new password is unfolded: when something is to be mended there.
+    /// Returns whether the password form is expanded, which it is when it has errors.
     const fn at_password(&self) -> bool {
         self.refusal.is_some() || !self.faults.is_empty()
     }
 }
 
-/// Status and messages of the page, beside the account's data.
+/// The HTTP status and the messages of the account page.
 #[derive(Default)]
 pub(crate) struct Said {
     pub(crate) status: StatusCode,
-    /// Why something was refused.
+    /// An error that does not concern the new password.
     pub(crate) wrong: Option<String>,
-    /// Why a new password was refused.
+    /// The reason why a new password was rejected.
     pub(crate) refusal: Option<String>,
     pub(crate) faults: Faults,
 }
 
-/// What the address says was done before.
+/// Returns the success message for the action in the `done` query parameter.
 fn done(visitor: &Visitor) -> Option<Outcome> {
     let key = match visitor.asked("done") {
         "session" => "account-done-session",
@@ -94,13 +94,13 @@ fn done(visitor: &Visitor) -> Option<Outcome> {
     Some(Outcome::good(visitor.lang().text(key)))
 }
 
-/// See the module's documentation.
+/// Handles `GET /account`: shows the signed-in user's account page.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     draw(&visitor, Said::default()).await
 }
 
-/// The page, read from one view.
+/// Renders the page from a single view.
 pub(crate) async fn draw(visitor: &Visitor, said: Said) -> Result<Response, PageError> {
     let template = visitor.read(|view| template(visitor, view)).await?;
     let shell = Shell { failed: said.status.is_client_error(), ..template.shell };

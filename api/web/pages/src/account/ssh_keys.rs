@@ -1,4 +1,4 @@
-//! `/account/ssh-keys`: people add their public keys, and remove them.
+//! `/account/ssh-keys`: users add and remove their SSH public keys.
 
 use axum::response::Response;
 use woad_http::Services;
@@ -17,17 +17,17 @@ use crate::html::plain;
 use crate::input::{Input, Typed};
 use crate::page;
 
-/// The fields. The key may come in several lines.
+/// The form fields. The key may span several lines.
 const KEY: &str = "lines-key";
 const NAME: &str = "name";
-/// Whether it is the one that counts among several: from the button that takes a removal back.
+/// Whether the key is the primary one; sent by the button that undoes a removal.
 const PRIMARY: &str = "primary";
 const FINGERPRINT: &str = "fingerprint";
 
 async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let typed = |name: &str| form.get(name).unwrap_or_default();
-    // Nobody should see a private key again, not even in this page.
+    // A pasted private key must never be displayed again, not even on this page.
     let key = if PublicKey::pasted(typed(KEY)) == Err(SshKeyFault::Private) { "" } else { typed(KEY) };
     let inputs = vec![
         Input {
@@ -58,14 +58,14 @@ async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> 
     visitor.ask(Place::Account, question).await
 }
 
-/// `GET /account/ssh-keys`.
+/// Handles `GET /account/ssh-keys`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     recent::or_again(&visitor).await?;
     draw(&visitor, Faults::none()).await
 }
 
-/// What was pasted, called as the person says or, without a word of theirs, by the comment behind the key.
+/// Parses the pasted key. Its label is the name that the user entered or, if that is empty, the comment after the key.
 fn read(visitor: &Visitor) -> Result<NewSshKey, SshKeyFault> {
     let typed = |name: &str| trimmed(visitor.form().get(name).unwrap_or_default());
     let (key, comment) = PublicKey::pasted(typed(KEY))?;
@@ -74,7 +74,7 @@ fn read(visitor: &Visitor) -> Result<NewSshKey, SshKeyFault> {
     Ok(NewSshKey { key, label: label.trim_end().to_owned(), primary: visitor.form().has(PRIMARY) })
 }
 
-/// The field at fault, and what is wrong with it.
+/// Returns the form field that an error belongs to, and its message key.
 const fn fault(error: LinkError) -> (&'static str, &'static str) {
     match error {
         LinkError::SshKey(SshKeyFault::Private) => (KEY, "account-key-private"),
@@ -86,7 +86,7 @@ const fn fault(error: LinkError) -> (&'static str, &'static str) {
     }
 }
 
-/// `POST /account/ssh-keys`. Adding a key that they have names it anew.
+/// Handles `POST /account/ssh-keys`. Adding a key that the user already has renames it.
 pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {
@@ -114,7 +114,7 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
     }
 }
 
-/// `POST /account/ssh-keys/remove`. If there is no such key any more, nothing happens.
+/// Handles `POST /account/ssh-keys/remove`. If the key no longer exists, nothing happens.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let fingerprint = visitor.form().get(FINGERPRINT).unwrap_or_default();

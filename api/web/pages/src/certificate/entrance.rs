@@ -1,4 +1,4 @@
-//! Where browsers are asked for a certificate, and where people came from.
+//! The port on which browsers are asked for a certificate, and the host that the user came from.
 
 use axum::response::Response;
 use url::form_urlencoded::Serializer;
@@ -10,29 +10,30 @@ use crate::error::PageError;
 use crate::page;
 use crate::visit::Visit;
 
-/// The parameter with the host and port that the person came from.
+/// The parameter with the host and port that the user came from.
 const FROM: &str = "from";
 
-/// A request at the port where browsers are asked for a certificate.
+/// The origin of a request on the port where browsers are asked for a certificate.
 pub(super) struct Place {
-    /// Where the person came from, if that is another port or name of the realm.
+    /// The host that the user came from, if that is another port or host name of the realm.
     pub(super) from: Option<HostName>,
 }
 
 impl Place {
-    /// The address of one of our pages where the person came from.
+    /// Returns the URL of one of our pages on the host that the user came from.
     pub(super) fn back(&self, path: &str) -> String {
         self.from.as_ref().map_or_else(|| path.to_owned(), |from| format!("https://{}{path}", from.as_str()))
     }
 }
 
-/// Where this person can present a certificate, if that is possible at all.
+/// Returns the host at which this user can present a certificate, if that is possible at all.
 pub(crate) fn offered(visit: &Visit) -> Option<HostName> {
     let here = host::host(&visit.call.parts).ok()?;
     visit.services.certificates.as_ref()?.entrance(&visit.call.realm.row, &here)
 }
 
-/// Sends people who open the page at another port to the one where browsers are asked for a certificate.
+/// Returns the request's origin, or a redirect to the port where browsers are asked for a certificate if the page was
+/// opened on another port.
 pub(super) fn arrive(visit: &Visit) -> Result<Result<Place, Response>, PageError> {
     let nowhere = || visit.fail(PageFault::NotFound);
     let here = host::host(&visit.call.parts).map_err(|_| nowhere())?;
@@ -49,7 +50,8 @@ pub(super) fn arrive(visit: &Visit) -> Result<Result<Place, Response>, PageError
     Ok(Err(page::see_other(&format!("https://{}{path}?{}", there.as_str(), query.finish()))))
 }
 
-/// Only the realm's own hosts count, so that no link leads people from here to another site.
+/// Parses the `from` parameter. Only the realm's own hosts are accepted, so that no link can redirect users from here
+/// to another site.
 fn from(call: &PageCall, here: &HostName) -> Option<HostName> {
     let text = call.form.get(FROM).or_else(|| call.query.get(FROM))?;
     let from = HostName::parse(text).ok().filter(|from| from != here)?;

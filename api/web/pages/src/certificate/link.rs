@@ -1,4 +1,4 @@
-//! `/account/certificate`: links the browser's certificate to the account of whoever is signed in.
+//! `/account/certificate`: links the browser's certificate to the signed-in user's account.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -17,7 +17,7 @@ use crate::error::PageError;
 use crate::visit::Visit;
 use crate::{language, page};
 
-/// `GET /account/certificate`.
+/// Handles `GET /account/certificate`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -29,7 +29,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
 }
 
-/// `POST /account/certificate`.
+/// Handles `POST /account/certificate`.
 pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (place, session) = match enter(&visit).await? {
@@ -44,7 +44,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     let linked = visit.transact(|tx| user::link_own_certificate(tx, realm, user, &certificate, &caller)).await?;
     let key = match linked {
         Ok(_) => return Ok(page::see_other(&place.back("/account?done=certificate"))),
-        // The page does not tell who has linked it.
+        // The page does not reveal which user has linked it.
         Err(LinkError::Taken(_)) => "certificate-taken",
         Err(LinkError::TooMany(_)) => "certificate-too-many",
         Err(_) => "certificate-refused",
@@ -53,7 +53,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     answer(&visit, &place, &session, Err((StatusCode::CONFLICT, refusal))).await
 }
 
-/// The session of somebody who signed in a short time ago. Others are sent to do so.
+/// Returns the session of a user who signed in recently. Other users are redirected to sign in.
 async fn enter(visit: &Visit) -> Result<Result<(Place, LiveSession), Response>, PageError> {
     let place = match arrive(visit)? {
         Ok(place) => place,

@@ -1,8 +1,10 @@
-//! The certificate of a browser: `/login/certificate` signs in with it, `/account/certificate` links it to an account.
+//! Browser client certificates: `/login/certificate` signs in with one, and `/account/certificate` links one to an
+//! account.
 //!
-//! Browsers are asked for a certificate at a port of its own, and then send it with every request there. So nothing happens
-//! by a link to these pages: they show the certificate, and a form of theirs acts. Afterwards the person returns to the port
-//! they came from. Cookies belong to a host with all its ports, so the session is the same.
+//! Browsers are asked for a certificate on a dedicated port, and then send it with every request to that port.
+//! Following a link to these pages therefore changes nothing: they show the certificate, and only their form acts on
+//! it. Afterwards the user returns to the port they came from. Cookies apply to all ports of a host, so the session is
+//! the same.
 
 mod entrance;
 mod link;
@@ -44,28 +46,29 @@ struct CertificateTemplate {
     csrf: String,
     from: Option<String>,
     continuation: Option<String>,
-    /// Where else the person can go, and what that is called.
+    /// The URL and label of an alternative link.
     other: (String, String),
 }
 
-/// A certificate as people read it.
+/// A certificate in human-readable form.
 struct Shown {
     subject: String,
     issuer: String,
     ends: Option<Moment>,
 }
 
-/// What a page says beside the certificate.
+/// The texts that a page shows along with the certificate.
 struct Words {
     title: &'static str,
-    /// What the form does.
+    /// The description of what the form does.
     question: String,
     submit: &'static str,
     other: (String, &'static str),
 }
 
-/// The page, with a form unless something is refused. It has the navigation if somebody is signed in, but for those who came here
-/// from another port: links would keep them at this one, where their browser shows its certificate each time.
+/// Renders the page, with a form unless there is an error. It has the navigation menu if a user is signed in, unless
+/// they came from another port: the menu's links would keep them on this port, where their browser presents its
+/// certificate every time.
 async fn draw(
     visit: &Visit,
     place: &Place,
@@ -100,7 +103,7 @@ async fn draw(
     if template.shell.menu.is_some() {
         return Ok(page::show_console(status, &template));
     }
-    // The answer to the form leads to another port, which browsers take for another site here.
+    // The response to the form redirects to another port, which browsers treat as another site here.
     let mut response = page::show_leading(status, &template, place.from.is_some() || continuation.is_some());
     if let Some(cookie) = binding.cookie {
         response.headers_mut().append(SET_COOKIE, cookie);

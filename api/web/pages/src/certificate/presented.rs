@@ -1,4 +1,4 @@
-//! The certificate that the browser presents, or why it does not count, in words for its owner.
+//! The certificate that the browser presents, or a user-facing explanation of why it is rejected.
 
 use http::StatusCode;
 use woad_http::page::PageFault;
@@ -10,13 +10,13 @@ use crate::error::PageError;
 use crate::text::Lang;
 use crate::visit::Visit;
 
-/// Why a certificate is refused.
+/// The reason why a certificate is rejected.
 #[derive(Clone, Debug)]
 pub(super) struct Refusal {
     pub(super) words: String,
-    /// What exactly is wrong, in English, as the log has it; or whose certificate it is.
+    /// The exact error, in English as in the log, or the certificate's subject.
     pub(super) detail: Option<String>,
-    /// In one word, for metrics.
+    /// The reason as one word, for metrics.
     pub(super) reason: &'static str,
 }
 
@@ -48,8 +48,8 @@ impl Refusal {
     }
 }
 
-/// Looks at the browser's certificate. A proxy certificate is refused: programs use it, which could then act in a session
-/// for longer than the proxy lives.
+/// Validates the browser's certificate. A proxy certificate is rejected: proxies are used by programs, which could then
+/// act through a session for longer than the proxy's lifetime.
 pub(super) fn presented(visit: &Visit) -> Result<Result<CertificateIdentity, (StatusCode, Refusal)>, PageError> {
     let lang = visit.lang;
     let refusal = match visit.services.certificate_of(&visit.call.context) {
@@ -69,7 +69,7 @@ pub(super) fn presented(visit: &Visit) -> Result<Result<CertificateIdentity, (St
     Ok(Err((StatusCode::FORBIDDEN, refusal)))
 }
 
-/// The browser's certificate, or why it does not count.
+/// Returns the browser's certificate, or a message explaining why it is rejected.
 pub(crate) fn own(visit: &Visit) -> Result<CertificateIdentity, String> {
     match presented(visit) {
         Ok(found) => found.map_err(|(_, refusal)| refusal.words),

@@ -1,4 +1,4 @@
-//! `/login/certificate`.
+//! `/login/certificate`: signing in with a client certificate.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -24,7 +24,7 @@ use crate::{language, login};
 
 type Found = Result<CertificateIdentity, (StatusCode, Refusal)>;
 
-/// The connection's certificate, unless its user's identity source no longer lists them.
+/// Returns the connection's certificate, unless the user's identity source no longer lists the user.
 async fn confirmed_certificate(visit: &Visit) -> Result<Found, PageError> {
     let found = presented(visit)?;
     if let Ok(certificate) = &found
@@ -36,7 +36,7 @@ async fn confirmed_certificate(visit: &Visit) -> Result<Found, PageError> {
     Ok(found)
 }
 
-/// `GET /login/certificate`: shows whom the certificate would sign in.
+/// Handles `GET /login/certificate`: shows which user the certificate would sign in.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -66,7 +66,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     answer(&visit, &place, onwards.as_ref(), found, &user_name).await
 }
 
-/// `POST /login/certificate`: begins a session.
+/// Handles `POST /login/certificate`: creates a session.
 pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let place = match arrive(&visit)? {
@@ -101,7 +101,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     }
 }
 
-/// What waits for the sign-in, if anything does.
+/// Opens the return target that waits for the sign-in, if there is one.
 async fn onwards(
     visit: &mut Visit,
     text: impl Fn(&PageCall) -> Option<&str> + Send + Sync,
@@ -126,7 +126,7 @@ async fn answer(
             category = "AUTHENTICATION",
             reason = refusal.reason,
             detail = refusal.detail,
-            "sign-in with a certificate refused"
+            "certificate sign-in rejected"
         );
         visit.services.metrics.certificate_sign_in(refusal.reason);
         login::note(visit, RefusalKind::SignIn, None);

@@ -1,4 +1,4 @@
-//! `POST /account/certificates/remove`: at any port, as no certificate is presented.
+//! `POST /account/certificates/remove`. It works on any port, as no certificate has to be presented.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -11,7 +11,7 @@ use crate::account::{Said, draw};
 use crate::error::PageError;
 use crate::page;
 
-/// Unlinks one of the person's certificates. If it is not theirs, nothing happens, and the answer is the same.
+/// Unlinks one of the user's certificates. If it is not theirs, nothing happens and the response is the same.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

@@ -1,4 +1,4 @@
-//! `POST /device/approve`: the answer about the code that the form shows. INDIGO's forms say no by
+//! `POST /device/approve`: the user's decision on the code that the form shows. INDIGO's forms deny with
 //! `user_oauth_approval=false`.
 
 use axum::response::Response;

@@ -1,7 +1,7 @@
-//! `/device` (RFC 8628 §3.3): people enter the code that a device shows, and allow or deny it access.
+//! `/device` (RFC 8628 §3.3): users enter the code that a device displays, and allow or deny it access.
 //!
-//! Whoever is not signed in does that first, and the code comes along. Code and link lead to the same page, and opening it
-//! allows nothing: that takes a form, which says for which code it is.
+//! A user who is not signed in signs in first, and the code is carried along. The code and the link lead to the same
+//! page. Opening that page grants nothing: that requires submitting a form, which states the code it is for.
 
 mod answer;
 mod show;
@@ -33,7 +33,7 @@ use crate::somebody_else::SomebodyElse;
 use crate::visit::Visit;
 use crate::{factor, moment, page, rules};
 
-/// Characters of what was typed that are kept: more is no code.
+/// The maximum number of characters kept from the entered code; anything longer is not a code.
 const MAX_TYPED: usize = 64;
 
 #[derive(Template)]
@@ -47,12 +47,12 @@ struct EnterTemplate {
     other: SomebodyElse,
 }
 
-/// What was typed, as far as it is kept.
+/// Trims and truncates the entered code.
 fn kept(typed: &str) -> String {
     typed.trim().chars().take(MAX_TYPED).collect()
 }
 
-/// Runs what somebody who is signed in asks for, in one transaction.
+/// Runs a signed-in user's action in one transaction.
 async fn decide<T: Send>(
     visit: &Visit,
     mut act: impl FnMut(&mut Tx<'_>, &Stored<Realms>, &LiveSession, &Caller) -> Decided<T, NotAsked> + Send,
@@ -68,7 +68,7 @@ async fn decide<T: Send>(
     decided.await
 }
 
-/// A continuation that brings a code over the login page.
+/// Creates a continuation that carries a code through the sign-in page.
 async fn continuation(visit: &Visit, typed: &str) -> Result<String, PageError> {
     let realm = &visit.call.realm.key;
     visit.view(Freshness::Local, |view| continuation::write(view, realm, Kind::UserCode, typed.as_bytes())).await
@@ -78,12 +78,12 @@ async fn sign_in(visit: &Visit, typed: &str) -> Result<Response, PageError> {
     Ok(page::see_other(&format!("/login?continue={}", continuation(visit, typed).await?)))
 }
 
-/// Somebody else comes back with the same code.
+/// Builds the switch-user form, after which the other user returns with the same code.
 async fn somebody_else(visit: &Visit, session: &LiveSession, typed: &str) -> Result<SomebodyElse, PageError> {
     Ok(SomebodyElse::new(visit.lang, session, continuation(visit, typed).await?))
 }
 
-/// The page on which a code is entered.
+/// Renders the page on which a code is entered.
 async fn enter(
     visit: &Visit,
     status: StatusCode,
@@ -105,9 +105,10 @@ async fn enter(
     Ok(page::show(status, &template))
 }
 
-/// The answer to somebody who is not asked about a code: to sign in first, or what is wrong with it and a form for another.
+/// Builds the response when the user cannot be asked about a code: a redirect to sign in first, or the error and a form
+/// for another code.
 async fn not_asked(visit: &Visit, typed: &str, why: NotAsked) -> Result<Response, PageError> {
-    tracing::info!(reason = %why, "nobody was asked about a device");
+    tracing::info!(reason = %why, "user code not accepted");
     let lang = visit.lang;
     let (status, key) = match why {
         NotAsked::SignIn => return sign_in(visit, typed).await,

@@ -1,5 +1,4 @@
-//! `GET /device`: the page on which a code is entered, the one that asks about a code, and the one that says what became of
-//! it.
+//! `GET /device`: the page for entering a code, the consent page for a code, and the result page.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -107,7 +106,8 @@ async fn ask(
     Ok(page::show(StatusCode::OK, &template))
 }
 
-/// When and where the request was made. Somebody who was sent a link may see by it that it is not their own.
+/// Describes when and from where the request was made, so that a user who was sent a link can notice that the request
+/// is not their own.
 fn came(visit: &Visit, ask: &DeviceAsk, now: Timestamp) -> Safe<String> {
     let lang = visit.lang;
     let ago = span(lang, (now.0.saturating_sub(ask.asked_ms) / 1000).max(1));

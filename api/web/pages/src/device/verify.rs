@@ -1,4 +1,4 @@
-//! `POST /device/verify`: what was typed leads to the same page as a link with the code.
+//! `POST /device/verify`: redirects an entered code to the same page as a link with that code.
 
 use axum::response::Response;
 use http::StatusCode;

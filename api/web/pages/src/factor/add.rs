@@ -1,4 +1,5 @@
-//! `/login/factor/new`: somebody adds a passkey or an authenticator app, because they have to or want to.
+//! `/login/factor/new`: a user adds a passkey or an authenticator app, either voluntarily or because a second factor is
+//! required.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -36,7 +37,7 @@ struct NewTemplate {
     csrf: String,
     passkeys: Passkeys,
     qr: Option<QrCode>,
-    /// In groups of four, for those who can't scan.
+    /// The app's secret in groups of four characters, for users who cannot scan the QR code.
     seed: String,
     replaces_app: bool,
     is_voluntary: bool,
@@ -80,7 +81,7 @@ async fn draw(
     Ok(page::show_with_script(status, &template, waiting.leads_on()))
 }
 
-/// `GET /login/factor/new`.
+/// Handles `GET /login/factor/new`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -93,7 +94,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await
 }
 
-/// `POST /login/factor/new`.
+/// Handles `POST /login/factor/new`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let waiting = Waiting::at(&mut visit, Obstacle::FactorMissing).await?;
@@ -123,7 +124,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if !is_first {
         return finished;
     }
-    // The codes are shown only now, also if the session could not begin.
+    // This is the only time the codes are shown, so show them even if the session could not be created.
     recovery_codes::show_before(&visit, &codes, finished.unwrap_or_else(|_| over())).await
 }
 

@@ -1,4 +1,5 @@
-//! `/login/factor/mail`: where a second factor is required, people open a link in a mail before they add their first one.
+//! `/login/factor/mail`: where a second factor is required, users must open a link sent by email before they add their
+//! first one.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -31,7 +32,7 @@ struct MailTemplate {
     csrf: String,
 }
 
-/// The page does not name the address: all that its reader has shown is a password.
+/// Renders the page. It does not show the email address, because the user has so far presented only a password.
 pub(super) async fn draw(
     visit: &Visit,
     waiting: &Waiting,
@@ -48,7 +49,7 @@ pub(super) async fn draw(
     Ok(page::show(status, &template))
 }
 
-/// `POST /login/factor/mail`.
+/// Handles `POST /login/factor/mail`.
 pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let waiting = Waiting::at(&mut visit, Obstacle::FactorMissing).await?;
@@ -68,7 +69,8 @@ pub(crate) async fn send(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, &waiting, (status, Some(visit.lang.text(key)))).await
 }
 
-/// `GET /login/factor/mail/{secret}`. It acts at once: a program that scans mails lacks the cookie of the sign-in.
+/// Handles `GET /login/factor/mail/{secret}`. Opening the link can take effect immediately, because an email scanner
+/// lacks the sign-in cookie.
 pub(crate) async fn open(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let secret = visit.call.path.first().map(String::as_str).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! Second factors: the steps of a sign-in that ask for one or add one, signing in with a passkey alone, and the account's list.
+//! Second factors: the sign-in steps that verify or add one, passwordless sign-in with a passkey, and the list on the
+//! account page.
 
 mod add;
 mod mail;

@@ -1,4 +1,4 @@
-//! A person's second factors on their account page: they remove one, and get new recovery codes.
+//! A user's second factors on the account page: removing one, and regenerating recovery codes.
 
 use axum::response::Response;
 use base64::Engine as _;
@@ -19,22 +19,22 @@ use crate::moment::{self, Moment};
 use crate::text::Lang;
 use crate::{come_back, page};
 
-/// The field that names a factor: [`APP`], or a passkey's id.
+/// The form field that identifies a factor: [`APP`], or a passkey's ID.
 const WHICH: &str = "factor";
 const APP: &str = "app";
 
-/// What the account page says of them.
+/// The user's second factors, as the account page shows them.
 pub(crate) struct OwnFactors {
     pub(crate) lines: Vec<FactorLine>,
     pub(crate) recovery_codes: usize,
 }
 
-/// One factor.
+/// One second factor in the list.
 pub(crate) struct FactorLine {
-    /// As [`remove`] reads it.
+    /// The identifier that [`remove`] expects.
     pub(crate) id: String,
     pub(crate) kind: String,
-    /// What the person calls it; may be empty.
+    /// The user's label for the factor; may be empty.
     pub(crate) name: String,
     pub(crate) signs_in_alone: bool,
     pub(crate) since: Moment,
@@ -61,7 +61,8 @@ impl OwnFactors {
     }
 }
 
-/// Asks whether the person is sure, unless they have said so. The messages are the title, what will happen, and the button.
+/// Asks the user for confirmation, unless they have already confirmed. The message keys are for the title, the
+/// description and the button.
 async fn ask(visitor: &Visitor, action: &str, [title, words, submit]: [&str; 3]) -> Result<(), PageError> {
     if visitor.is_sure(action) && !visitor.only_shows() {
         return Ok(());
@@ -92,12 +93,12 @@ async fn refused(visitor: &Visitor, reason: NotChanged) -> Result<Response, Page
             }))
         }
         NotChanged::Required => visitor.tell("/account", Outcome::bad(visitor.lang().text("factor-last"))).await,
-        // It is gone already.
+        // The factor has already been removed.
         _ => Ok(page::see_other("/account")),
     }
 }
 
-/// `POST /account/factors/remove`.
+/// Handles `POST /account/factors/remove`.
 pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let messages = ["factor-remove-title", "factor-remove-words", "account-identity-remove"];
@@ -116,7 +117,7 @@ pub(crate) async fn remove(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// `POST /account/recovery-codes`.
+/// Handles `POST /account/recovery-codes`.
 pub(crate) async fn renew_recovery_codes(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let messages = ["factor-renew-title", "factor-renew-words", "factor-renew"];

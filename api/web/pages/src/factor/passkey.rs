@@ -1,4 +1,4 @@
-//! `/login/passkey`: signing in with a passkey alone. It has a page of its own, so that the one for passwords needs no script.
+//! `/login/passkey`: signing in with only a passkey. It has its own page, so that the password page needs no script.
 
 use askama::Template;
 use axum::response::Response;
@@ -32,16 +32,16 @@ struct PasskeyTemplate {
     csrf: String,
     options: String,
     continuation: Option<String>,
-    /// Where people sign in with a password.
+    /// The URL of the password sign-in page.
     login: String,
 }
 
-/// Whether people of this realm can have passkeys.
+/// Returns whether users of this realm can have passkeys.
 pub(crate) fn offered(visit: &Visit, read: &impl Read) -> bool {
     factor::are_available(read) && RelyingParty::of(&visit.call.realm.row).is_some()
 }
 
-/// Where the person was going, by the query or the form.
+/// Opens the return target from the query or the form.
 async fn onwards(visit: &mut Visit) -> Result<Option<Onwards>, PageError> {
     let (is_offered, onwards) = visit
         .view(Freshness::Local, |view| {
@@ -93,8 +93,8 @@ async fn draw(
     Ok(response)
 }
 
-/// `GET /login/passkey`. At another of the realm's host names it leads to the issuer's login page, not to this one there: behind
-/// a proxy that rewrites `Host`, that would never end.
+/// Handles `GET /login/passkey`. On another of the realm's host names it redirects to the issuer's sign-in page, not to
+/// this page there: behind a proxy that rewrites `Host`, that would loop forever.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -104,7 +104,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, onwards.as_ref(), (StatusCode::OK, None)).await
 }
 
-/// `POST /login/passkey`.
+/// Handles `POST /login/passkey`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let onwards = onwards(&mut visit).await?;
@@ -131,7 +131,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
             Ok(login::go_on(&visit, &token, &progress, onwards, str::to_owned))
         }
         Err(reason) => {
-            tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "sign-in refused");
+            tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "sign-in rejected");
             visit.services.metrics.sign_in(SignInOutcome::Refused);
             login::note(&visit, RefusalKind::SignIn, None);
             let key = match reason {

@@ -1,4 +1,4 @@
-//! What `passkey.js` is told by a form, and what it puts into it.
+//! The interface with `passkey.js`: the options that a form passes to it, and the fields that it fills in.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -16,21 +16,21 @@ use crate::visit::Visit;
 
 /// Whether a page offers passkeys.
 pub(super) enum Passkeys {
-    /// No.
+    /// Passkeys are not offered.
     None,
-    /// With these options for the script.
+    /// Passkeys are offered, with these options for the script.
     Here(String),
-    /// They work only at the issuer's host name: this leads to a sign-in there.
+    /// Passkeys work only on the issuer's host name; this is the URL of the sign-in page there.
     Elsewhere(String),
 }
 
-/// What a passkey is asked to do.
+/// The parameters of a passkey registration or authentication ceremony.
 pub(super) struct Ceremony<'a> {
     /// The token of the browser that the challenge is for.
     pub(super) browser: &'a TokenHash,
-    /// The person's passkeys, if it is known who they are.
+    /// The user's existing passkeys, if the user is known.
     pub(super) known: &'a [Passkey],
-    /// For whom a new one is made; `None`: one that exists is used.
+    /// The user for whom a new passkey is created; `None` if an existing passkey is used.
     pub(super) new_for: Option<&'a Stored<Users>>,
 }
 
@@ -63,17 +63,17 @@ impl Passkeys {
     }
 }
 
-/// Whether the request came to the one host name at which passkeys work.
+/// Returns whether the request arrived at the only host name on which passkeys work.
 fn is_here(visit: &Visit, party: &RelyingParty) -> bool {
     host::host(&visit.call.parts).is_ok_and(|here| party.is_at(here.as_str()))
 }
 
-/// Whether the form has a passkey's answer.
+/// Returns whether the form contains an authenticator's response.
 pub(super) fn is_answered(form: &Form) -> bool {
     form.has("client_data")
 }
 
-/// What can't be decoded is empty, which no check lets through.
+/// Decodes a base64url field. An undecodable value becomes empty, which fails every check.
 fn bytes(form: &Form, name: &str) -> Vec<u8> {
     BASE64_URL_SAFE_NO_PAD.decode(form.get(name).unwrap_or_default()).unwrap_or_default()
 }
@@ -92,7 +92,7 @@ pub(super) fn attestation(form: &Form) -> Attestation {
     Attestation { client_data: bytes(form, "client_data"), object: bytes(form, "attestation") }
 }
 
-/// The message for an answer that is refused.
+/// Returns the message key for a rejected passkey response.
 pub(super) const fn message(fault: PasskeyFault) -> &'static str {
     match fault {
         PasskeyFault::Challenge => "shell-expired",

@@ -1,4 +1,4 @@
-//! The page that shows new recovery codes, once.
+//! The page that shows new recovery codes, only once.
 
 use askama::Template;
 use axum::response::Response;
@@ -20,7 +20,7 @@ struct CodesTemplate {
     onwards: String,
 }
 
-/// Shows them in place of a redirect, with its cookies and a link to where it leads.
+/// Shows the codes in place of a redirect, keeping the redirect's cookies and linking to its target.
 pub(super) async fn show_before(
     visit: &Visit,
     codes: &RecoveryCodes,
@@ -28,7 +28,7 @@ pub(super) async fn show_before(
 ) -> Result<Response, PageError> {
     let shell = visit.view(Freshness::Local, |view| visit.shell(view)).await?;
     let onwards = redirect.headers().get(LOCATION).and_then(|to| to.to_str().ok()).unwrap_or("/account").to_owned();
-    // Another language would ask for the page again, and the codes would be gone.
+    // No language links: switching the language would reload the page, and the codes would be lost.
     let template = CodesTemplate { shell: Shell { languages: Vec::new(), ..shell }, codes: codes.reveal(), onwards };
     let mut response = page::show(StatusCode::OK, &template);
     for cookie in redirect.headers().get_all(SET_COOKIE) {

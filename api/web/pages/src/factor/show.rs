@@ -1,4 +1,4 @@
-//! `/login/factor`: somebody who has a second factor shows it, and goes on to where they were going.
+//! `/login/factor`: a user who has a second factor presents it, and continues to their destination.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -23,7 +23,7 @@ use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, login, moment, page, support};
 
-/// The fields for the code of an app, and for a recovery code.
+/// The form fields for an authenticator app's code and for a recovery code.
 const CODE: &str = "code";
 const RECOVERY: &str = "recovery";
 
@@ -38,7 +38,7 @@ struct FactorTemplate {
     has_app: bool,
     has_recovery_codes: bool,
     passkeys: Passkeys,
-    /// Whom somebody asks who has lost everything.
+    /// Tells a user who has lost all factors whom to contact.
     ask: Safe<String>,
 }
 
@@ -73,7 +73,7 @@ async fn draw(
     })
 }
 
-/// `GET /login/factor`.
+/// Handles `GET /login/factor`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -83,7 +83,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, &waiting, (StatusCode::OK, None), Faults::none()).await
 }
 
-/// `POST /login/factor`.
+/// Handles `POST /login/factor`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let waiting = Waiting::at(&mut visit, Obstacle::FactorNotShown).await?;
@@ -113,7 +113,7 @@ async fn refuse(
     field: &'static str,
     reason: NotProved,
 ) -> Result<Response, PageError> {
-    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "second factor refused");
+    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "second factor rejected");
     let (lang, user) = (visit.lang, Some(waiting.pending.user.key.1));
     if let NotProved::Throttled(throttled) = reason {
         visit.services.metrics.sign_in(SignInOutcome::Throttled);

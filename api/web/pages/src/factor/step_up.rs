@@ -1,4 +1,5 @@
-//! Somebody who has a session shows a second factor, or adds one: a sign-in begins with what the session has proved.
+//! Step-up authentication: a user with a session presents or adds a second factor. This starts a sign-in that inherits
+//! what the session has already verified.
 
 use axum::response::Response;
 use raft_store_core::Freshness;
@@ -13,19 +14,19 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{login, page};
 
-/// Where somebody shows their second factor before what this continuation stands for.
+/// Returns the URL at which the user presents a second factor before continuing to this continuation's target.
 pub(crate) fn address(continuation: &str) -> String {
     format!("/login/step-up?continue={continuation}")
 }
 
-/// `GET /login/step-up`.
+/// Handles `GET /login/step-up`.
 pub(crate) async fn begin(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let text = visit.call.query.get("continue").unwrap_or_default();
     go(&visit, text, Purpose::SecondFactor).await
 }
 
-/// `GET /account/factors/add`.
+/// Handles `GET /account/factors/add`.
 pub(crate) async fn begin_adding(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let text = continuation(&visit, "/account?done=factor").await?;

@@ -1,4 +1,4 @@
-//! The sign-in that waits in this browser for a factor, or for a new one.
+//! The pending sign-in in this browser that waits for a second factor to be presented or added.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Denied, Freshness, Read, Stored};
@@ -14,18 +14,19 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{login, page};
 
-/// See the module's documentation.
+/// A pending sign-in at a second-factor step, with the user's factors and return target.
 pub(super) struct Waiting {
     pub(super) token: TokenHash,
     pub(super) pending: LivePending,
     pub(super) factors: Factors,
-    /// Whether a link in a mail has to be opened first.
+    /// Whether the user must first open a link sent by email.
     pub(super) for_mail: bool,
     pub(super) onwards: Option<Onwards>,
 }
 
 impl Waiting {
-    /// The one that waits for this step. Otherwise the browser is sent to the step that it waits for, or to a new sign-in.
+    /// Loads the sign-in that is waiting at this step. Otherwise, redirects the browser to the step that its sign-in is
+    /// waiting at, or to a new sign-in.
     pub(super) async fn at(visit: &mut Visit, step: Obstacle) -> Result<Self, PageError> {
         let Some(token) = visit.call.cookie(cookie::SIGN_IN).and_then(TokenHash::of_presented) else {
             return Err(PageError::instead(over()));
@@ -37,7 +38,7 @@ impl Waiting {
                 token,
                 factors: pending.factors(view)?,
                 for_mail: pending::waits_for_mail(view, &realm, &pending)?,
-                // A request that has waited for too long is over, the sign-in is not.
+                // An expired return target does not invalidate the sign-in.
                 onwards: Onwards::open(view, &realm, &pending.record.going)?,
                 pending,
             }))
@@ -54,23 +55,23 @@ impl Waiting {
         Ok(waiting)
     }
 
-    /// Whether the form that came is one that was shown to this sign-in.
+    /// Returns whether the submitted form's CSRF token belongs to this sign-in.
     pub(super) async fn is_own_form(&self, visit: &Visit) -> Result<bool, PageError> {
         visit.view(Freshness::Local, |view| visit.call.is_own_form_of(view, &self.token)).await
     }
 
-    /// Whether its forms lead on to an application.
+    /// Returns whether this sign-in's forms may redirect to a client.
     pub(super) fn leads_on(&self) -> bool {
         self.onwards.as_ref().and_then(Onwards::request).is_some_and(|request| request.leads_on)
     }
 }
 
-/// Where somebody goes whose sign-in is over.
+/// Returns the redirect for a user whose sign-in has expired.
 pub(super) fn over() -> Response {
     page::see_other("/login?done=over")
 }
 
-/// The realm as it is in this state: its rules may have changed since the request came.
+/// Reloads the realm from this state, since its settings may have changed after the request arrived.
 pub(super) fn realm_of(visit: &Visit, read: &impl Read) -> Result<Stored<Realms>, Abort> {
     realm::get(read, &visit.call.realm.key)?.ok_or_else(|| Abort::denied(Denied::Ended))
 }

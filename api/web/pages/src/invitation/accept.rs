@@ -1,4 +1,4 @@
-//! Joining as the member who is signed in.
+//! Accepting an invitation as the signed-in user.
 
 use axum::response::Response;
 use raft_store_core::TxDecision;
@@ -20,7 +20,7 @@ pub(super) async fn accept(visit: &Visit, token: &TokenHash, session: &LiveSessi
     });
     match accepted.await? {
         Some(Accepted::Joined) => Ok(page::see_other("/account?done=joined")),
-        // The same page says that somebody has to decide.
+        // The same page now says that a decision is pending.
         Some(Accepted::Asked | Accepted::Later) => Ok(page::see_other(visit.call.parts.uri.path())),
         None => Err(visit.fail(PageFault::LinkGone)),
     }

@@ -1,7 +1,7 @@
-//! `/invitation/{token}`: the mailed link of an invitation.
+//! `/invitation/{token}`: the link in an invitation email.
 //!
-//! Opening it changes nothing. Whoever is signed in joins as who they are, or signs out first and makes an account: an invitation never
-//! changes the profile of an account that is there.
+//! Opening it changes nothing. A signed-in user joins with their current account, or signs out first and creates one:
+//! an invitation never changes the profile of an existing account.
 
 mod accept;
 mod register;
@@ -41,28 +41,28 @@ struct InvitationTemplate {
     visitor: Visitor,
 }
 
-/// Who has opened the link.
+/// The kind of visitor who opened the link.
 enum Visitor {
-    /// Somebody who is signed in.
+    /// A signed-in user.
     Member {
-        /// What the button says that joins.
+        /// The label of the join button.
         submit: Safe<String>,
-        /// That whoever invited has to decide, or was asked already.
+        /// A notice that the inviter has to decide, or has already been asked to.
         asks: Option<Safe<String>>,
-        /// Whether there is still something to press.
+        /// Whether the join button is still offered.
         may_accept: bool,
         other: SomebodyElse,
     },
-    /// Nobody known.
+    /// An anonymous visitor.
     Stranger {
         form: Box<ApplicationForm>,
-        /// Where they sign in if they have an account.
+        /// The sign-in URL, for a visitor who has an account.
         login: String,
     },
 }
 
 impl InvitationTemplate {
-    /// For the template that says who is signed in.
+    /// Returns the switch-user form, for the template that shows who is signed in.
     const fn member(&self) -> Option<&SomebodyElse> {
         match &self.visitor {
             Visitor::Member { other, .. } => Some(other),
@@ -78,7 +78,7 @@ async fn look(visit: &Visit) -> Result<(TokenHash, Open), PageError> {
     found.map(|open| (hash, open)).ok_or_else(|| visit.fail(PageFault::LinkGone))
 }
 
-/// "Ines Falk invites you to join Halden Array."
+/// Renders the introduction, such as "Ines Falk invites you to join Halden Array."
 fn invites(lang: Lang, open: &Open, organisation: &str) -> Safe<String> {
     match &open.inviter {
         Some(inviter) => {
@@ -89,7 +89,7 @@ fn invites(lang: Lang, open: &Open, organisation: &str) -> Safe<String> {
     }
 }
 
-/// What a member reads to whom the invitation was not sent.
+/// Returns the notice for a signed-in user to whom the invitation was not addressed, and whether the user may accept.
 fn asks(lang: Lang, open: &Open, session: &LiveSession) -> (Option<Safe<String>>, bool) {
     let (user, row) = (session.user(), &open.invitation.row);
     let words = |key| Some(around(lang, key, "address", &row.email));
@@ -104,7 +104,7 @@ fn asks(lang: Lang, open: &Open, session: &LiveSession) -> (Option<Safe<String>>
     }
 }
 
-/// The page, with what was wrong before.
+/// Renders the page, with the errors of the previous submission.
 async fn draw(
     visit: &Visit,
     open: &Open,
@@ -147,7 +147,7 @@ async fn draw(
     Ok(response)
 }
 
-/// `GET /invitation/{token}`.
+/// Handles `GET /invitation/{token}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -157,7 +157,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visit, &open, (StatusCode::OK, None), Faults::none()).await
 }
 
-/// `POST /invitation/{token}`.
+/// Handles `POST /invitation/{token}`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (hash, open) = look(&visit).await?;
@@ -168,7 +168,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     match session {
         Some(session) if visit.call.form.has("accept") => accept::accept(&visit, &hash, &session).await,
-        // Somebody has signed in since in another window: they decide anew.
+        // A user has since signed in in another window, so they must decide again.
         Some(_) => draw(&visit, &open, (StatusCode::OK, None), Faults::none()).await,
         None => register::register(&visit, &hash, &open).await,
     }

@@ -1,4 +1,4 @@
-//! Making an account by an invitation.
+//! Creating an account from an invitation.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -37,7 +37,7 @@ pub(super) async fn register(visit: &Visit, token: &TokenHash, open: &Open) -> R
         Ok(Registered::Admitted) => Ok(page::see_other(&format!("/link/{}", fresh.token.reveal()))),
         Ok(Registered::Applied) => Ok(page::see_other("/register?done=sent")),
         Err(RegisterError::Gone(_)) => Err(visit.fail(PageFault::LinkGone)),
-        // They have shown that the address is theirs, and so may know whether it has an account.
+        // The visitor has proved that the email address is theirs, so they may learn whether it has an account.
         Err(RegisterError::Account(AccountError::EmailTaken)) => {
             let refusal = Some(lang.text("invitation-known"));
             draw(visit, open, (StatusCode::CONFLICT, refusal), Faults::none()).await

@@ -1,4 +1,4 @@
-//! An attempt to sign in: it is counted, then the password is verified, then the session begins.
+//! A sign-in attempt: it is counted, then the password is verified, and then the session is created.
 
 use http::header::USER_AGENT;
 use raft_store_core::TxDecision;
@@ -15,16 +15,16 @@ use zeroize::Zeroizing;
 use crate::error::PageError;
 use crate::visit::Visit;
 
-/// Why a sign-in failed, as the log says it.
+/// The reason why a sign-in failed, for the log.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum NotSignedIn {
     #[error(transparent)]
     Throttled(#[from] Throttled),
     #[error(transparent)]
     Refused(#[from] SignInRefused),
-    #[error("realm is gone")]
+    #[error("realm no longer exists")]
     RealmGone,
-    #[error("an identity manager gives no answer")]
+    #[error("an identity source is not responding")]
     ManagerDown,
 }
 
@@ -35,21 +35,21 @@ pub(crate) async fn begin(visit: &Visit, login: &str) -> Result<Result<Attempt, 
     visit.transact(|tx| signin::begin(tx, &visit.call.realm.key, login, device, &caller)).await
 }
 
-/// Verifies a password that is kept here.
+/// Verifies a locally stored password.
 pub(crate) async fn prove(visit: &Visit, attempt: &Attempt, password: Zeroizing<String>) -> Result<Proof, PageError> {
     let proof = visit.services.prove::<Unavailable>(&visit.call.context.request(), attempt, password).await;
     proof.map_err(|why| visit.unavailable(why))
 }
 
-/// Counts a refusal for the realm's audit chain. A login name that belongs to no user is not recorded: people type
-/// passwords there.
+/// Counts a rejected attempt for the realm's audit chain. A username that belongs to no user is not recorded, because
+/// users sometimes type their password into that field.
 pub(crate) fn note(visit: &Visit, kind: RefusalKind, user: Option<UserId>) {
     let subject = user.map(|user| user.to_string()).unwrap_or_default();
     visit.services.refusals.note(Some(&visit.call.realm.key), kind, &subject, visit.call.context.client());
 }
 
-/// The values of a new session in this browser, and its token. `amr` is what has just been proved, and `going` the continuation
-/// of what waits for the sign-in.
+/// Builds a new session for this browser and returns it with its token. `amr` lists the authentication methods just
+/// verified, and `going` is the continuation to resume after the sign-in.
 pub(crate) fn new_session(
     visit: &Visit,
     amr: Vec<Amr>,
@@ -67,7 +67,8 @@ pub(crate) fn new_session(
     Ok((token, NewSession { seed, old: visit.call.presented_session, device: visit.random()?, going }))
 }
 
-/// Counts the attempt, verifies the password, and begins the session or, where something is missing, a pending sign-in.
+/// Counts the attempt, verifies the password, and creates the session or, if an action is still required, a pending
+/// sign-in.
 pub(super) async fn sign_in(
     visit: &Visit,
     login: &str,

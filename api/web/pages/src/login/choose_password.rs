@@ -1,4 +1,4 @@
-//! `/login/password`: somebody whose password is temporary chooses another one, and goes on to where they were going.
+//! `/login/password`: a user with a temporary password chooses a new one, and continues to their destination.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -21,7 +21,7 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{language, new_password, page, shell};
 
-/// The sign-in that waits for a new password in this browser.
+/// The pending sign-in in this browser that waits for a new password.
 struct Waiting {
     token: TokenHash,
     pending: LivePending,
@@ -37,7 +37,7 @@ async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
         .view(Freshness::Linearizable, |view| {
             let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
             let Some(temporary) = pending::temporary_password(view, &pending)? else { return Ok(None) };
-            // A request that has waited for too long is over, the sign-in is not.
+            // An expired return target does not invalidate the sign-in.
             let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
             Ok(Some(Waiting { token, pending, temporary, onwards }))
         })
@@ -66,7 +66,7 @@ async fn draw(
     new_password::draw(visit, chooser, said, faults).await
 }
 
-/// `GET /login/password`. Whoever has no sign-in that waits begins a new one.
+/// Handles `GET /login/password`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -78,7 +78,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
 }
 
-/// `POST /login/password`.
+/// Handles `POST /login/password`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };
@@ -104,7 +104,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     Ok(finished.unwrap_or_else(|_| sign_in_again(&waiting)))
 }
 
-/// The new password is set, but there is no session: the person signs in with it, and goes on from there.
+/// Redirects to the sign-in page when the new password is set but there is no session. The user signs in with it and
+/// continues from there.
 fn sign_in_again(waiting: &Waiting) -> Response {
     let login = with_new_password(&waiting.pending.user.row.user_name);
     page::see_other(&match &waiting.onwards {
@@ -113,7 +114,7 @@ fn sign_in_again(waiting: &Waiting) -> Response {
     })
 }
 
-/// Signs the person in, or sends them to the next step.
+/// Signs the user in, or redirects them to the next step.
 pub(crate) async fn finish(
     visit: &Visit,
     pending: &OpaqueToken,

@@ -1,4 +1,5 @@
-//! `/login/profile`: somebody fills in what the realm has come to ask of its people, and goes on to where they were going.
+//! `/login/profile`: a user fills in the profile fields that the realm now requires, and continues to their
+//! destination.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -18,7 +19,7 @@ use crate::profile_page::{self, ProfilePage};
 use crate::visit::Visit;
 use crate::{language, page, profile_inputs, shell};
 
-/// The sign-in that waits in this browser for a complete profile.
+/// The pending sign-in in this browser that waits for a complete profile.
 struct Waiting {
     token: TokenHash,
     missing: Vec<ProfileField>,
@@ -32,7 +33,7 @@ async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
         .view(Freshness::Linearizable, |view| {
             let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
             let missing = pending::missing_fields(view, &pending)?;
-            // A request that has waited for too long is over, the sign-in is not.
+            // An expired return target does not invalidate the sign-in.
             let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
             Ok((!missing.is_empty()).then_some(Waiting { token, missing, onwards }))
         })
@@ -65,7 +66,7 @@ async fn draw(
     profile_page::draw(visit, page, binding, said, faults).await
 }
 
-/// `GET /login/profile`. Whoever has no sign-in that waits begins a new one.
+/// Handles `GET /login/profile`. Without a pending sign-in, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -77,7 +78,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
 }
 
-/// `POST /login/profile`.
+/// Handles `POST /login/profile`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };

@@ -1,4 +1,4 @@
-//! Where somebody goes who has proved who they are: to what they wanted or, first, to what is missing.
+//! The redirect after a user has authenticated: to their destination or, first, to a required action.
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
@@ -11,7 +11,7 @@ use crate::page;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 
-/// Where people do what is missing.
+/// Returns the path of the page on which the user completes a required action.
 pub(crate) const fn page_of(missing: Obstacle) -> &'static str {
     match missing {
         Obstacle::FactorNotShown => "/login/factor",
@@ -19,13 +19,14 @@ pub(crate) const fn page_of(missing: Obstacle) -> &'static str {
         Obstacle::TemporaryPassword => "/login/password",
         Obstacle::RulesUnsigned => "/login/rules",
         Obstacle::ProfileIncomplete => "/login/profile",
-        // There is nothing that they could do, and no sign-in waits for it.
+        // The user can do nothing about these, and no sign-in is left pending for them.
         Obstacle::Suspended | Obstacle::Ended | Obstacle::Unconfirmed => "/login",
     }
 }
 
-/// Sends the browser on with the cookies of its new session, or with that of a sign-in that waits. `address` is that of one of our
-/// paths, where the person came from. The token is the session's or the pending sign-in's.
+/// Redirects the browser, setting the cookies of its new session or the cookie of a pending sign-in. `address` turns
+/// one of our paths into a URL on the host that the user came from. The token is the session's or the pending
+/// sign-in's.
 pub(crate) fn go_on(
     visit: &Visit,
     token: &OpaqueToken,

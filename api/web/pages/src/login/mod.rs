@@ -1,4 +1,4 @@
-//! `/login`: name and password on one page, and a page for each thing that may be missing after that.
+//! `/login`: username and password on one page, and a page for each action that may be required after that.
 
 mod attempt;
 mod choose_password;
@@ -47,27 +47,27 @@ struct LoginTemplate {
     continuation: Option<String>,
     username: String,
     forgot: Safe<String>,
-    /// Whether people can apply for an account.
+    /// Whether users can register for an account.
     register: bool,
-    /// Where the person can sign in with a certificate, if that is possible.
+    /// The URL for signing in with a certificate, if that is possible.
     certificate: Option<String>,
-    /// The same with a passkey.
+    /// The URL for signing in with a passkey, if that is possible.
     passkey: Option<String>,
     providers: Vec<provider::Button>,
-    /// Whether an address alone leads to the page of its organisation.
+    /// Whether entering only an email address leads to the sign-in page of its organisation.
     finds_organisation: bool,
-    /// Where the form for a password is, if this page does not show it.
+    /// The URL of the password form, if this page hides it.
     password_form: Option<String>,
 }
 
 impl LoginTemplate {
-    /// Whether typing begins with the password, because the user name is known.
+    /// Returns whether the password field gets the focus, because the username is known.
     fn at_password(&self) -> bool {
         !self.username.is_empty() && !self.faults.has("username")
     }
 }
 
-/// What the page says beside its form.
+/// The HTTP status, the messages and the prefilled username of the sign-in page.
 #[derive(Default)]
 struct Said {
     status: StatusCode,
@@ -98,7 +98,7 @@ async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Res
     let client = pending.and_then(|pending| pending.client_name.as_deref());
     let realm = &visit.call.realm.row;
     let by_mail = forgotten::offered(realm, &said.username);
-    // The sentence about a forgotten password may lead there already.
+    // The forgotten-password text may already link to the help page.
     let help = shell.help.clone().filter(|help| by_mail.is_some() || support::asked(realm).as_ref() != Some(help));
     let forgot = match by_mail {
         Some(href) => inner_link(&href, &visit.lang.text("forgotten-link")),

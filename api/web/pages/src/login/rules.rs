@@ -1,4 +1,4 @@
-//! `/login/rules`: somebody who has to sign the rules of use does so, and goes on to where they were going.
+//! `/login/rules`: a user who has to sign the acceptable use policy does so, and continues to their destination.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -19,7 +19,7 @@ use crate::{language, page};
 
 const PATH: &str = "/login/rules";
 
-/// The sign-in that waits for a signature in this browser.
+/// The pending sign-in in this browser that waits for a signature.
 struct Waiting {
     token: TokenHash,
     pending: LivePending,
@@ -36,7 +36,7 @@ async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
             let Ok(pending) = pending::look(view, &visit.call.realm.key, &token)? else { return Ok(None) };
             let rules = current(view, visit)?.filter(|_| pending.missing == Some(Obstacle::RulesUnsigned));
             let Some(rules) = rules else { return Ok(None) };
-            // A request that has waited for too long is over, the sign-in is not.
+            // An expired return target does not invalidate the sign-in.
             let onwards = Onwards::open(view, &visit.call.realm, &pending.record.going)?;
             Ok(Some(Waiting { token, pending, rules, onwards, now: raft_store_core::Read::now(view) }))
         })
@@ -50,14 +50,14 @@ async fn waiting(visit: &mut Visit) -> Result<Option<Waiting>, PageError> {
 async fn ask(visit: &Visit, waiting: &Waiting, said: (StatusCode, Option<String>)) -> Result<Response, PageError> {
     let request = waiting.onwards.as_ref().and_then(Onwards::request);
     let form = Form {
-        // The form is for this sign-in alone: somebody else may begin one in the same browser.
+        // The form is bound to this sign-in, because another user may start one in the same browser.
         csrf: visit.bind_to(&waiting.token).await?.proof,
         ..Form::new(visit.lang, PATH, &waiting.pending.user.row, &waiting.rules, waiting.now)
     };
     draw(visit, &waiting.rules, Ok(form), said, request.is_some_and(|request| request.leads_on)).await
 }
 
-/// `GET /login/rules`. Whoever has no sign-in that waits for this begins a new one.
+/// Handles `GET /login/rules`. Without a sign-in pending at this step, it redirects to a new one.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -69,7 +69,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
 }
 
-/// `POST /login/rules`.
+/// Handles `POST /login/rules`.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let Some(waiting) = waiting(&mut visit).await? else { return Err(visit.fail(PageFault::Stale)) };

@@ -12,10 +12,10 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{language, page};
 
-/// The user name to begin with, as in OpenID Connect.
+/// The parameter that prefills the username, as in OpenID Connect.
 const HINT: &str = "login_hint";
 
-/// Where somebody signs in with the password that they have just set.
+/// Returns the URL at which a user signs in with the password that they have just set.
 pub(crate) fn with_new_password(user_name: &str) -> String {
     format!(
         "/login?{}",
@@ -23,7 +23,7 @@ pub(crate) fn with_new_password(user_name: &str) -> String {
     )
 }
 
-/// Somebody who is signed in already, and whom no application sent, goes to their account.
+/// Shows the sign-in page. A user who is already signed in and was not sent by a client is redirected to their account.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);

@@ -19,7 +19,7 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{moment, page};
 
-/// A sign-in that is refused says the same whatever the reason; the log knows it.
+/// Handles the sign-in form. A rejected sign-in gets the same message whatever the reason, which is only logged.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let mut visit = Visit::new(services, call);
     let (own, onwards) = visit
@@ -40,7 +40,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let username = text::trimmed(visit.call.form.get("username").unwrap_or_default()).to_owned();
     let said = Said { username: username.clone(), ..Said::default() };
     if !own {
-        // The page was open for too long, or another site sent this: nothing is looked at, what was typed is kept.
+        // The page was open for too long, or another site sent the form: nothing is checked, and the entered username
+        // is kept.
         let refusal = Some(lang.text("shell-expired"));
         return draw(&visit, onwards, Said { status: StatusCode::FORBIDDEN, refusal, ..said }).await;
     }
@@ -82,7 +83,8 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// The same words for every reason, except for those who have to wait: they would hear the same with the right password.
+/// Renders a rejected sign-in. The message is the same for every reason except throttling, which would be reported with
+/// the right password too, and an unavailable identity source.
 async fn refuse(
     visit: &Visit,
     onwards: Option<Onwards>,
@@ -90,7 +92,7 @@ async fn refuse(
     said: Said,
 ) -> Result<Response, PageError> {
     let lang = visit.lang;
-    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "sign-in refused");
+    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %reason, "sign-in rejected");
     let (status, refusal, outcome) = match reason {
         NotSignedIn::Throttled(Throttled { retry_after }) => {
             (StatusCode::TOO_MANY_REQUESTS, moment::try_later(lang, retry_after), SignInOutcome::Throttled)

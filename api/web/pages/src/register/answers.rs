@@ -1,4 +1,4 @@
-//! What somebody filled in, and what is wrong with it.
+//! A submitted registration form, and its validation errors.
 
 use woad_enrolment::registration::NewRegistration;
 use woad_identity::GroupId;
@@ -13,11 +13,11 @@ use crate::faults::Faults;
 use crate::text::Lang;
 use crate::visit::Visit;
 
-/// A filled-in form.
+/// A submitted registration form.
 pub(crate) struct Answers(pub(crate) NewRegistration);
 
 impl Answers {
-    /// Reads the posted form. What is missing stands in the faults; whether the rest is right, the domain says.
+    /// Parses the posted form. Missing fields are returned as errors; the domain layer validates the rest.
     pub(crate) fn of(visit: &Visit, asked: &Asked) -> Result<Self, Faults> {
         let (lang, form) = (visit.lang, &visit.call.form);
         let value = |name: &str| trimmed(form.get(name).unwrap_or_default()).replace("\r\n", "\n");
@@ -46,7 +46,7 @@ impl Answers {
     }
 }
 
-/// The field of the form that the domain names as SCIM does.
+/// Returns the form field for a SCIM attribute name, as used in the domain layer's errors.
 fn field(asked: &Asked, scim: &str) -> Option<String> {
     let of_all = match scim {
         "userName" => Some(USER_NAME),
@@ -67,7 +67,7 @@ fn field(asked: &Asked, scim: &str) -> Option<String> {
     of_all.map(str::to_owned).or_else(|| asked().map(|field| field.name().to_owned()))
 }
 
-/// Why an application was refused, in words: of the whole form, or beside the field at fault.
+/// Converts a rejected registration to messages: one for the whole form, or one beside the invalid field.
 pub(crate) fn faults_of(lang: Lang, asked: &Asked, error: &(impl Refusal + Clone)) -> (Option<String>, Faults) {
     let DomainError { code, field: scim, .. } = DomainError::from(error.clone());
     let words = match code {

@@ -1,7 +1,8 @@
-//! `/register/confirm/{token}`: the mailed link, by which applicants show that the address is theirs. Afterwards the same page tells how
-//! far their application is, and asks those who may be members already whether that is so.
+//! `/register/confirm/{token}`: the emailed link with which applicants verify their email address. Afterwards, the same
+//! page shows the status of their registration request, and asks applicants who may already be members whether they
+//! are.
 //!
-//! Opening the link changes nothing, because programs such as mail filters open links before people do.
+//! Opening the link changes nothing, because programs such as email filters open links before users do.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -20,14 +21,14 @@ use crate::error::PageError;
 use crate::visit::Visit;
 use crate::{language, mailed_link, page};
 
-/// The field of the button by which a member says that the application is theirs.
+/// The field of the button with which an existing member claims the registration request.
 const MINE: &str = "mine";
 
-/// An application, and what its link still opens.
+/// A registration request, and what its link still allows.
 pub(super) struct Found {
     pub(super) request: Stored<RegistrationRequests>,
     pub(super) status: RequestStatus,
-    /// Whether the link leads to the first password as well.
+    /// Whether the link also allows setting the first password.
     pub(super) sets_password: bool,
 }
 
@@ -42,7 +43,7 @@ async fn look(visit: &Visit) -> Result<(TokenHash, Found), PageError> {
     found.await?.map(|found| (hash, found)).ok_or_else(|| visit.fail(PageFault::LinkGone))
 }
 
-/// `GET /register/confirm/{token}`.
+/// Handles `GET /register/confirm/{token}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -52,7 +53,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     state::draw(&visit, &found, (StatusCode::OK, None)).await
 }
 
-/// `POST /register/confirm/{token}`. Sent twice, it does the same once.
+/// Handles `POST /register/confirm/{token}`. It is idempotent.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (hash, found) = look(&visit).await?;
@@ -75,11 +76,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     }
 }
 
-/// The application goes to the account that is there.
+/// Merges the registration request into the existing account.
 async fn merge(visit: &Visit, token: &TokenHash, found: &Found) -> Result<Response, PageError> {
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     let caller = visit.call.caller(session.as_ref());
-    // The account gains an email address and perhaps a certificate, either of which opens it.
+    // The account gains an email address and perhaps a certificate, either of which gives access to it.
     let is_recent = visit.view(Freshness::Local, |view| access::has_recent_login(view, &visit.call.realm.key, &caller));
     if session.is_some() && !is_recent.await? {
         return come_back::reauthenticate(visit).await;
@@ -92,7 +93,8 @@ async fn merge(visit: &Visit, token: &TokenHash, found: &Found) -> Result<Respon
         Ok(()) => return Ok(page::see_other("/account?done=merged")),
         Err(MergeError::Certificate(_)) => "certificate-taken",
         Err(MergeError::Address(_)) => "confirm-not-merged",
-        // Somebody has decided meanwhile, or somebody else has signed in: the page shows what there is now.
+        // The request has been decided in the meantime, or another user has signed in: the page shows the current
+        // state.
         Err(_) => return Ok(page::see_other(visit.call.parts.uri.path())),
     };
     state::draw(visit, found, (StatusCode::CONFLICT, Some(visit.lang.text(key)))).await

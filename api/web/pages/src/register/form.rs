@@ -1,5 +1,5 @@
-//! The form on which somebody applies for an account, as `templates/application.html` draws it. The pages for everybody and for
-//! invited people have the same.
+//! The registration form, as `templates/application.html` renders it. Public registration and invitations use the same
+//! form.
 
 use askama::filters::Safe;
 use raft_store_core::{Abort, Read};
@@ -25,56 +25,56 @@ pub(super) const EMAIL: &str = "email";
 pub(super) const USER_NAME: &str = "username";
 pub(super) const NOTES: &str = "notes";
 pub(super) const GROUP: &str = "group";
-/// Says that the certificate of this browser is to be taken along.
+/// The parameter that requests attaching this browser's certificate to the registration.
 pub(super) const CERTIFICATE: &str = "certificate";
 
-/// What this realm asks for.
+/// The fields and groups that this realm's registration form has.
 pub(crate) struct Asked {
     pub(super) fields: ProfileFields,
-    /// Whether they say why they want to join.
+    /// Whether applicants state why they want to join.
     pub(super) notes: Need,
-    /// The groups to choose from; an invitation leaves no choice.
+    /// The groups to choose from; an invitation offers no choice.
     pub(super) groups: Vec<OfferedGroup>,
 }
 
 impl Asked {
-    /// Of everybody.
+    /// Returns the configuration for public registration.
     pub(crate) fn of_all(visit: &Visit, read: &impl Read) -> Result<Self, Abort> {
         let realm = &visit.call.realm;
         let fields = realm.row.profile_fields();
         Ok(Self { notes: fields.notes(), fields, groups: offered_groups(read, realm)? })
     }
 
-    /// Of somebody who is invited.
+    /// Returns the configuration for an invited user.
     pub(crate) fn of_invited(visit: &Visit) -> Self {
         Self { fields: visit.call.realm.row.profile_fields(), notes: Need::Hidden, groups: Vec::new() }
     }
 }
 
-/// A group to choose.
+/// A selectable group.
 pub(crate) struct Choice {
     pub(crate) value: String,
     pub(crate) words: String,
     pub(crate) chosen: bool,
 }
 
-/// See the module's documentation.
+/// The registration form's inputs, state and errors, for the template.
 pub(crate) struct ApplicationForm {
     pub(crate) csrf: String,
     pub(crate) begun: String,
     pub(crate) inputs: Vec<Input>,
     pub(crate) groups: Vec<Choice>,
     pub(crate) notes: Option<Input>,
-    /// The certificate that the person asked this browser to show, or why it does not count.
+    /// The subject of the certificate that the user chose to present, or the reason why it is rejected.
     pub(crate) certificate: Option<Result<String, String>>,
-    /// Where the browser is asked for one.
+    /// The URL at which the browser is asked for a certificate.
     pub(crate) show_certificate: Option<String>,
-    /// That whoever sends the form accepts the rules of use, if there are any.
+    /// The notice that submitting the form accepts the acceptable use policy, if the realm has one.
     pub(crate) rules: Option<Safe<String>>,
     pub(crate) faults: Faults,
 }
 
-/// Who is expected to fill in the form: the fields begin with that.
+/// The known details of the expected applicant, which prefill the form.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Expected {
     pub(crate) email: String,
@@ -82,7 +82,7 @@ pub(crate) struct Expected {
 }
 
 impl ApplicationForm {
-    /// The form, with what was filled in already.
+    /// Builds the form, with the values that have already been entered.
     pub(crate) fn new(
         visit: &Visit,
         read: &impl Read,
@@ -111,8 +111,8 @@ impl ApplicationForm {
         })
     }
 
-    /// Whether typing begins here: in the first field that is to be mended, or in the first of all. Where that is filled in already,
-    /// people read first.
+    /// Returns whether this input gets the focus: the first field with an error, or else the very first field. If that
+    /// one is prefilled, nothing is focused, so that users read first.
     pub(crate) fn begins_with(&self, input: &Input) -> bool {
         let first = match self.faults.iter().next() {
             Some(fault) => self.inputs.iter().find(|input| input.id == fault.field),
@@ -174,7 +174,7 @@ fn choices(lang: Lang, groups: &[OfferedGroup], chosen: &str) -> Vec<Choice> {
     std::iter::once(none).chain(groups.iter().map(choice)).collect()
 }
 
-/// The certificate that the person has asked this browser to show, or why it does not count.
+/// Returns the certificate that the user chose to present, or the reason why it is rejected.
 pub(super) fn taken_along(visit: &Visit) -> Option<Result<CertificateIdentity, String>> {
     let asked = visit.call.query.has(CERTIFICATE) || visit.call.form.has(CERTIFICATE);
     asked.then(|| certificate::own(visit))

@@ -1,5 +1,5 @@
-//! `/register`: people apply for an account. Whether somebody with this address is a member already, no answer tells: the mail
-//! does.
+//! `/register`: users request an account. No response reveals whether a member already has the email address; only the
+//! email does.
 
 mod answers;
 mod confirm;
@@ -38,17 +38,17 @@ use crate::{page, support};
 struct RegisterTemplate {
     shell: Shell,
     title: String,
-    /// The message that says what happens after the form.
+    /// The key of the message that explains what happens after the form is submitted.
     course: &'static str,
-    /// Who is signed in, and so has an account.
+    /// A notice that the visitor is signed in, and so already has an account.
     member: Option<Safe<String>>,
-    /// The account at a provider that the new one is linked to.
+    /// The provider account to which the new account will be linked.
     arrival: Option<Safe<String>>,
     refusal: Option<String>,
     form: ApplicationForm,
 }
 
-/// The form, with what was wrong before.
+/// Renders the form, with the errors of the previous submission.
 async fn draw(
     visit: &Visit,
     (status, refusal): (StatusCode, Option<String>),
@@ -88,7 +88,7 @@ async fn draw(
     Ok(response)
 }
 
-/// For realms in which nobody can apply.
+/// Renders the page for realms in which registration is closed.
 async fn closed(visit: &Visit) -> Result<Response, PageError> {
     let (lang, realm) = (visit.lang, &visit.call.realm);
     let organisation = crate::shell::organisation(realm);

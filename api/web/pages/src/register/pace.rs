@@ -1,5 +1,6 @@
-//! A quiet check for programs that fill in forms: a field that people don't see, and how soon after the page the form comes. Nobody
-//! is turned away by it. Whoever seems to be a program gets the form again, and sends it once more; programs don't.
+//! An unobtrusive check for bots that fill in forms: a honeypot field that users do not see, and the time between
+//! showing the form and receiving it. No one is turned away by it. A suspected bot is shown the form again; a user
+//! submits it once more, whereas bots do not.
 
 use std::time::Duration;
 
@@ -8,16 +9,16 @@ use woad_identity::continuation::{self, Kind};
 
 use crate::visit::Visit;
 
-/// The field that people don't see.
+/// The honeypot field, which users do not see.
 pub(crate) const TRAP: &str = "fax";
-/// The field with the sealed time.
+/// The field with the sealed time at which the form was first shown.
 pub(crate) const BEGUN: &str = "begun";
-/// Nobody fills in a whole form so fast, not even with a browser that knows their name.
+/// The minimum time for filling in the form. No user is faster, even with browser autofill.
 const LEAST_MS: u64 = 3_000;
-/// As long as the proof of a form counts.
+/// The maximum age of the sealed time, which equals the lifetime of a form's CSRF token.
 const LONGEST: Duration = woad_identity::csrf::MAX_FORM_AGE;
 
-/// When the form was first shown to this person, sealed.
+/// Returns the sealed time at which the form was first shown to this user.
 pub(crate) fn begun(visit: &Visit, read: &impl Read) -> Result<String, Abort> {
     let realm = &visit.call.realm.key;
     match visit.call.form.get(BEGUN) {
@@ -26,7 +27,7 @@ pub(crate) fn begun(visit: &Visit, read: &impl Read) -> Result<String, Abort> {
     }
 }
 
-/// Whether the posted form seems to be filled in by a program.
+/// Returns whether the posted form appears to have been filled in by a bot.
 pub(crate) fn seems_automatic(visit: &Visit, read: &impl Read) -> Result<bool, Abort> {
     let text = visit.call.form.get(BEGUN).unwrap_or_default();
     let opened = continuation::open(read, &visit.call.realm.key, Kind::Form, text, LONGEST)?;

@@ -13,7 +13,7 @@ use crate::language;
 use crate::message::{self, Message};
 use crate::visit::Visit;
 
-/// The form; or, after it was sent, what comes next.
+/// Shows the form or, after it has been submitted, the next steps.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);

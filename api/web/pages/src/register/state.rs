@@ -1,4 +1,4 @@
-//! How far an application is, as the applicant reads it.
+//! The status of a registration request, as the applicant sees it.
 
 use askama::Template;
 use askama::filters::Safe;
@@ -26,29 +26,29 @@ struct StateTemplate {
     refusal: Option<String>,
     csrf: String,
     asks: Option<Question>,
-    /// The way on: its address, and what it is called.
+    /// The URL and label of the link to the next step.
     onwards: Option<(String, String)>,
 }
 
-/// What the applicant is asked.
+/// The question that the applicant is asked.
 enum Question {
-    /// Whether it was them.
+    /// Whether they submitted this registration.
     Applied { name: String, user_name: String, email: String },
-    /// Whether they are a member already. Who that might be, only the member is told.
+    /// Whether they are already a member. Only that member is told which account is meant.
     Member(Member),
 }
 
 enum Member {
-    /// They are signed in to the account that somebody thinks of. They see what it gets: another's certificate would let
-    /// that one in.
+    /// The visitor is signed in to the suspected account. They are shown what the account would gain, because another
+    /// user's certificate would give that user access.
     Right { words: Safe<String>, email: String, certificate: Option<String> },
-    /// Somebody else is signed in.
+    /// Another user is signed in.
     Other(Safe<String>),
-    /// Nobody is.
+    /// No user is signed in.
     Nobody,
 }
 
-/// What the page says of an application.
+/// The texts that the page shows for a registration request's status.
 struct Told {
     title: &'static str,
     words: Vec<Safe<String>>,
@@ -80,7 +80,7 @@ fn told(lang: Lang, found: &Found, organisation: &str, path: &str) -> Told {
     }
 }
 
-/// Whether somebody who may be a member is signed in as that.
+/// Determines whether the visitor is signed in as the member that the applicant may be.
 fn member(visit: &Visit, read: &impl Read, member: UserId, row: &RegistrationRequest) -> Result<Member, Abort> {
     let Some(session) = visit.session(read)? else { return Ok(Member::Nobody) };
     let user = session.user();
@@ -96,7 +96,7 @@ fn member(visit: &Visit, read: &impl Read, member: UserId, row: &RegistrationReq
     })
 }
 
-/// The page, with what was wrong before.
+/// Renders the page, with the errors of the previous submission.
 pub(super) async fn draw(
     visit: &Visit,
     found: &Found,

@@ -1,4 +1,4 @@
-//! `POST /start-registration`. Clients register at `POST /register`.
+//! `POST /start-registration`. (`POST /register` is for OAuth client registration.)
 
 use axum::response::Response;
 use http::StatusCode;
@@ -18,7 +18,7 @@ use crate::login::provider;
 use crate::page;
 use crate::visit::Visit;
 
-/// Sends the application. What was typed stays in the form until that is done.
+/// Submits the registration request. The form keeps the entered values until that succeeds.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (own, automatic, asked) = visit
@@ -50,7 +50,7 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     match applied.await?.ok_or_else(|| visit.fail(PageFault::Stale))? {
         Ok(_) => {
             let mut response = page::see_other("/register?done=sent");
-            // The next person at this browser must not take it along.
+            // The next user of this browser must not inherit the external identity.
             let cleared = new.account_elsewhere.as_ref().and_then(|_| cookie::ARRIVAL.clear());
             response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));
             Ok(response)

@@ -1,4 +1,5 @@
-//! The pages that SAML needs on both sides, towards institutes and towards applications.
+//! The pages that both SAML roles need: as service provider towards IdPs, and as identity provider towards
+//! applications.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -14,12 +15,13 @@ use crate::visit::Visit;
 
 pub(crate) const SIGNED_OUT: &str = "/login?done=logout";
 
-/// An id for a message of ours.
+/// Generates an ID for an outgoing SAML message.
 pub(crate) fn fresh_id(visit: &Visit) -> Result<String, PageError> {
     Ok(format!("_{}", OpaqueToken::from_random(&visit.random()?).reveal()))
 }
 
-/// Says that a message counts for nothing. The reason is in English, since it is its sender's administrators who have to act on it.
+/// Renders the error page for a rejected message. The reason is in English, since the sender's administrators have to
+/// act on it.
 pub(crate) async fn refused(
     visit: &Visit,
     words: &str,
@@ -35,8 +37,9 @@ pub(crate) async fn refused(
     message::show(visit, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message).await
 }
 
-/// Leads to the address at which somebody is signed out of something with this name, and has the browser keep a text until it comes
-/// back. It is no redirect, since browsers let our forms lead nowhere else.
+/// Sends the browser to the logout URL of the party with this name, and stores `kept` in a cookie until it returns.
+/// This is a page with a `Refresh` header, not a redirect, because browsers do not let our forms redirect to other
+/// sites.
 pub(crate) async fn leave(visit: &Visit, (name, address): (&str, String), kept: &str) -> Result<Response, PageError> {
     let (lang, refresh) = (visit.lang, HeaderValue::from_str(&format!("0; url={address}")));
     let message = Message {

@@ -1,4 +1,5 @@
-//! `woadctl config export`, `plan`, `apply` and `drift`. The node compares and writes; this reads the files and shows its answers.
+//! `woadctl config export`, `plan`, `apply` and `drift`. The node compares and writes; this module reads the files and
+//! prints the results.
 
 mod files;
 mod node;
@@ -18,27 +19,27 @@ use node::Node;
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Print a realm's configuration as YAML, without people, memberships and secrets.
+    /// Print a realm's configuration as YAML, without users, memberships or secrets.
     Export(ExportArgs),
-    /// Show what applying files would change.
+    /// Show what applying the files would change.
     Plan(PlanArgs),
-    /// Make a realm what files say. After an interruption, run it again.
+    /// Apply the files to a realm. After an interruption, run it again.
     Apply(ApplyArgs),
-    /// Show what was changed by hand and differs from files, and by whom. Exits with 1 if there is any.
+    /// Show the manual changes that differ from the files, and who made them. Exits with code 1 if there are any.
     Drift(FileArgs),
 }
 
 #[derive(Args)]
 pub(crate) struct ExportArgs {
-    /// The realm.
+    /// Realm ID.
     realm: String,
 }
 
 #[derive(Args)]
 pub(crate) struct FileArgs {
-    /// The realm.
+    /// Realm ID.
     realm: String,
-    /// A YAML file; may be repeated. A section that no file has is left alone, and an empty one means "none".
+    /// YAML file; can be repeated. A section that is in no file is left unchanged, and an empty section means "none".
     #[arg(long = "file", value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
 }
@@ -47,7 +48,7 @@ pub(crate) struct FileArgs {
 pub(crate) struct PlanArgs {
     #[command(flatten)]
     of: FileArgs,
-    /// Check each step by itself, for a change that is too large to simulate. Applying it can then stop halfway.
+    /// Check each step separately, for a change that is too large to simulate. Applying it can then stop halfway.
     #[arg(long)]
     no_simulation: bool,
 }
@@ -56,13 +57,13 @@ pub(crate) struct PlanArgs {
 pub(crate) struct ApplyArgs {
     #[command(flatten)]
     planning: PlanArgs,
-    /// Refuse unless the plan is still the one with this id.
+    /// Fail unless the plan still has this ID.
     #[arg(long, value_name = "ID")]
     plan: Option<String>,
-    /// Delete what the files' sections don't have.
+    /// Delete the items that are missing from the files' sections.
     #[arg(long)]
     delete: bool,
-    /// Undo changes by hand that differ from the files.
+    /// Overwrite manual changes that differ from the files.
     #[arg(long)]
     overwrite: bool,
 }
@@ -73,7 +74,7 @@ fn show(operator: &Operator, steps: &[Step], warnings: &[String], id: &str) -> R
         .show(&json!({ "id": id, "steps": steps, "warnings": warnings }), |_| shown::plan(steps, warnings, id))
 }
 
-/// Requires that nothing is refused, unless another step may remove the cause.
+/// Fails if a step is rejected, unless another step may remove the cause.
 fn is_possible(steps: &[Step]) -> Result<(), Failure> {
     let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != Action::Compare);
     let refused =
@@ -87,11 +88,11 @@ fn is_allowed(steps: &[Step], id: &str, args: &ApplyArgs) -> Result<(), Failure>
     let (deletions, by_hand) =
         (steps.iter().map(|step| step.deletions).sum::<usize>(), steps.iter().filter(|step| step.by_hand).count());
     let why = if args.plan.as_ref().is_some_and(|read| read.trim() != id) {
-        "the realm or the files have changed since that plan was made: read this one".to_owned()
+        "the realm or the files have changed since that plan was created: review this plan".to_owned()
     } else if by_hand != 0 && !args.overwrite {
-        format!("changes by hand would be undone ({by_hand}): take them into the files, or add --overwrite")
+        format!("manual changes would be undone ({by_hand}): copy them into the files, or add --overwrite")
     } else if deletions != 0 && !args.delete {
-        format!("this deletes ({deletions}): add --delete if that is meant")
+        format!("the plan deletes items ({deletions}): add --delete if that is intended")
     } else {
         return is_possible(steps);
     };

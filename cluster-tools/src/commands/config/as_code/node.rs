@@ -1,4 +1,4 @@
-//! The requests that export, plan and apply, in pieces that a node takes.
+//! Sends the export, plan and apply requests, in batches that a node accepts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ use crate::commands::Operator;
 use crate::failure::Failure;
 use crate::output::note;
 
-/// Bytes of items after which no other one joins a request. A node takes a mebibyte.
+/// The size after which no further item is added to a request. A node accepts one mebibyte.
 const PIECE_BYTES: usize = 256 * 1024;
 
 pub(super) struct Node<'a> {
@@ -44,13 +44,13 @@ fn has_field(item: &Wanted, name: &str) -> bool {
     item.fields.as_ref().is_some_and(|fields| fields.contains_key(name))
 }
 
-/// Whether one step of a change can decide whether another succeeds.
+/// Returns whether one step of a change can decide whether another succeeds.
 fn depends_on_order(items: &[Wanted], steps: &[Step]) -> bool {
     items.iter().any(|item| item.fields.is_none() || has_field(item, RENAMED_FROM))
         || steps.iter().any(|step| step.refusal.as_ref().is_some_and(|refusal| refusal.may_pass))
 }
 
-/// The items that have a step, and those that a rename or deletion among the steps could affect.
+/// Returns the items that have a step, and those that a rename or deletion among the steps could affect.
 fn affected(items: &[Wanted], steps: &[Step]) -> Vec<Wanted> {
     let planned: BTreeSet<_> = steps.iter().map(|step| (step.section, step.name.as_str())).collect();
     let has_step = |item: &Wanted| planned.contains(&(item.section, item.name.as_str()));
@@ -77,7 +77,7 @@ impl Node<'_> {
         self.ask(|| Call::send(endpoint, &[self.realm], items)).await
     }
 
-    /// A whole section, with the position before it was read.
+    /// Fetches a whole section, with the position from before it was read.
     async fn section(&self, section: Section) -> Result<(BTreeMap<String, Fields>, u64), Failure> {
         let (mut all, mut after, mut position) = (BTreeMap::new(), None, u64::MAX);
         loop {
@@ -106,7 +106,8 @@ impl Node<'_> {
         Ok(document.into())
     }
 
-    /// The files' items, and then those that their sections don't have, to be deleted: last what others may need.
+    /// Returns the files' items, followed by deletions of the stored items that their sections lack. Items that others
+    /// may depend on are deleted last.
     pub(super) async fn with_deletions(&self, files: &Files) -> Result<Vec<Wanted>, Failure> {
         let mut all: Vec<Wanted> = files.sections.values().flat_map(BTreeMap::values).cloned().collect();
         for (&section, items) in files.sections.iter().rev().filter(|(section, _)| section.form() == Form::Named) {
@@ -133,7 +134,7 @@ impl Node<'_> {
         Ok(plan)
     }
 
-    /// Replaces the steps by those of a simulation, in which each step sees the result of the earlier ones.
+    /// Replaces the steps with those of a simulation, in which each step sees the result of the earlier ones.
     pub(super) async fn simulate(
         &self,
         plan: &mut Plan,
@@ -154,7 +155,7 @@ impl Node<'_> {
             Ok(cause)
         };
         let cause = if json!(request).to_string().len() > MAX_SIMULATION_BYTES {
-            too_large(format!("the change has more than {} MiB", MAX_SIMULATION_BYTES >> 20))?
+            too_large(format!("the change is larger than {} MiB", MAX_SIMULATION_BYTES >> 20))?
         } else {
             let call = || Call::send(&SIMULATE, &[self.realm], &request).with_extra_time(SIMULATION_TIMEOUT);
             match self.ask::<Plan>(call).await {
@@ -175,7 +176,7 @@ impl Node<'_> {
         Ok(())
     }
 
-    /// Applies items, again and again those that wait for others. Nothing is deleted before all else has succeeded.
+    /// Applies the items, retrying those that depend on others. Nothing is deleted until everything else has succeeded.
     pub(super) async fn apply(&self, mut items: Vec<Wanted>, steps: &[Step]) -> Result<(), Failure> {
         let seen: BTreeMap<_, _> = steps.iter().map(|step| ((step.section, step.name.as_str()), &step.seen)).collect();
         for item in &mut items {
@@ -195,7 +196,7 @@ impl Node<'_> {
                 }
                 if let Some((item, why)) = waiting.iter().find(|(_, why)| !why.may_pass || waiting.len() == left.len())
                 {
-                    let rest = "Other steps were done: woadctl config plan shows what is left";
+                    let rest = "Other steps were applied; woadctl config plan shows what is left";
                     return Err(Failure::Stopped(format!(
                         "{}: {}. {rest}",
                         place(item.section, &item.name),

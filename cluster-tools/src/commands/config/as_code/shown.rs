@@ -1,4 +1,4 @@
-//! Plans as people read them.
+//! Renders plans and drift reports as text.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ pub(super) fn place(section: Section, name: &str) -> String {
     printable(format!("{} {name}", section.name()).trim_end())
 }
 
-/// Stands for what a plan does, and for the state that it starts from.
+/// Returns a digest of a plan's changes and of the state that it starts from.
 pub(super) fn id(steps: &[Step]) -> String {
     let all: Vec<_> = steps
         .iter()
@@ -47,22 +47,22 @@ fn step(step: &Step) -> String {
     };
     let changes = step.changes.iter().filter(|_| step.action != Action::Delete);
     let mut lines: Vec<String> = changes.flat_map(|one| difference(step.section.form(), one)).collect();
-    lines.extend(step.secrets.iter().map(|name| format!("{name}: is written")));
+    lines.extend(step.secrets.iter().map(|name| format!("{name}: will be written")));
     lines.extend(
         step.compared
             .iter()
-            .map(|one| format!("{}: stays {}, not {}; it is the operators'", one.field, one.from, one.to)),
+            .map(|one| format!("{}: stays {}, not {}; only operators can change it", one.field, one.from, one.to)),
     );
     lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
     let by =
         step.author.as_ref().map(|(who, at_ms)| format!("by {who} at {}", cell(&json!({ "at_ms": at_ms }), "at_ms")));
     lines.extend(match by {
-        Some(by) => Some(format!("! {} {by}", if step.by_hand { "changed by hand, last" } else { "last changed" })),
-        None => step.by_hand.then(|| "! changed by hand, before the last 100,000 audit events".to_owned()),
+        Some(by) => Some(format!("! {} {by}", if step.by_hand { "changed manually, last" } else { "last changed" })),
+        None => step.by_hand.then(|| "! changed manually, before the last 100,000 audit events".to_owned()),
     });
     lines.extend(
         step.refusal.as_ref().map(|why| {
-            format!("! {}: {}", if why.may_pass { "waits for another step" } else { "refused" }, why.detail)
+            format!("! {}: {}", if why.may_pass { "depends on another step" } else { "refused" }, why.detail)
         }),
     );
     lines.iter().fold(format!("{sign} {}\n", place(step.section, &step.name)), |text, line| {
@@ -77,14 +77,14 @@ pub(super) fn plan(steps: &[Step], warnings: &[String], id: &str) -> String {
     let last = if made + changed + deleted == 0 {
         "nothing to change\n".to_owned()
     } else {
-        format!("plan {id}: {made} to make, {changed} to change, {deleted} to delete\n")
+        format!("plan {id}: {made} to create, {changed} to change, {deleted} to delete\n")
     };
     let warnings = warnings.iter().map(|warning| format!("warning: {}\n", printable(warning)));
     steps.iter().map(step).chain(warnings).chain([last]).collect()
 }
 
 pub(super) fn drift(steps: &[Step]) -> String {
-    // Only `plan` finds out whether another step removes the cause of a refusal.
+    // Only `plan` finds out whether another step removes the cause of a rejection.
     let describe =
         |one: &Step| step(&Step { refusal: one.refusal.clone().filter(|refusal| !refusal.may_pass), ..one.clone() });
     if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }

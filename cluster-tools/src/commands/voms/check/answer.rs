@@ -1,4 +1,4 @@
-//! Reads answers of VOMS servers.
+//! Parsing of VOMS server responses.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -6,14 +6,14 @@ use quick_xml::escape::unescape;
 
 use crate::table::printable;
 
-/// An answer to a request for an attribute certificate.
+/// The response to a request for an attribute certificate.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Answer {
-    /// The certificate in DER, with warnings.
+    /// The attribute certificate in DER, with the server's warnings.
     Certificate { der: Vec<u8>, warnings: Vec<String> },
-    /// Why there is none.
+    /// The server's error code and message.
     Refusal { code: String, message: String },
-    /// Something else: the first line of HTTP, if it has one.
+    /// Any other response. Holds its first line, if it has one.
     Other(String),
 }
 
@@ -36,7 +36,8 @@ impl Answer {
     }
 }
 
-/// The texts in all elements of this name. The answers have no attributes, and none inside itself.
+/// Returns the text of every XML element with this name. Elements in VOMS responses have no attributes and are never
+/// nested in themselves.
 fn elements<'a>(body: &'a str, name: &str) -> impl Iterator<Item = String> + use<'a> {
     let (begin, end) = (format!("<{name}>"), format!("</{name}>"));
     let mut rest = body;

@@ -1,4 +1,4 @@
-//! Against a server in this process, with certificates of a test authority.
+//! Tests of `woadctl voms check` against an in-process server, with certificates from a test CA.
 
 use std::fs;
 use std::io::{Read as _, Write as _};
@@ -29,7 +29,7 @@ fn certificate(name: &str) -> CertificateDer<'static> {
     CertificateDer::from_pem_slice(data(name).as_bytes()).unwrap()
 }
 
-/// Answers one client. Returns where.
+/// Starts a server that responds to one client, and returns its address.
 fn server(answer: Vec<u8>) -> Place {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -54,7 +54,7 @@ fn server(answer: Vec<u8>) -> Place {
     Place { host: Ipv4Addr::LOCALHOST.to_string(), port }
 }
 
-/// An answer with an attribute certificate for Alice.
+/// Builds a response with an attribute certificate for Alice.
 fn issued() -> Vec<u8> {
     let signer = Signer::new(data("pki/host.cert.pem").as_bytes(), data("pki/host.key.pem").as_bytes()).unwrap();
     let authorities =
@@ -76,7 +76,7 @@ fn issued() -> Vec<u8> {
     format!("HTTP/1.1 200 OK\r\n\r\n<voms><ac>{ac}\n</ac><warning>short</warning></voms>").into_bytes()
 }
 
-/// The command line of a site's machine, whose folders are in `place`.
+/// Builds the arguments for a site whose directories are in `place`.
 fn args(server: Place, place: &Path, person: &str) -> CheckArgs {
     let file = |kind: &str| {
         let path = place.join(format!("{person}.{kind}.pem"));
@@ -114,7 +114,7 @@ fn a_certificate_that_sites_accept_is_put_into_a_proxy() {
     let presented = authorities.judge(&chain, now()).unwrap();
     assert_eq!((presented.proxies, presented.attribute_certificates.len()), (1, 1));
 
-    // Shown again, it is named, and why it may get less than its owner.
+    // When the proxy is presented in turn, the report names it and warns that it may get fewer groups than its owner.
     let mut again = args(server(issued()), place.path(), "user");
     again.credential = CredentialArgs { cert: None, key: None, proxy: again.to.take() };
     let report = check(&again).unwrap();

@@ -1,4 +1,4 @@
-//! The certificate and key of whoever runs the command, from where the grid's clients have them.
+//! Loads the caller's certificate and key from the locations that grid clients use.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -11,50 +11,50 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use crate::failure::Failure;
 use crate::input;
 
-/// Without any of them: what `X509_USER_PROXY` names, or `X509_USER_CERT` and `X509_USER_KEY`, or `/tmp/x509up_uID`, or
-/// `usercert.pem` and `userkey.pem` in `~/.globus`.
+/// Without these options, the first of the following is used: `X509_USER_PROXY`; `X509_USER_CERT` and `X509_USER_KEY`;
+/// `/tmp/x509up_uID`; `usercert.pem` and `userkey.pem` in `~/.globus`.
 #[derive(Args)]
 pub(crate) struct CredentialArgs {
-    /// The user's certificate. Without these three options, it or a proxy is looked for where the grid's clients have
-    /// them.
+    /// User certificate. Without --cert, --key and --proxy, a certificate or proxy is searched for in the locations
+    /// that grid clients use.
     #[arg(long, value_name = "FILE", requires = "key")]
     pub(crate) cert: Option<PathBuf>,
-    /// The key of --cert, without a password.
+    /// Unencrypted private key for --cert.
     #[arg(long, value_name = "FILE", requires = "cert")]
     pub(crate) key: Option<PathBuf>,
-    /// A proxy: certificates and key in one file.
+    /// Proxy file, which holds both the certificates and the key.
     #[arg(long, value_name = "FILE", conflicts_with = "cert")]
     pub(crate) proxy: Option<PathBuf>,
 }
 
-/// What proves who somebody is.
+/// A certificate chain and private key that authenticate a user.
 pub(super) struct Credential {
-    /// The file with the certificates, and the variable that names it if it is one.
+    /// The certificate file, and the environment variable that pointed to it, if any.
     pub(super) place: String,
-    /// Their own certificate or proxy first.
+    /// The chain, starting with the user's own certificate or proxy.
     pub(super) chain: Vec<CertificateDer<'static>>,
     pub(super) key: PrivateKeyDer<'static>,
-    /// The file with the key, if others on this machine can read it: clients refuse that.
+    /// The key file, if other users on this machine can read it. Clients reject such a key.
     pub(super) open_key: Option<PathBuf>,
 }
 
 impl CredentialArgs {
     pub(super) fn read(&self) -> Result<Credential, Failure> {
         let (certificates, key, variable) = self.files()?;
-        let by = variable.map(|name| format!(", which {name} names")).unwrap_or_default();
+        let by = variable.map(|name| format!(", from {name}")).unwrap_or_default();
         let place = format!("{}{by}", certificates.display());
         let text = input::text(&certificates)?;
         let chain = CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>();
         let chain = chain.ok().filter(|chain| !chain.is_empty());
-        let chain = chain.ok_or_else(|| wrong(&certificates, "has no certificate in PEM"))?;
+        let chain = chain.ok_or_else(|| wrong(&certificates, "contains no PEM certificate"))?;
         let text = input::text(&key)?;
         let read = PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|_| {
             wrong(
                 &key,
                 if text.contains("ENCRYPTED") {
-                    "wants a password: make a proxy (voms-proxy-init), and name it by --proxy"
+                    "is encrypted: create a proxy (voms-proxy-init), and pass it with --proxy"
                 } else {
-                    "has no private key in PEM"
+                    "contains no PEM private key"
                 },
             )
         })?;
@@ -62,7 +62,7 @@ impl CredentialArgs {
         Ok(Credential { place, chain, key: read, open_key: (mode & 0o077 != 0).then_some(key) })
     }
 
-    /// The files with the certificates and with the key, and the variable that names them if one does.
+    /// Returns the certificate file, the key file, and the environment variable that points to them, if any.
     fn files(&self) -> Result<(PathBuf, PathBuf, Option<&'static str>), Failure> {
         let named = |name| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
         let both = |file: PathBuf| (file.clone(), file);
@@ -79,7 +79,7 @@ impl CredentialArgs {
                 .filter(|(certificate, _)| certificate.exists())
                 .map(by(None)),
         ];
-        let none = "there is no certificate to show: name one by --cert and --key, or a proxy by --proxy";
+        let none = "no certificate found: pass one with --cert and --key, or a proxy with --proxy";
         places.into_iter().flatten().next().ok_or_else(|| Failure::Usage(none.to_owned()))
     }
 }

@@ -1,4 +1,4 @@
-//! `woadctl voms check HOST`: what a client and then a site do.
+//! `woadctl voms check HOST`: requests an attribute certificate as a client does, then verifies it as a site does.
 
 mod answer;
 mod credential;
@@ -24,20 +24,20 @@ pub(crate) use self::server::Place;
 use super::Operator;
 use crate::failure::Failure;
 
-/// Files of authorities that are named if something is wrong with them: a folder may have hundreds.
+/// Maximum number of warnings about CA files. A directory may hold hundreds of them.
 const MAX_FINDINGS: usize = 10;
 
 #[derive(Args)]
 pub(crate) struct CheckArgs {
-    /// The server, as a vomses line names it. Default port: 15000.
+    /// VOMS server, as in a vomses line. Default port: 15000.
     #[arg(value_name = "HOST[:PORT]")]
     pub(crate) server: Place,
-    /// A group or role to ask for, such as /vo/group/Role=name. The first becomes the primary one.
+    /// Group or role to request, such as /vo/group/Role=name. The first becomes the primary FQAN.
     #[arg(long = "fqan", value_name = "FQAN", value_parser = fqan)]
     pub(crate) fqans: Vec<String>,
     #[command(flatten)]
     pub(crate) credential: CredentialArgs,
-    /// Certificates and revocation lists of the authorities that clients and sites trust.
+    /// Directory with the certificates and revocation lists of the CAs that clients and sites trust.
     #[arg(
         long,
         value_name = "FOLDER",
@@ -46,7 +46,7 @@ pub(crate) struct CheckArgs {
         default_value = "/etc/grid-security/certificates"
     )]
     pub(crate) ca_dir: PathBuf,
-    /// The sites' folder with a .lsc file for each VO's server.
+    /// Directory in which sites keep a .lsc file for each VO's server.
     #[arg(
         long,
         value_name = "FOLDER",
@@ -55,12 +55,13 @@ pub(crate) struct CheckArgs {
         default_value = "/etc/grid-security/vomsdir"
     )]
     pub(crate) vomsdir: PathBuf,
-    /// If nothing is wrong, write a proxy with the certificate to a new file, mode 0600, as voms-proxy-init does.
+    /// If no problem is found, write a proxy with the attribute certificate to a new file, mode 0600, as
+    /// voms-proxy-init does.
     #[arg(long = "out", alias = "to", value_name = "FILE")]
     pub(crate) to: Option<PathBuf>,
 }
 
-/// What can stand in a request as it is. Clients don't encode it.
+/// Accepts an FQAN only if it can appear in a request unchanged, because clients do not encode it.
 fn fqan(text: &str) -> Result<String, &'static str> {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/=._-".contains(&byte);
     let is_fqan = text.starts_with('/') && text.bytes().all(plain);
@@ -78,7 +79,7 @@ pub(crate) async fn run(operator: &Operator, args: CheckArgs) -> Result<(), Fail
     }
 }
 
-/// Does what the command does, and returns only what is wrong.
+/// Runs the check and returns only the problems found.
 pub(crate) fn findings(args: &CheckArgs) -> Result<Vec<String>, Failure> {
     check(args).map(|report| report.findings)
 }
@@ -88,7 +89,7 @@ fn check(args: &CheckArgs) -> Result<Report, Failure> {
     let credential = args.credential.read()?;
     report.shown = Some(credential.place.clone());
     if let Some(file) = &credential.open_key {
-        report.find(format!("clients refuse a key that others can read: chmod 600 {}", file.display()));
+        report.find(format!("clients reject a key that other users can read: chmod 600 {}", file.display()));
     }
     let now = now();
     let authorities = Authorities::load(&args.ca_dir, EndedLists::Refuse, now)
@@ -101,8 +102,8 @@ fn check(args: &CheckArgs) -> Result<Report, Failure> {
         Ok(person) => {
             report.person = Some(person.subject.to_string());
             if !person.attribute_certificates.is_empty() {
-                let fewer = "a proxy that has groups gets no others from most servers: to see all that you have, show your own \
-                             certificate by --cert and --key";
+                let fewer = "most servers add no groups to a proxy that already has some: to see all your groups, \
+                    pass your own certificate with --cert and --key";
                 report.warnings.push(fewer.to_owned());
             }
         }
@@ -123,7 +124,7 @@ fn now() -> UnixTime {
     UnixTime::since_unix_epoch(SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default())
 }
 
-/// Asks the server for an attribute certificate.
+/// Requests an attribute certificate from the server.
 fn ask(
     args: &CheckArgs,
     credential: &Credential,
@@ -141,24 +142,24 @@ fn ask(
         }
         Ok(Answer::Refusal { code, message }) => report.find(refusal(&code, &message)),
         Ok(Answer::Other(first)) => {
-            report.find(format!("the server doesn't answer as a VOMS server: \"{first}\"; is this its port?"));
+            report.find(format!("the response is not from a VOMS server: \"{first}\"; is the port correct?"));
         }
-        Err(error) => report.find(format!("the connection ended before an answer: {error}")),
+        Err(error) => report.find(format!("the connection closed before a response was received: {error}")),
     }
     Ok(None)
 }
 
-/// The server's words, with the way out where it is known.
+/// Formats the server's error message, with a hint for known error codes.
 fn refusal(code: &str, message: &str) -> String {
     let way_out = match code {
         "NoSuchUser" | "1001" => "; is the certificate linked to a member (`woadctl user certificate add`)?",
         "NoSuchAttribute" | "1007" => "; `woadctl user show` lists the groups",
         _ => "",
     };
-    format!("the server refuses: {message}{way_out}")
+    format!("the server rejected the request: {message}{way_out}")
 }
 
-/// What Java clients ask of the certificate in TLS.
+/// Validates the server's TLS certificate as Java clients do.
 fn judge_server(
     place: &Place,
     chain: &[CertificateDer<'static>],
@@ -177,11 +178,11 @@ fn judge_server(
     if let Some((name, parsed)) = name.zip(parsed)
         && verify_server_name(&parsed, &name).is_err()
     {
-        report.find(format!("the server's TLS certificate is not for {}: Java clients refuse it", place.host));
+        report.find(format!("the server's TLS certificate is not valid for {}: Java clients reject it", place.host));
     }
 }
 
-/// What sites of both kinds say to the attribute certificate.
+/// Verifies the attribute certificate as sites with C++ and with Java software do.
 fn verify(
     args: &CheckArgs,
     der: &[u8],
@@ -201,7 +202,7 @@ fn verify(
     match (faults(Program::Cpp), faults(Program::Java)) {
         (Ok(cpp), Ok(java)) => {
             for fault in cpp.iter().chain(java.iter().filter(|fault| !cpp.contains(fault))) {
-                report.find(format!("{} refuse the attribute certificate: {fault}", who(fault, &cpp, &java)));
+                report.find(format!("{} reject the attribute certificate: {fault}", who(fault, &cpp, &java)));
             }
         }
         _ => report.find("the signer's certificate in the attribute certificate can't be read".to_owned()),
@@ -213,25 +214,25 @@ fn verify(
     if let Some((vo, _)) = read.vo_and_host()
         && read.fqans.iter().any(|fqan| fqan.strip_prefix('/') == Some(vo))
     {
-        // Since 2025 it takes only what begins with the VO and a slash.
+        // Since 2025, dCache accepts only FQANs that start with the VO name followed by a slash.
         report.warnings.push(format!(
-            "dCache ignores /{vo}, since it is no long FQAN: `woadctl voms set {vo} --short-fqans false`"
+            "dCache ignores /{vo}, because it is not a long FQAN: `woadctl voms set {vo} --short-fqans false`"
         ));
     }
     report.take(&read, now_s);
 }
 
-/// Whose programs find this fault.
+/// Describes the sites whose software reports this error.
 fn who(fault: &SiteFault, cpp: &[SiteFault], java: &[SiteFault]) -> &'static str {
     match (cpp.contains(fault), java.contains(fault)) {
-        (true, false) => "sites with C++ programs (XRootD, HTCondor)",
-        (false, true) => "sites with Java programs (dCache, StoRM)",
+        (true, false) => "sites with C++ software (XRootD, HTCondor)",
+        (false, true) => "sites with Java software (dCache, StoRM)",
         _ => "sites",
     }
 }
 
-/// The file by which a site knows the VO's signer. The names come from the server, so they must not lead out of the
-/// folder.
+/// Reads the `.lsc` file that identifies the VO's signer to a site. The names come from the server, so they must not
+/// escape the directory.
 fn lsc(args: &CheckArgs, vo: &str, host: &str) -> Option<String> {
     let plain = |name: &str| !name.is_empty() && !name.starts_with('.') && !name.contains('/');
     let path = args.vomsdir.join(vo).join(format!("{host}.lsc"));

@@ -1,4 +1,4 @@
-//! `--to FILE`: a proxy with the attribute certificate, as `voms-proxy-init` makes one.
+//! Writes a proxy with the attribute certificate, as `voms-proxy-init` does (`--out FILE`).
 
 use std::path::Path;
 
@@ -12,21 +12,21 @@ use super::credential::Credential;
 use crate::failure::Failure;
 use crate::private_file;
 
-/// Seconds before now from which on a proxy is valid, for sites whose clocks are behind.
+/// Seconds by which a proxy is backdated, for sites whose clocks are behind.
 const SKEW: i64 = 300;
 
-/// Writes a new file, mode 0600, with a proxy that ends with the attribute certificate.
+/// Writes a new file, mode 0600, with a proxy that expires together with the attribute certificate.
 pub(super) fn write(path: &Path, credential: &Credential, der: &[u8], now: UnixTime) -> Result<(), Failure> {
-    let text = make(credential, der, now).map_err(|why| Failure::Usage(format!("no proxy can be made: {why}")))?;
+    let text = make(credential, der, now).map_err(|why| Failure::Usage(format!("cannot create a proxy: {why}")))?;
     private_file::write(path, &text).map_err(|source| Failure::File { path: path.to_owned(), source })
 }
 
-/// The proxy, its key, and the certificates that lead to its owner's authority.
+/// Builds the PEM text: the proxy, its key, and the certificate chain up to the owner's CA.
 fn make(credential: &Credential, der: &[u8], now: UnixTime) -> Result<Zeroizing<String>, String> {
     let ends = AttributeCertificate::read(der).map_err(|fault| fault.to_string())?.not_after;
     let key = SigningKey::generate().map_err(|fault| fault.to_string())?;
     let mut random = [0; 16];
-    fill(&mut random).map_err(|_| "this machine gives no random numbers".to_owned())?;
+    fill(&mut random).map_err(|_| "the system's random number generator failed".to_owned())?;
     let proxy = Proxy {
         issuer: credential.chain.first().ok_or("there is no certificate")?,
         key: &key,
@@ -38,7 +38,7 @@ fn make(credential: &Credential, der: &[u8], now: UnixTime) -> Result<Zeroizing<
     let issuer = woad_grid_certificates::crypto_provider().key_provider.load_private_key(credential.key.clone_key());
     let schemes = [SignatureScheme::RSA_PKCS1_SHA256, SignatureScheme::ECDSA_NISTP256_SHA256];
     let issuer = issuer.map_err(|error| error.to_string())?.choose_scheme(&schemes);
-    let issuer = issuer.ok_or("the user's key is neither RSA nor on the curve P-256")?;
+    let issuer = issuer.ok_or("the user's key must be RSA or ECDSA P-256")?;
     let algorithm = match issuer.scheme() {
         SignatureScheme::RSA_PKCS1_SHA256 => Algorithm::RsaSha256,
         _ => Algorithm::EcdsaSha256,

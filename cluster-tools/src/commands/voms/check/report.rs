@@ -1,4 +1,4 @@
-//! What was found out about a VOMS server.
+//! The result of checking a VOMS server.
 
 use std::fmt;
 
@@ -11,17 +11,17 @@ use crate::units::duration;
 
 pub(super) struct Report {
     server: String,
-    /// The file with the certificate that was shown.
+    /// The file with the client certificate that was presented.
     pub(super) shown: Option<String>,
-    /// Who asked.
+    /// The subject of the requesting user.
     pub(super) person: Option<String>,
-    /// What the server said beside the certificate.
+    /// Warnings that do not fail the check, including those from the server.
     pub(super) warnings: Vec<String>,
-    /// What the certificate says.
+    /// The contents of the attribute certificate.
     certificate: Option<Certificate>,
-    /// What is wrong, and what helps.
+    /// Problems found, with their remedies.
     pub(super) findings: Vec<String>,
-    /// The file with a proxy that was written.
+    /// The path of the proxy file, if one was written.
     pub(super) proxy: Option<String>,
 }
 
@@ -97,6 +97,6 @@ impl fmt::Display for Report {
         if let Some(file) = &self.proxy {
             writeln!(f, "proxy      {file}")?;
         }
-        if self.findings.is_empty() { writeln!(f, "sites of both kinds accept the certificate") } else { Ok(()) }
+        if self.findings.is_empty() { writeln!(f, "sites with C++ and with Java software accept the certificate") } else { Ok(()) }
     }
 }

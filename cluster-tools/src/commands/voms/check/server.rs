@@ -1,4 +1,4 @@
-//! A conversation with a VOMS server, as Java clients have it.
+//! A minimal VOMS client that talks to a server as Java clients do.
 
 use std::io::{self, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream, ToSocketAddrs as _};
@@ -15,15 +15,15 @@ use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, SignatureSch
 use super::credential::Credential;
 use crate::failure::Failure;
 
-/// Where VOMS servers usually are.
+/// The usual port of VOMS servers.
 const PORT: u16 = 15000;
 const PATIENCE: Duration = Duration::from_secs(15);
-/// How long one of a server's addresses may take to say anything.
+/// How long to wait for the first byte from each of a server's addresses.
 const GREETING: Duration = Duration::from_secs(5);
-/// Bytes of the longest answer that is read: certificates have some 10 KiB.
+/// Maximum response size in bytes. Attribute certificates are about 10 KiB.
 const MAX_ANSWER: u64 = 1024 * 1024;
 
-/// Where a server is.
+/// The host and port of a VOMS server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Place {
     pub(crate) host: String,
@@ -34,8 +34,8 @@ impl FromStr for Place {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let bad = "not HOST or HOST:PORT";
-        // An IPv6 address has colons, too, and stands in brackets where a port follows.
+        let bad = "expected HOST or HOST:PORT";
+        // An IPv6 address contains colons too, so it is in brackets if a port follows.
         let (host, port) = match text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             Some((host, "")) => (host, None),
             Some((host, rest)) => (host, Some(rest.strip_prefix(':').ok_or(bad)?)),
@@ -60,37 +60,38 @@ impl std::fmt::Display for Place {
     }
 }
 
-/// What a server sent.
+/// The certificates and response received from a server.
 pub(super) struct Conversation {
-    /// Its certificate, then those it sent along.
+    /// The server's certificate, followed by the rest of the chain that it sent.
     pub(super) chain: Vec<CertificateDer<'static>>,
-    /// The answer, or why TLS came to an end before it.
+    /// The response, or the error that ended the TLS connection before it.
     pub(super) answer: Result<Vec<u8>, String>,
 }
 
-/// Connects, shows the certificate, and asks. The server's certificate is returned and not judged, so that the caller
-/// can say all that is wrong with it.
+/// Connects, presents the client certificate and sends the request. The server's certificate is returned without
+/// validation, so that the caller can report every problem with it.
 pub(super) fn ask(place: &Place, credential: &Credential, target: &str) -> Result<Conversation, Failure> {
     let unreachable = |why: String| Failure::Unreachable { place: place.to_string(), why };
     let in_words = |error: io::Error| unreachable(crate::failure::in_words(&error));
     let addresses = (place.host.as_str(), place.port).to_socket_addrs().map_err(in_words)?;
     let name = ServerName::try_from(place.host.clone()).map_err(|error| unreachable(error.to_string()))?;
     let config =
-        config(credential).map_err(|error| Failure::Usage(format!("the certificate can't be shown: {error}")))?;
+        config(credential).map_err(|error| Failure::Usage(format!("the certificate can't be used for TLS client authentication: {error}")))?;
     let tls = reach(addresses, &name, &Arc::new(config), GREETING).map_err(in_words)?;
     tls.sock.set_read_timeout(Some(PATIENCE)).map_err(in_words)?;
     let request = format!("GET {target} HTTP/1.1\r\nHost: {place}\r\nUser-Agent: woadctl\r\nConnection: close\r\n\r\n");
     Ok(converse(tls, &request))
 }
 
-/// A connection to the first of these addresses where somebody speaks: a machine that hangs accepts connections, too.
+/// Connects to the first address that responds to the TLS handshake. Connecting is not enough, because a hung machine
+/// still accepts connections.
 fn reach(
     addresses: impl IntoIterator<Item = SocketAddr>,
     name: &ServerName<'static>,
     config: &Arc<ClientConfig>,
     patience: Duration,
 ) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-    let mut failed = io::Error::other("the name has no address");
+    let mut failed = io::Error::other("the host name resolves to no address");
     for address in addresses {
         let mut connection = ClientConnection::new(Arc::clone(config), name.clone()).map_err(io::Error::other)?;
         match greet(address, &mut connection, patience) {
@@ -101,7 +102,7 @@ fn reach(
     Err(failed)
 }
 
-/// Connects, greets, and waits for the first word.
+/// Connects, starts the TLS handshake, and waits for the first byte from the server.
 fn greet(address: SocketAddr, connection: &mut ClientConnection, patience: Duration) -> io::Result<TcpStream> {
     let mut stream = TcpStream::connect_timeout(&address, patience)?;
     stream.set_read_timeout(Some(patience))?;
@@ -111,9 +112,9 @@ fn greet(address: SocketAddr, connection: &mut ClientConnection, patience: Durat
     }
     match stream.peek(&mut [0]) {
         Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
-            Err(io::Error::other("it accepts connections and says nothing"))
+            Err(io::Error::other("the server accepts connections but does not respond"))
         }
-        // What ends the connection is told as the answer.
+        // Any other error that ends the connection is reported in place of the response.
         _ => Ok(stream),
     }
 }
@@ -123,7 +124,7 @@ fn converse(mut tls: StreamOwned<ClientConnection, TcpStream>, request: &str) ->
     let read = tls.write_all(request.as_bytes()).and_then(|()| (&mut tls).take(MAX_ANSWER).read_to_end(&mut answer));
     let chain = tls.conn.peer_certificates().unwrap_or_default().iter().map(|der| der.clone().into_owned()).collect();
     let answer = match read {
-        // Some servers close the connection without a word of TLS.
+        // Some servers close the connection without a TLS `close_notify`.
         Err(error) if answer.is_empty() => Err(error.to_string()),
         _ => Ok(answer),
     };
@@ -133,14 +134,14 @@ fn converse(mut tls: StreamOwned<ClientConnection, TcpStream>, request: &str) ->
 fn config(credential: &Credential) -> Result<ClientConfig, rustls::Error> {
     let provider = Arc::new(woad_grid_certificates::crypto_provider());
     let key = provider.key_provider.load_private_key(credential.key.clone_key())?;
-    // Not by the usual way, which refuses proxies.
+    // The usual way to configure a client certificate rejects proxies.
     let shown = SingleCertAndKey::from(CertifiedKey::new(credential.chain.clone(), key));
     let config = ClientConfig::builder_with_provider(Arc::clone(&provider)).with_safe_default_protocol_versions()?;
     let config = config.dangerous().with_custom_certificate_verifier(Arc::new(KeyAlone(provider)));
     Ok(config.with_client_cert_resolver(Arc::new(shown)))
 }
 
-/// Checks that the server has the key of its certificate, and leaves the certificate to the caller.
+/// Verifies only that the server holds the key of its certificate. The caller validates the certificate itself.
 #[derive(Debug)]
 struct KeyAlone(Arc<CryptoProvider>);
 
@@ -203,7 +204,7 @@ mod tests {
         assert_eq!(reached.sock.peer_addr().unwrap(), second);
         drop(speaking.join());
         let told = reach([first], &name, &config, patience).err().unwrap().to_string();
-        assert_eq!(told, "it accepts connections and says nothing");
+        assert_eq!(told, "the server accepts connections but does not respond");
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! The leader changes while the place of the backups is down. All nodes have to keep the log that nobody has saved.
+//! The leader changes while the backup target is unavailable. All nodes must keep the log entries that have not been
+//! shipped yet.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -13,26 +14,27 @@ use crate::act::Act;
 use crate::verdict::{Must as _, Violation};
 
 impl Act {
-    /// Waits until this node has what it needs to purge the log up to now, if nobody else wants it.
+    /// Waits until the node has the snapshots it needs to purge its log up to the current index, unless something else
+    /// retains the log.
     async fn compacts(&self, place: usize) -> Result<()> {
         let node = self.node(place)?;
-        // The log is purged some moments after a snapshot, so before the second one.
+        // The log is purged shortly after a snapshot, so the purge precedes the second snapshot.
         for _ in 0..2 {
             let applied = node.figure("applied").await?;
             let look = async || node.figure("snapshot").await.ok().filter(|snapshot| *snapshot > applied);
-            eventually("another snapshot", SAVED, look).await?;
+            eventually("another snapshot is built", SAVED, look).await?;
         }
         Ok(())
     }
 
-    /// Waits until a node says this of the schedule.
+    /// Waits until a field of the node's backup status satisfies the predicate.
     async fn hears(&self, place: usize, what: &str, field: &str, holds: fn(&Value) -> bool) -> Result<()> {
         let node = self.node(place)?;
         let look = async || node.status().await.ok()?.get("backups")?.get(field).is_some_and(holds).then_some(());
         eventually(what, SAVED, look).await.map(drop)
     }
 
-    /// Restores into a folder beside the cluster, which goes on; what is reported.
+    /// Restores a backup into a separate directory while the cluster keeps running. Returns the restore report.
     fn restored_beside(
         &self,
         place: usize,
@@ -59,39 +61,39 @@ pub(super) async fn outage(act: &mut Act) -> Result<()> {
     fs::write(&bundle, &act.world.cluster.bundle)?;
     fs::create_dir(&folder)?;
     let leader = act.world.leader().await?;
-    let asked = *act.others(leader).first().context("another node")?;
+    let asked = *act.others(leader).first().context("no other node")?;
     act.schedule(asked, &folder)?;
     let listed = act.backups(asked, &folder).await?;
     let first = listed.pointer("/cluster/backups/0/name").cloned();
     act.hears(asked, "the backup is verified", "verified_ms", Value::is_u64).await?;
 
     fs::rename(&folder, &away)?;
-    act.hears(asked, "the log can't be saved", "log_fault", |fault| fault != "").await?;
+    act.hears(asked, "log shipping fails", "log_fault", |fault| fault != "").await?;
     let begun = act.node(asked)?.figure("applied").await?;
     act.compacts(asked).await?;
     act.node_mut(leader)?.kill().await?;
     let survivors = act.world.running();
-    let next = act.world.cluster.leader(&survivors).await.must("I14", "another leader")?;
+    let next = act.world.cluster.leader(&survivors).await.must("I14", "electing a new leader")?;
     let moment = act.node(next)?.figure("applied").await?;
     act.compacts(next).await?;
     act.restart(leader).await?;
     fs::rename(&away, &folder)?;
     act.activated(1);
 
-    let to = folder.to_str().context("a path in UTF-8")?;
+    let to = folder.to_str().context("the path is not UTF-8")?;
     act.operate(next, &["backup", "create", "--to", to])?;
     act.all_saved(next, &folder).await?;
     let place = (folder.as_path(), bundle.as_path());
     let state = act.restored_beside(next, &between, place, &["--until", &moment.to_string()])?;
     let reached = state.get("index").and_then(Value::as_u64);
     if reached.is_none_or(|index| index <= begun) {
-        act.found.push(Violation::new("I19", format!("restored to {reached:?}, not to {moment}")));
+        act.found.push(Violation::new("I19", format!("restored to index {reached:?} instead of {moment}")));
     }
     // From the first backup to the last one, the log leads to the very same state.
     let whole = act.restored_beside(next, &end, place, &["--prove"])?;
     let from = whole.pointer("/proven/from");
     if from != first.as_ref() {
-        act.found.push(Violation::new("I19", format!("the saved log has a hole: it leads on from {from:?} only")));
+        act.found.push(Violation::new("I19", format!("the shipped log has a gap: it is only continuous from {from:?}")));
     }
     act.operate(next, &["settings", "unset", "backup", "--yes"]).map(drop)
 }

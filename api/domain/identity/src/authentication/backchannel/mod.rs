@@ -1,9 +1,10 @@
-//! Tells clients that a session has ended (OpenID Connect Back-Channel Logout 1.0).
+//! Notifies clients that a session has ended (OpenID Connect Back-Channel Logout 1.0).
 //!
-//! For each person, one record lists the clients that they signed in to and that want to be told, each with the session's `sid`. It
-//! outlives the session: an application keeps its person for hours after our session has ended as idle, and "sign out everywhere"
-//! has to reach it then, too. Ending sessions only marks entries, so that it stays one small write. A job moves marked entries into
-//! the [outbox](crate::outbox), and each attempt to deliver one signs a fresh [`token`].
+//! For each user, one record lists the clients that they signed in to and that want logout notifications, each with the
+//! session's `sid`. The record outlives the session: a client keeps its user signed in for hours after Woad's session
+//! has timed out, and "sign out everywhere" has to reach it then too. Terminating sessions only marks entries, so that
+//! it remains one small write. A job moves marked entries into the [outbox](crate::outbox), and each delivery attempt
+//! signs a fresh logout token with [`token`].
 
 mod record;
 mod sid;

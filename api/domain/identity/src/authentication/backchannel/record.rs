@@ -1,4 +1,4 @@
-//! The clients that are to be told when a person's sessions end.
+//! The clients to notify when a user's sessions end.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Read, Table, TableId, Timestamp, Tx};
 use woad_saml::NameId;
@@ -6,9 +6,11 @@ use woad_saml::NameId;
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
 
-/// For how long after a sign-in its client is told, in ms: longer than applications keep people without asking us again.
+/// How long after a sign-in its client is notified of a logout, in ms. This is longer than clients keep users signed in
+/// without contacting Woad again.
 const KEPT_MS: u64 = 14 * 86_400_000;
-/// Entries of one person; the oldest goes for a new one. The record is read whenever their access ends.
+/// Maximum number of entries per user; a new entry evicts the oldest. The record is read whenever the user's access is
+/// revoked.
 const MAX_ENTRIES: usize = 200;
 
 /// A client that a session signed in to.
@@ -17,39 +19,40 @@ pub struct Participant {
     /// The session's own `sid`.
     #[prost(string, tag = "1")]
     pub sid: String,
-    /// The client.
+    /// The client's id.
     #[prost(string, tag = "2")]
     pub client: String,
-    /// When it is forgotten, cluster time in ms.
+    /// When the entry expires, cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub until_ms: u64,
-    /// Whether the session was ended, so that the client is to be told.
+    /// Whether the session was terminated, so that the client must be notified.
     #[prost(bool, tag = "4")]
     pub ended: bool,
-    /// What a SAML application was told that the person is called.
+    /// The `NameID` of the user that a SAML client received.
     #[prost(message, optional, tag = "5")]
     pub name_id: Option<NameId>,
-    /// The `sid` that the client received; empty: the session's own.
+    /// The `sid` that the client received; empty if it is the session's own.
     #[prost(string, tag = "6")]
     pub pairwise_sid: String,
 }
 
 impl Participant {
-    /// The `sid` by which the client knows the session.
+    /// Returns the `sid` by which the client knows the session.
     pub(crate) fn client_sid(&self) -> &str {
         if self.pairwise_sid.is_empty() { &self.sid } else { &self.pairwise_sid }
     }
 }
 
-/// Those of one person, the oldest first.
+/// The session participants of one user, oldest first.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Participants {
-    /// Never none.
+    /// The entries; never empty.
     #[prost(message, repeated, tag = "1")]
     pub all: Vec<Participant>,
 }
 
-/// These by realm and user. A record stays when its person is deleted, until the clients are told.
+/// Session participants by realm and user. A record outlives the deletion of its user until the clients have been
+/// notified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SessionClients;
 
@@ -66,7 +69,7 @@ impl Table for SessionClients {
     }
 }
 
-/// The people of whose sign-out a client is yet to be told.
+/// An index of the users with a logout that a client has not yet been notified of.
 #[derive(Clone, Copy, Debug)]
 pub struct LogoutsDue;
 
@@ -81,7 +84,7 @@ impl Index for LogoutsDue {
     }
 }
 
-/// A person's entries that are not forgotten.
+/// Returns a user's entries that have not expired.
 pub(crate) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Participant>, Abort> {
     if read.level() < SessionClients::SINCE {
         return Ok(Vec::new());
@@ -101,7 +104,7 @@ pub(crate) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>
     Ok(())
 }
 
-/// Notes that a session has signed in to a client that wants to be told of its end.
+/// Records that a session has signed in to a client that wants logout notifications.
 pub(crate) fn note(
     tx: &mut Tx<'_>,
     at: &(RealmId, UserId),
@@ -127,7 +130,7 @@ pub(crate) fn note(
     put(tx, at, all.split_off(surplus))
 }
 
-/// Marks the clients of those sessions of a person whose `sid` is meant. Writes nothing if there are none.
+/// Marks the entries of a user's sessions whose `sid` matches as ended. Writes nothing if there are none.
 pub(crate) fn end(tx: &mut Tx<'_>, at: &(RealmId, UserId), is_meant: impl Fn(&str) -> bool) -> Result<(), Abort> {
     let mut all = get(tx, at)?;
     let mut changed = false;

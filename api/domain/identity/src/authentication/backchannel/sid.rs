@@ -7,7 +7,7 @@ use crate::client::Clients;
 use crate::ids::UserId;
 use crate::token::pairwise;
 
-/// The `sid` by which a client knows a user's session. A client that has received one keeps it.
+/// Returns the `sid` by which a client knows a user's session. A client that has already received a `sid` keeps it.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -18,7 +18,7 @@ pub fn client_sid(read: &impl Read, client: &Stored<Clients>, user: UserId, sid:
         return Ok(known.client_sid().to_owned());
     }
     let sector = if client.row.saml.is_some() { format!("saml {id}") } else { client.row.pairwise_sector.clone() };
-    // Nodes of 0.3 would put the session's own `sid` into logout messages.
+    // Nodes of release 0.3 would put the session's own `sid` into logout messages.
     if sector.is_empty() || read.level() < Level::RELEASE_0_4 {
         return Ok(sid.to_owned());
     }

@@ -1,4 +1,4 @@
-//! From sessions that were ended to messages in the outbox.
+//! Turns terminated sessions into logout messages in the outbox.
 
 use raft_store_core::{Abort, Read as _, Table as _, Tx, TxDecision, View};
 
@@ -7,12 +7,13 @@ use crate::ids::{ClientId, RealmId, UserId};
 use crate::outbox::{self, Content, Logout, NewMessage, Priority};
 use crate::{client, realm};
 
-/// Messages that one transaction writes.
+/// The number of messages that one transaction writes.
 const AT_ONCE: u8 = 16;
-/// For how long a client that does not answer is tried, in ms. Its messages must not fill the outbox for days.
+/// How long delivery to an unresponsive client is retried, in ms. Its messages must not fill the outbox for days.
 const TRIED_MS: u64 = 8 * 3_600_000;
 
-/// The users of whose sign-out a client is yet to be notified, at most `limit` for each realm, so that realms take turns.
+/// Lists the users with a logout that a client has not yet been notified of. Returns at most `limit` per realm, so that
+/// realms take turns.
 ///
 /// # Errors
 /// When storage fails.
@@ -27,7 +28,8 @@ pub fn due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>, Abor
     Ok(due)
 }
 
-/// Writes the next messages about one of them. `random` is fresh. No backlog in the outbox holds them back.
+/// Writes the next logout messages for one such user. `random` must be fresh. A backlog in the outbox does not delay
+/// them.
 ///
 /// # Errors
 /// When storage fails.
@@ -49,7 +51,7 @@ pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Re
             NewMessage { about: "logout", content: &content, priority: Priority::Revocation, topic: "", valid_until };
         let [.., last] = &mut random;
         *last = number;
-        // A client that is gone, or no longer wants to be told, has no address; nothing is written for it.
+        // A client that was deleted, or no longer wants notifications, has no logout URI; nothing is written for it.
         let _without_address = outbox::put(tx, Some(&at.0), &new, random)?.into_inner();
     }
     put(tx, at, all)?;

@@ -1,4 +1,4 @@
-//! Which clients are told of which sessions.
+//! Tests which clients are notified of the end of which sessions.
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -16,7 +16,7 @@ use crate::testing::{root, vo};
 use crate::token::{IdTokenAsk, id_token, verify_id_token};
 use crate::{password, user};
 
-/// `web` and `other` want to be told.
+/// Creates a flow in which `web` and `other` want logout notifications.
 fn flow() -> Flow {
     let flow = Flow::new();
     for client in ["web", "other"] {
@@ -35,7 +35,7 @@ fn sid(flow: &Flow) -> String {
     claims(&id_token(&permit, &ask, &signer.unwrap().unwrap(), [0; 16]).unwrap())["sid"].as_str().unwrap().to_owned()
 }
 
-/// Does the job's work, and returns all messages: by client and `sid`.
+/// Runs the notification job and returns all messages, sorted by client and `sid`.
 fn messages(flow: &Flow) -> Vec<Logout> {
     let store = &flow.world.store;
     while let Some(at) = store.look(|view| due(view, 1)).unwrap().pop() {
@@ -61,7 +61,7 @@ fn sign_out(flow: &Flow) {
     flow.world.decided(|tx| session::sign_out(tx, &vo(), &flow.session.get(), &root())).unwrap();
 }
 
-/// Somebody signs in in the browser that has the flow's session.
+/// Signs a user in, using the browser that has the flow's session.
 fn sign_in_over(flow: &Flow, who: crate::UserId) {
     let (realm, hash) = (flow.world.realm(), TokenHash::of(&flow.draw::<8>()));
     let seed = SessionSeed { hash, amr: vec![Amr::Password], address: None, user_agent: String::new() };

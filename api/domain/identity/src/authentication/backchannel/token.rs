@@ -11,11 +11,12 @@ use crate::outbox::Logout;
 use crate::token::pairwise;
 use crate::{client, realm};
 
-/// How long one counts, in seconds.
+/// The lifetime of a logout token, in seconds.
 const LIFE: u64 = 120;
 
-/// A token for one attempt to deliver this message of a realm, signed like the client's ID tokens. Clients refuse a `jti` that they
-/// have seen, so `random` is fresh each time. `None`: the client is gone or has another address now, or nothing signs for it.
+/// Creates the logout token for one attempt to deliver a message, signed like the client's ID tokens. Clients reject a
+/// `jti` that they have seen before, so `random` must be fresh each time. Returns `None` if the client was deleted, has
+/// another logout URI by now, or has no signing key.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

@@ -1,4 +1,4 @@
-//! Adding a factor. The callers have seen to it that whoever asks may.
+//! Adds second factors. Callers must have authorized the request.
 
 use raft_store_core::{Abort, Read as _, Sealed, Stored, Table, Tx};
 use serde_json::json;
@@ -17,56 +17,56 @@ use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::{session, text};
 
-/// Passkeys that one person may have.
+/// Maximum number of passkeys per user.
 pub const MAX_PASSKEYS: usize = 10;
-/// Characters of what a passkey is called.
+/// Maximum length of a passkey's label, in characters.
 pub const MAX_LABEL: usize = 64;
 
-/// Why a factor was not added.
+/// An error from adding a second factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotAdded {
-    /// No seed waits for a code: none was shown, or too long ago.
-    #[error("no secret waits for its first code")]
+    /// No secret is awaiting its first code: none was shown, or it has expired.
+    #[error("no authenticator secret is awaiting its first code")]
     NoSeed,
-    /// It is not the code of the seed that was shown.
+    /// The code does not match the secret that was shown.
     #[error("the code is wrong")]
     WrongCode,
-    /// The browser's answer.
+    /// The browser's WebAuthn response is invalid.
     #[error(transparent)]
     Passkey(#[from] PasskeyFault),
-    /// The person has this passkey already.
-    #[error("the passkey was added before")]
+    /// The passkey is already registered.
+    #[error("the passkey is already registered")]
     Known,
-    /// They have [`MAX_PASSKEYS`].
-    #[error("a person has at most {MAX_PASSKEYS} passkeys")]
+    /// The user already has [`MAX_PASSKEYS`] passkeys.
+    #[error("a user can have at most {MAX_PASSKEYS} passkeys")]
     TooMany,
-    /// Its name is too long, or holds control characters.
-    #[error("the name of a passkey is plain text of at most {MAX_LABEL} characters")]
+    /// The passkey's label is too long or contains control characters.
+    #[error("the name of a passkey must be plain text of at most {MAX_LABEL} characters")]
     Label,
 }
 
-/// A passkey that a browser has just made.
+/// A passkey that a browser has just created.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NewPasskey {
-    /// The browser's answer.
+    /// The browser's registration response.
     pub attestation: Attestation,
-    /// What the person calls it; may be empty.
+    /// The user's label for the passkey; may be empty.
     pub label: String,
-    /// Whether it is to sign them in without a password.
+    /// Whether the passkey may sign the user in without a password.
     pub signs_in_alone: bool,
 }
 
-/// What goes with a person's first factor.
+/// Options that apply when a user adds their first factor.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct WithFirst<'a> {
-    /// The recovery codes that they get.
+    /// The recovery codes that the user receives.
     pub(crate) codes: Option<&'a RecoveryCodes>,
-    /// The session that stays. All others end: they rest on the password alone.
+    /// The session to keep. All other sessions are terminated, because they were authenticated only by the password.
     pub(crate) session: Option<&'a TokenHash>,
 }
 
-/// Adds the app whose seed waits at `at`, if this is its code. It replaces the app that the person had, in the same transaction.
-/// Returns whether it is their first factor. After a refusal nothing was written.
+/// Adds the authenticator app whose secret is pending under `at`, if `code` matches it. Replaces the user's previous
+/// app in the same transaction. Returns whether this is the user's first factor. Nothing is written on error.
 pub(crate) fn add_app(
     tx: &mut Tx<'_>,
     at: &<NewApps as Table>::Key,
@@ -83,8 +83,8 @@ pub(crate) fn add_app(
     store(tx, (realm, user), ("app", |all: &mut Factors| all.app = Some(app)), first, allowed).map(Ok)
 }
 
-/// Adds a passkey that was made for a challenge of the browser with this token. Returns whether it is the person's first factor.
-/// After a refusal nothing was written.
+/// Adds a passkey that was created for a challenge of the browser with this token. Returns whether this is the user's
+/// first factor. Nothing is written on error.
 pub(crate) fn add_passkey(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Codes of apps and recovery codes: each counts once, and guesses are few.
+//! Tests that TOTP codes and recovery codes are accepted only once, and that guessing is limited.
 
 use raft_store_core::{Abort, Tx, TxDecision};
 

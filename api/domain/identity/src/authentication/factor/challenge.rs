@@ -1,7 +1,7 @@
 //! The challenges that passkeys sign.
 //!
-//! A challenge is a [continuation](crate::continuation) for one browser, so that showing one writes nothing. Only one that was
-//! answered is stored, for as long as it would be accepted.
+//! A challenge is a [continuation](crate::continuation) bound to one browser, so issuing one writes nothing. A
+//! challenge is stored only once it has been answered, for as long as it would be accepted.
 
 use std::time::Duration;
 
@@ -12,18 +12,18 @@ use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 use crate::tables;
 
-/// How long a challenge can be answered, in ms.
+/// How long a challenge is valid, in ms.
 const LIFE_MS: u64 = 10 * 60 * 1000;
 
-/// That a challenge was answered.
+/// The record of a challenge that has been answered.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct UsedChallenge {
-    /// When it is too old anyway, cluster time in ms.
+    /// When the record expires, by which time the challenge is too old anyway; cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub expires_ms: u64,
 }
 
-/// Answered challenges by realm and their hash.
+/// Used challenges by realm and challenge hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UsedChallenges;
 
@@ -40,12 +40,12 @@ impl Table for UsedChallenges {
     }
 }
 
-/// Names a browser without showing the hash under which its sign-in is stored.
+/// Derives an id for a browser that does not reveal the hash under which its sign-in is stored.
 fn name_of(browser: &TokenHash) -> TokenHash {
     TokenHash::of(browser.as_bytes())
 }
 
-/// A challenge in base64url, for the browser that has the token of this hash. `random` is fresh.
+/// Issues a challenge, in base64url, for the browser whose token has this hash. `random` must be fresh.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -53,7 +53,8 @@ pub fn challenge(read: &impl Read, realm: &RealmId, browser: &TokenHash, random:
     continuation::write(read, realm, Kind::Challenge, &[name_of(browser).as_bytes().as_slice(), random].concat())
 }
 
-/// Uses a challenge up. `false`: it is none of this browser's, is too old or was used; nothing is written then.
+/// Consumes a challenge. Returns `false`, and writes nothing, if it was not issued to this browser, has expired or was
+/// already used.
 pub(super) fn take(tx: &mut Tx<'_>, realm: &RealmId, browser: &TokenHash, text: &str) -> Result<bool, Abort> {
     let opened = continuation::open(tx, realm, Kind::Challenge, text, Duration::from_millis(LIFE_MS))?;
     let Some(opened) = opened.filter(|opened| opened.payload.starts_with(name_of(browser).as_bytes())) else {
@@ -63,7 +64,7 @@ pub(super) fn take(tx: &mut Tx<'_>, realm: &RealmId, browser: &TokenHash, text: 
     if tx.get::<UsedChallenges>(&at)?.is_some() {
         return Ok(false);
     }
-    // Twice its life, so that no transaction that began in time is applied after the record has gone.
+    // Twice the lifetime, so that no transaction that began in time is applied after the record has expired.
     let row = UsedChallenge { expires_ms: opened.issued_ms.saturating_add(2 * LIFE_MS) };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<UsedChallenges>(at, row)?;

@@ -1,4 +1,4 @@
-//! Checks a factor that somebody shows, and uses up what may count only once.
+//! Verifies second factors, and consumes single-use codes and challenges.
 
 use std::time::Duration;
 
@@ -20,42 +20,44 @@ use crate::realm::Realms;
 use crate::session::Amr;
 use crate::signin::{Account, Counter, Kind, Throttled};
 
-/// Wrong codes in a row after which those of an app are refused, until a passkey or a recovery code is used (NIST SP 800-63B-4
-/// §3.2.2). With delays alone, a year of guessing would have one chance in ten.
+/// The number of consecutive wrong codes after which an app's codes are rejected until a passkey or a recovery code is
+/// used (NIST SP 800-63B-4 §3.2.2). With delays alone, a year of guessing would succeed with a probability of one in
+/// ten.
 pub const MAX_FAILURES: u32 = 100;
-/// Characters of a typed code that are looked at.
+/// Maximum number of characters of an entered code that are considered.
 const MAX_TYPED: usize = 64;
 
-/// Why a factor is not accepted. Whoever is told has proved something else before, or holds the passkey.
+/// The reason why a factor is rejected. It is safe to reveal: the recipient has already passed another check, or holds
+/// the passkey.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotProved {
-    /// There were too many wrong codes: this one was not looked at.
+    /// There were too many wrong codes, so this one was not checked.
     #[error(transparent)]
     Throttled(#[from] Throttled),
-    /// It has the form of no code, and was not counted.
-    #[error("this is no code")]
+    /// The input does not have the form of a code, and was not counted as an attempt.
+    #[error("the code is malformed")]
     NoCode,
-    /// It is none of the person's codes.
+    /// The code matches none of the user's codes.
     #[error("the code is wrong")]
     WrongCode,
-    /// The app's code, or a later one, was accepted before.
-    #[error("the code was used before")]
+    /// This code of the app, or a later one, was already accepted.
+    #[error("the code was already used")]
     UsedCode,
-    /// There were [`MAX_FAILURES`] wrong codes in a row.
+    /// There were [`MAX_FAILURES`] consecutive wrong codes.
     #[error("the app is blocked after too many wrong codes")]
     Blocked,
-    /// The browser's answer.
+    /// The browser's WebAuthn response is invalid.
     #[error(transparent)]
     Passkey(#[from] PasskeyFault),
 }
 
-/// A code without what people and keyboards add: blanks, hyphens, capitals, wide digits.
+/// Normalises an entered code: removes spaces and hyphens, and converts capitals and full-width digits.
 pub(super) fn plain(typed: &str) -> String {
     typed.nfkc().filter(|c| c.is_alphanumeric()).take(MAX_TYPED).flat_map(char::to_lowercase).collect()
 }
 
-/// Accepts a code of the person's app, or one of their recovery codes. A wrong one is counted: the caller has to commit what was
-/// written, also after a refusal.
+/// Verifies a code of the user's authenticator app, or one of their recovery codes. A wrong code is counted, so the
+/// caller must commit any writes even after an error.
 pub(crate) fn check_code(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -68,7 +70,7 @@ pub(crate) fn check_code(
     if !is_of_app && code.len() != recovery::LENGTH {
         return Ok(Err(NotProved::NoCode));
     }
-    // Counted apart from passwords: a right password must not give more guesses.
+    // Codes are counted separately from passwords: a correct password must not allow more guesses.
     let mut counter = Counter::load(tx, realm, Kind::Codes, Some(&Account::Person(user)), &[])?;
     if counter.row.next_ms > now {
         return Ok(Err(Throttled { retry_after: Duration::from_millis(counter.row.next_ms - now) }.into()));
@@ -137,8 +139,9 @@ fn of_recovery(
     Ok(Ok(()))
 }
 
-/// Accepts the answer of one of the person's passkeys to a challenge of the browser with this token, and says what it proves.
-/// `alone`: nothing else was proved. After a refusal nothing was written.
+/// Verifies the response of one of the user's passkeys to a challenge of the browser with this token, and returns the
+/// authentication methods that it proves. `alone` is `true` if no other credential was verified. Nothing is written on
+/// error.
 pub(crate) fn check_passkey(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -162,7 +165,8 @@ pub(crate) fn check_passkey(
     if !challenge::take(tx, &realm.key, browser, &answered.challenge)? {
         return Ok(Err(PasskeyFault::Challenge));
     }
-    // Both happen to passkeys that are synchronised, so neither refuses anybody. A counter that falls back may be a copy's, too.
+    // Both changes happen with synchronised passkeys, so neither causes a rejection. A counter that does not increase
+    // may also indicate a cloned passkey.
     let changes = [
         ("counter", passkey.counter != 0 && answered.counter <= passkey.counter),
         ("backup", passkey.backup_eligible != answered.backup_eligible),
@@ -176,7 +180,8 @@ pub(crate) fn check_passkey(
     Ok(Ok(if answered.verified { vec![Amr::Passkey, Amr::UserVerified] } else { vec![Amr::Passkey] }))
 }
 
-/// The user whose passkey signed an assertion. The challenge is not checked, so this is no authentication.
+/// Returns the user whose passkey signed an assertion. The challenge is not checked, so this does not authenticate the
+/// user.
 pub(crate) fn signer_of(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -190,7 +195,7 @@ pub(crate) fn signer_of(
         .then_some(user))
 }
 
-/// Writes the factors of somebody who has shown one of them.
+/// Resets the failure count and writes the factors of a user who has just used one of them successfully.
 fn accepted(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, mut factors: Factors) -> Result<(), Abort> {
     if let Some(app) = &mut factors.app {
         app.failures = 0;

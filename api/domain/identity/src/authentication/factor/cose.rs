@@ -7,17 +7,18 @@ use coset::cbor::Value;
 use coset::iana::{self, Algorithm, EllipticCurve};
 use coset::{CborSerializable as _, CoseKey, KeyType, Label, RegisteredLabelWithPrivate};
 
-/// The algorithms that passkeys may have, by their COSE numbers, the preferred one first. Windows Hello needs RS256.
+/// The supported passkey algorithms as COSE identifiers, in order of preference. Windows Hello needs RS256.
 pub const ALGORITHMS: [i64; 3] = [Algorithm::ES256 as i64, Algorithm::EdDSA as i64, Algorithm::RS256 as i64];
 
-/// A key of one of these algorithms.
+/// A public key for one of the supported algorithms.
 pub(super) enum PublicKey {
     Curve(ParsedPublicKey),
     Rsa(RsaPublicKeyComponents<Vec<u8>>),
 }
 
 impl PublicKey {
-    /// `None`: it is no key, has another algorithm, or one that does not fit its type.
+    /// Parses a COSE key. Returns `None` if it is malformed, or if its algorithm is unsupported or does not match its
+    /// key type.
     pub(super) fn parse(bytes: &[u8]) -> Option<Self> {
         let key = CoseKey::from_slice(bytes).ok()?;
         let (KeyType::Assigned(kind), Some(RegisteredLabelWithPrivate::Assigned(algorithm))) = (&key.kty, &key.alg)
@@ -44,7 +45,7 @@ impl PublicKey {
         }
     }
 
-    /// Whether it signed this message.
+    /// Returns whether this key signed the message.
     pub(super) fn signed(&self, message: &[u8], signature: &[u8]) -> bool {
         match self {
             Self::Curve(key) => key.verify_sig(message, signature).is_ok(),

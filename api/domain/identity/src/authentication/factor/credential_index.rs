@@ -7,7 +7,7 @@ use super::record::{Factors, SecondFactors};
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// Factors by a hash of each credential id. It is not unique, because release 0.3 accepted duplicates.
+/// An index of factors by a hash of each credential id. It is not unique, because release 0.3 accepted duplicates.
 #[derive(Clone, Copy, Debug)]
 pub struct FactorsByCredential;
 
@@ -27,8 +27,8 @@ impl Index for FactorsByCredential {
     }
 }
 
-/// Whether any user has this credential id; `false` until the index is filled. Sign-in finds the user by the user handle, so a
-/// duplicate opens no other account.
+/// Returns whether any user has this credential id; always `false` until the index is filled. Sign-in finds the user by
+/// the user handle, so a duplicate gives no access to another account.
 pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, Abort> {
     match read.unguarded().scan_index::<FactorsByCredential>(&key(realm, credential)) {
         Err(abort) if abort.is_filling() || abort.needs_level().is_some() => Ok(false),

@@ -1,4 +1,4 @@
-//! Second factors that somebody has at another server.
+//! Second factors that are imported from another server.
 
 use raft_store_core::{Abort, Read as _, Sealed, Stored, Tx};
 use zeroize::Zeroizing;
@@ -12,19 +12,19 @@ use crate::ids::UserId;
 use crate::realm::{Realm, Realms};
 use crate::text;
 
-/// Those that can be brought along.
+/// The second factors of a user that can be imported.
 #[derive(Clone, Debug, Default)]
 pub struct FormerFactors {
-    /// Whether the person has any there, also one that is not among these.
+    /// Whether the user has any factor at the other server, including one that cannot be imported.
     pub required: bool,
-    /// The seed of their authenticator app: SHA-1, six digits, 30 seconds.
+    /// The secret of the user's authenticator app: SHA-1, six digits, 30 seconds.
     pub app: Option<Seed>,
-    /// Their passkeys.
+    /// The user's passkeys.
     pub passkeys: Vec<Passkey>,
 }
 
 impl Seed {
-    /// One that was made elsewhere.
+    /// Wraps a secret that another server generated.
     #[must_use]
     pub fn former(bytes: Vec<u8>) -> Self {
         Self(Zeroizing::new(bytes))
@@ -32,7 +32,7 @@ impl Seed {
 }
 
 impl FormerFactors {
-    /// Those that work here: passkeys only at the host name that they were made for.
+    /// Returns the factors that work in this realm. A passkey works only at the host name that it was created for.
     pub(crate) fn usable(&self, realm: &Realm) -> Self {
         let party = RelyingParty::of(realm);
         let works = |one: &&Passkey| {
@@ -46,7 +46,7 @@ impl FormerFactors {
         self.app.is_none() && self.passkeys.is_empty()
     }
 
-    /// Gives them to somebody who has none.
+    /// Stores these factors for a user who has none.
     pub(crate) fn write(self, tx: &mut Tx<'_>, realm: &Stored<Realms>, user: UserId) -> Result<(), Abort> {
         let now = tx.now();
         let sealed = self.app.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;

@@ -1,8 +1,9 @@
 //! Second factors: an authenticator app (RFC 6238), passkeys (Web Authentication), and recovery codes for when both are lost.
 //!
-//! Whoever has one is asked for it at every sign-in; who has to have one, [`is_required`] and the client's record say. Factors are
-//! shown and added in steps of a [pending sign-in](crate::pending). Each code and each challenge is used up in the transaction that
-//! accepts it, so that it counts once at all nodes together. See `docs/second-factors.md`.
+//! A user who has a factor is asked for it at every sign-in. [`is_required`] and the client's record determine who must
+//! have one. Factors are verified and added in steps of a [pending sign-in](crate::pending). Each code and each
+//! challenge is consumed in the transaction that accepts it, so that it is accepted only once across all nodes. See
+//! `docs/second-factors.md`.
 
 mod add;
 mod challenge;

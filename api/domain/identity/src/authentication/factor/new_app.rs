@@ -1,7 +1,7 @@
-//! Seeds that were shown to somebody, and of which no code has come back yet.
+//! TOTP secrets that were shown to a user and await their first code.
 //!
-//! A seed belongs to the browser or program that it was shown to, not to the person: otherwise somebody with a stolen password
-//! could look at the seed that the owner is about to scan.
+//! A secret belongs to the browser or client that it was shown to, not to the user. Otherwise an attacker with a stolen
+//! password could see the secret that the owner is about to scan.
 
 use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Timestamp, Tx};
 use zeroize::Zeroizing;
@@ -11,17 +11,17 @@ use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::tables;
 
-/// How long the first code may take, in ms.
+/// How long a secret waits for its first code, in ms.
 const LIFE_MS: u64 = 10 * 60 * 1000;
 
-/// Such a seed.
+/// An authenticator app whose secret awaits its first code.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct NewApp {
-    /// The seed, sealed.
+    /// The TOTP secret, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub seed: Vec<u8>,
-    /// When it is forgotten, cluster time in ms.
+    /// When the record expires, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
 }
@@ -32,7 +32,7 @@ impl std::fmt::Debug for NewApp {
     }
 }
 
-/// Such seeds by realm, person, and the hash of the token of whoever was shown them.
+/// Pending authenticator apps by realm, user, and the token hash of the browser or client that was shown the secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewApps;
 
@@ -49,13 +49,13 @@ impl Table for NewApps {
     }
 }
 
-/// The seed that waits for its first code.
+/// Returns the secret that awaits its first code.
 pub(crate) fn new_seed(read: &impl Read, at: &<NewApps as Table>::Key) -> Result<Option<Seed>, Abort> {
     let Some(stored) = read.get::<NewApps>(at)? else { return Ok(None) };
     Ok(Some(Seed(Zeroizing::new(read.open::<NewApps>(at, &Sealed(stored.row.seed))?.to_vec()))))
 }
 
-/// Keeps a seed until its first code comes, in place of an earlier one.
+/// Stores a secret until its first code arrives, replacing any earlier secret.
 pub(crate) fn begin_app(tx: &mut Tx<'_>, at: <NewApps as Table>::Key, seed: &Seed) -> Result<(), Abort> {
     let Sealed(seed) = tx.seal::<NewApps>(&at, &seed.0)?;
     let row = NewApp { seed, ends_ms: tx.now().plus_ms(LIFE_MS).0 };

@@ -1,5 +1,5 @@
-//! What people do with their own factors once they are signed in. In a browser they add one by
-//! [`pending::step_up`](crate::pending::step_up); the functions for apps here are those of INDIGO IAM's API.
+//! Self-service management of second factors by a signed-in user. In a browser, users add a factor through
+//! [`pending::step_up`](crate::pending::step_up). The functions for authenticator apps here serve INDIGO IAM's API.
 
 use raft_store_core::{Abort, Denied, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -18,50 +18,51 @@ use crate::session::{self, LiveSession};
 use crate::user::{self, Users};
 use crate::{Decided, refuse};
 
-/// One of a person's factors.
+/// A selector for one of a user's factors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Which {
-    /// Their app.
+    /// The user's authenticator app.
     App,
     /// The passkey with this credential id.
     Passkey(Vec<u8>),
 }
 
-/// Why nothing was changed.
+/// An error from changing one's own factors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotChanged {
-    /// Nodes of the release before would not ask for it.
+    /// The upgrade is not finalised, and nodes of the previous release would not ask for the factor.
     #[error("second factors can be added once the cluster's upgrade is finalised")]
     TooEarly,
-    /// It takes a session that began a short time ago, with every factor that the person needs.
+    /// The change requires a recent sign-in with every factor that the user needs.
     #[error("sign in again first")]
     SignInAgain,
-    /// This way of adding a factor proves too little: they have one already, or the first takes a link by mail.
+    /// The API proves too little to add this factor: the user already has one, or the first one requires an emailed
+    /// link.
     #[error("add this factor on the account page")]
     OnlyInBrowser,
-    /// They have an app.
-    #[error("there is an authenticator app already")]
+    /// The user already has an authenticator app.
+    #[error("an authenticator app is already set up")]
     HasApp,
-    /// They have no such factor.
+    /// The user has no such factor.
     #[error("there is no such factor")]
     NoSuchFactor,
-    /// It is their last one, and the realm requires one.
+    /// This is the user's last factor, and the realm requires one.
     #[error("a second factor is required: add another one first")]
     Required,
-    /// The first code of an app.
+    /// The new app could not be added with its first code.
     #[error(transparent)]
     NotAdded(#[from] NotAdded),
-    /// The code that was to prove the app.
+    /// The code that should confirm the change was rejected.
     #[error(transparent)]
     NotProved(#[from] NotProved),
 }
 
-/// The caller, who acts for themselves.
+/// The caller, acting on their own account.
 struct Own<'a> {
     allowed: Allowed<'a>,
     person: Stored<Users>,
     factors: Factors,
-    /// `None`: they show a token.
+    /// The caller's session; `None` if they present a token.
     session: Option<LiveSession>,
     has_recent_login: bool,
 }
@@ -81,12 +82,13 @@ impl<'a> Own<'a> {
         })
     }
 
-    /// Whether they showed a second factor in this browser a short time ago.
+    /// Returns whether the user recently signed in with a second factor in this browser.
     fn has_proved_all(&self) -> bool {
         self.has_recent_login && self.session.as_ref().is_some_and(LiveSession::has_second_factor)
     }
 
-    /// Why they may not add an app by the API. It adds only a first factor: nothing shows that the caller holds one.
+    /// Returns the reason why the user may not add an app through the API, if any. The API adds only a first factor,
+    /// because nothing shows that the caller holds an existing one.
     fn bars_app(&self, read: &impl Read, realm: &Stored<Realms>) -> Result<Option<NotChanged>, Abort> {
         let takes_mail = first_takes_mail(&realm.row, &self.person) && is_required(read, &realm.row, &self.person)?;
         let reasons = [
@@ -98,12 +100,13 @@ impl<'a> Own<'a> {
         Ok(reasons.into_iter().find_map(|(holds, reason)| holds.then_some(reason)))
     }
 
-    /// Under what a seed waits for them. All their tokens share one place, where each new seed replaces the last.
+    /// Returns the hash under which the caller's pending secret is stored. All of a user's tokens share one slot, in
+    /// which each new secret replaces the last.
     fn holder(&self) -> TokenHash {
         self.session.as_ref().map_or_else(|| TokenHash::of(&self.person.key.1.0), |session| *session.hash())
     }
 
-    /// Their factors without one, and its kind in the audit log.
+    /// Returns the user's factors without the selected one, and that factor's kind for the audit log.
     fn without(
         &self,
         read: &impl Read,
@@ -141,7 +144,7 @@ impl<'a> Own<'a> {
 /// Removes one of the caller's factors.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`].
+/// Inner error: see [`NotChanged`].
 pub fn remove(tx: &mut Tx<'_>, realm: &Stored<Realms>, which: &Which, caller: &Caller) -> Decided<(), NotChanged> {
     let own = Own::of(tx, realm, caller)?;
     match own.without(tx, realm, which)? {
@@ -151,10 +154,10 @@ pub fn remove(tx: &mut Tx<'_>, realm: &Stored<Realms>, which: &Which, caller: &C
     }
 }
 
-/// Gives the caller these recovery codes in place of all that they had.
+/// Replaces all of the caller's recovery codes with these.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`].
+/// Inner error: see [`NotChanged`].
 pub fn renew_recovery_codes(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -175,10 +178,11 @@ pub fn renew_recovery_codes(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Keeps a fresh seed for the caller's first factor, until [`enable_app`] brings its code. Returns their user name.
+/// Stores a fresh secret for the caller's first factor until [`enable_app`] confirms it with a code. Returns the
+/// caller's user name.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`].
+/// Inner error: see [`NotChanged`].
 pub fn offer_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, seed: &Seed, caller: &Caller) -> Decided<String, NotChanged> {
     let own = Own::of(tx, realm, caller)?;
     if let Some(reason) = own.bars_app(tx, realm)? {
@@ -188,10 +192,11 @@ pub fn offer_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, seed: &Seed, caller: &
     Ok(TxDecision::Commit(Ok(own.person.row.user_name)))
 }
 
-/// Adds the app that [`offer_app`] was asked for. It comes without recovery codes: the API has no place for them.
+/// Adds the app that [`offer_app`] began to set up. It comes without recovery codes, because the API cannot return
+/// them.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`].
+/// Inner error: see [`NotChanged`].
 pub fn enable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: &Caller) -> Decided<(), NotChanged> {
     let own = Own::of(tx, realm, caller)?;
     if let Some(reason) = own.bars_app(tx, realm)? {
@@ -204,10 +209,10 @@ pub fn enable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: &
     }
 }
 
-/// Removes the caller's app, for one of its codes or a recovery code.
+/// Removes the caller's app after verifying one of its codes or a recovery code.
 ///
 /// # Errors
-/// Inner: see [`NotChanged`]; a wrong code is counted.
+/// Inner error: see [`NotChanged`]. A wrong code is counted.
 pub fn disable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: &Caller) -> Decided<(), NotChanged> {
     let own = Own::of(tx, realm, caller)?;
     let (rest, kind) = match own.without(tx, realm, &Which::App)? {
@@ -217,7 +222,7 @@ pub fn disable_app(tx: &mut Tx<'_>, realm: &Stored<Realms>, code: &str, caller: 
     let id = own.person.key.1;
     match check_code(tx, &realm.key, id, code, &own.allowed)? {
         Ok(()) => {
-            // The code may have been a recovery code, which is used up now.
+            // The code may have been a recovery code, which is now consumed.
             let recovery_codes = get(tx, &realm.key, id)?.recovery_codes;
             own.keep(tx, (Factors { recovery_codes, ..rest }, kind))
         }

@@ -1,4 +1,4 @@
-//! Which answers of passkeys count.
+//! Tests which passkey responses are accepted.
 
 use proptest::prelude::*;
 use woad_test_authenticator::{Algorithm, Passkey as Device};

@@ -1,4 +1,4 @@
-//! The stored record of a person's second factors.
+//! The stored record of a user's second factors.
 
 use std::fmt;
 
@@ -8,17 +8,17 @@ use super::credential_index::FactorsByCredential;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// All second factors of one person. It exists only while they have an app or a passkey.
+/// All second factors of one user. The record exists only while the user has an app or a passkey.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Factors {
-    /// Their authenticator app.
+    /// The user's authenticator app.
     #[prost(message, optional, tag = "1")]
     pub app: Option<App>,
-    /// Their passkeys, the oldest first.
+    /// The user's passkeys, oldest first.
     #[prost(message, repeated, tag = "2")]
     pub passkeys: Vec<Passkey>,
-    /// Keyed hashes of the recovery codes that are not used yet.
+    /// Keyed hashes of the unused recovery codes.
     #[prost(bytes = "vec", repeated, tag = "3")]
     pub recovery_codes: Vec<Vec<u8>>,
 }
@@ -27,19 +27,19 @@ pub struct Factors {
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct App {
-    /// The seed that it shares with us, sealed.
+    /// The shared TOTP secret, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub seed: Vec<u8>,
-    /// When it was added, cluster time in ms.
+    /// When the app was added, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
-    /// When a code of it was last accepted, cluster time in ms.
+    /// When one of its codes was last accepted, cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub used_ms: u64,
     /// The time step of that code. No code of this or an earlier step is accepted.
     #[prost(uint64, tag = "4")]
     pub last_step: u64,
-    /// Wrong codes since any factor was last accepted.
+    /// The number of wrong codes since any factor was last accepted.
     #[prost(uint32, tag = "5")]
     pub failures: u32,
 }
@@ -50,28 +50,28 @@ pub struct Passkey {
     /// The credential id.
     #[prost(bytes = "vec", tag = "1")]
     pub id: Vec<u8>,
-    /// Its public key, as a COSE key.
+    /// The public key, as a COSE key.
     #[prost(bytes = "vec", tag = "2")]
     pub key: Vec<u8>,
-    /// The host name that it was made for.
+    /// The host name that the passkey was created for.
     #[prost(string, tag = "3")]
     pub rp_id: String,
-    /// What the person calls it; may be empty.
+    /// The user's label for the passkey; may be empty.
     #[prost(string, tag = "4")]
     pub label: String,
-    /// When it was added, cluster time in ms.
+    /// When the passkey was added, cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
-    /// When it was last used, cluster time in ms; zero: never.
+    /// When the passkey was last used, cluster time in ms; zero if never.
     #[prost(uint64, tag = "6")]
     pub used_ms: u64,
-    /// The signature counter that it last told; zero: it has none.
+    /// The last reported signature counter; zero if the authenticator has none.
     #[prost(uint32, tag = "7")]
     pub counter: u32,
-    /// Whether it last said that it may be copied to other devices.
+    /// The last reported backup eligibility: whether the passkey may be copied to other devices.
     #[prost(bool, tag = "8")]
     pub backup_eligible: bool,
-    /// Whether the person wants it to sign them in without a password.
+    /// Whether the user wants the passkey to sign them in without a password.
     #[prost(bool, tag = "9")]
     pub signs_in_alone: bool,
 }
@@ -89,13 +89,13 @@ impl fmt::Debug for App {
 }
 
 impl Factors {
-    /// Whether the person has neither an app nor a passkey. Recovery codes alone are no factor.
+    /// Returns whether the user has neither an app nor a passkey. Recovery codes by themselves are not a factor.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.app.is_none() && self.passkeys.is_empty()
     }
 
-    /// Whether the same apps, passkeys and recovery codes open the account, however they were used.
+    /// Returns whether both records have the same app, passkeys and recovery codes, ignoring usage data.
     pub(crate) fn opens_like(&self, other: &Self) -> bool {
         let seed = |all: &Self| all.app.as_ref().map(|app| app.seed.clone());
         seed(self) == seed(other)
@@ -118,13 +118,14 @@ impl Table for SecondFactors {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// Whether people can have second factors: not before the upgrade is finalised, since nodes of 0.2 would not ask for them.
+/// Returns whether users can have second factors. They cannot before the upgrade is finalised, since nodes of release
+/// 0.2 would not ask for them.
 #[must_use]
 pub fn are_available(read: &impl Read) -> bool {
     read.level() >= SecondFactors::SINCE
 }
 
-/// A person's factors; an empty record if they have none.
+/// Returns a user's factors, or an empty record if they have none.
 pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Factors, Abort> {
     if !are_available(read) {
         return Ok(Factors::default());
@@ -132,7 +133,7 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Fac
     Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map(|stored| stored.row).unwrap_or_default())
 }
 
-/// Writes them. With the last factor the record goes, and the recovery codes in it.
+/// Writes a user's factors. Removing the last factor deletes the record, including its recovery codes.
 pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: Factors) -> Result<(), Abort> {
     let at = (realm.clone(), user);
     if factors.is_empty() {
@@ -144,7 +145,7 @@ pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: Facto
     Ok(())
 }
 
-/// Removes the factors of a user who is being deleted; returns how many rows that were.
+/// Removes the factors of a user who is being deleted, and returns the number of rows removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, Abort> {
     Ok(usize::from(are_available(tx) && tx.delete::<SecondFactors>(&(realm.clone(), user))?))
 }

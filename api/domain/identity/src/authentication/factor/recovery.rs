@@ -1,4 +1,4 @@
-//! Recovery codes: each stands in for a second factor once.
+//! Recovery codes, each of which can replace a second factor once.
 
 use std::fmt;
 
@@ -11,14 +11,14 @@ use crate::realm::secrets::client_secret_key;
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad recovery codes v1";
-/// How many a person gets.
+/// The number of codes that a user receives.
 const COUNT: usize = 10;
-/// Characters of one: 80 bits.
+/// The length of a code in characters, which gives 80 bits.
 pub(super) const LENGTH: usize = 16;
 /// Crockford's base32, which has no two characters that look alike.
 const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
 
-/// A fresh set, to be shown once. Can't be printed by accident.
+/// A fresh set of recovery codes, to be shown once. `Debug` does not reveal them.
 #[derive(Clone)]
 pub struct RecoveryCodes(Zeroizing<Vec<String>>);
 
@@ -29,14 +29,14 @@ impl fmt::Debug for RecoveryCodes {
 }
 
 impl RecoveryCodes {
-    /// From fresh random bytes.
+    /// Generates the codes from fresh random bytes.
     #[must_use]
     pub fn from_random(random: &[u8; COUNT * LENGTH]) -> Self {
         let letter = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
         Self(Zeroizing::new(random.chunks(LENGTH).map(|bytes| bytes.iter().filter_map(letter).collect()).collect()))
     }
 
-    /// The codes as people read them, in groups of four.
+    /// Returns the codes formatted for display, in groups of four characters.
     #[must_use]
     pub fn reveal(&self) -> Vec<String> {
         let grouped =
@@ -44,14 +44,14 @@ impl RecoveryCodes {
         self.0.iter().map(grouped).collect()
     }
 
-    /// As they are stored.
+    /// Returns the hashes of the codes, as they are stored.
     pub(super) fn hashes(&self, read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, Abort> {
         self.0.iter().map(|code| hash(read, realm, user, code)).collect()
     }
 }
 
-/// The stored form of a code in lower case, without hyphens. The key is sealed, so that a copy of the data gives nothing to try
-/// guesses against.
+/// Returns the stored form of a code that is in lower case and has no hyphens. The HMAC key is sealed, so a copy of the
+/// data cannot be used to test guesses.
 pub(super) fn hash(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, Abort> {
     let meant = |c| match c {
         'o' => '0',

@@ -1,20 +1,22 @@
-//! For whom passkeys are made.
+//! The WebAuthn relying party that passkeys are created for.
 
 use url::{Host, Url};
 
 use crate::realm::Realm;
 
-/// A realm as browsers know it. It is the issuer's host alone, which never changes: other host names of a realm may go.
+/// A realm's WebAuthn relying party. It uses only the issuer's host, which never changes, whereas a realm's other host
+/// names may be removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RelyingParty {
     /// The RP ID: the host name.
     pub id: String,
-    /// The one origin whose pages may use the passkeys.
+    /// The only origin whose pages may use the passkeys.
     pub origin: String,
 }
 
 impl RelyingParty {
-    /// `None`: the issuer has an IP address for a host, for which browsers make no passkeys.
+    /// Returns the realm's relying party, or `None` if the issuer's host is an IP address, for which browsers create no
+    /// passkeys.
     #[must_use]
     pub fn of(realm: &Realm) -> Option<Self> {
         let issuer = Url::parse(&realm.issuer).ok()?;
@@ -22,7 +24,8 @@ impl RelyingParty {
         Some(Self { id: id.to_owned(), origin: issuer.origin().ascii_serialization() })
     }
 
-    /// Whether a request for this host, with its port if it has one, is at that origin. Proxies often leave the port out.
+    /// Returns whether a request for this host, with its port if it has one, is at the relying party's origin. Proxies
+    /// often omit the port.
     #[must_use]
     pub fn is_at(&self, host: &str) -> bool {
         host == self.id || self.origin.split_once("://").is_some_and(|(_, own)| own == host)

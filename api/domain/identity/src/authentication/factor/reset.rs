@@ -1,4 +1,4 @@
-//! Taking all factors from somebody who has lost them.
+//! Removes all second factors of a user who has lost them.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -10,7 +10,7 @@ use crate::ids::{RealmId, UserId};
 use crate::signin::{Account, Counter, Kind};
 use crate::{Decided, refuse, session};
 
-/// There is nothing to reset.
+/// The user has no second factor to reset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the user has no second factor")]
 pub struct NoFactor;
@@ -21,11 +21,11 @@ impl Refusal for NoFactor {
     }
 }
 
-/// Removes a person's app, passkeys and recovery codes, and ends their sessions: one may be open on the device that was lost. Their
-/// password and the tokens of their jobs stay.
+/// Removes a user's app, passkeys and recovery codes, and terminates their sessions, since one may be open on the lost
+/// device. The user's password and the tokens of their jobs stay valid.
 ///
 /// # Errors
-/// Inner: [`NoFactor`].
+/// Inner error: [`NoFactor`].
 pub fn reset(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> Decided<(), NoFactor> {
     let allowed = access::may(tx, realm, caller, Right::ResetFactors(user))?;
     if get(tx, realm, user)?.is_empty() {

@@ -1,4 +1,5 @@
-//! Who has to have a second factor, by the rules of their realm. Clients have a rule of their own in their record.
+//! Decides who must have a second factor under their realm's settings. Clients have their own requirement in their
+//! record.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -10,7 +11,7 @@ use crate::realm::{Realm, SecondFactorFor};
 use crate::role::Role;
 use crate::user::{self, Users};
 
-/// Whether the realm requires a second factor of this person. `realm` is the person's.
+/// Returns whether the realm requires a second factor of this user. `realm` must be the user's realm.
 ///
 /// # Errors
 /// When storage fails.
@@ -23,7 +24,7 @@ pub fn is_required(read: &impl Read, realm: &Realm, person: &Stored<Users>) -> R
         SecondFactorFor::Nobody => false,
         SecondFactorFor::Administrators => roles()?.into_iter().any(administers),
         SecondFactorFor::Roles => !roles()?.is_empty(),
-        // A program has no telephone. With a role its account is worth as much as a person's.
+        // A service account has no phone. With a role, however, it is as valuable as a human user's account.
         SecondFactorFor::Everybody => !person.row.service_account || !roles()?.is_empty(),
     };
     if by_role {
@@ -37,15 +38,16 @@ pub fn is_required(read: &impl Read, realm: &Realm, person: &Stored<Users>) -> R
     Ok(false)
 }
 
-/// Whether this person, where a factor is required of them, has to open a link in a mail before they add their first one.
-/// Otherwise a stolen password would be enough to add it. Without mails or an address, it is.
+/// Returns whether this user, if a factor is required of them, must open an emailed link before adding their first one.
+/// Otherwise a stolen password would be enough to add it, as it is when the realm sends no email or the user has no
+/// address.
 #[must_use]
 pub fn first_takes_mail(realm: &Realm, person: &Stored<Users>) -> bool {
     !realm.mail_language.is_empty() && person.row.primary_email().is_some()
 }
 
-/// Whether these rules would ask every administrator for a factor that none of them has. Adding one may need a mail, and nobody
-/// would be left to mend it if none arrives.
+/// Returns whether these settings would require a factor of every administrator while none of them has one. Adding a
+/// factor may need an email, and no administrator would be left to fix the settings if it does not arrive.
 pub(crate) fn shuts_out_administrators(read: &impl Read, id: &RealmId, realm: &Realm) -> Result<bool, Abort> {
     let all = user::active_administrators(read, id)?;
     for one in &all {

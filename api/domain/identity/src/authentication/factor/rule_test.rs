@@ -1,4 +1,4 @@
-//! Of whom a second factor is required, and what goes on without one.
+//! Tests who must have a second factor, and what continues to work without one.
 
 use woad_test_authenticator::Algorithm;
 
@@ -39,7 +39,7 @@ fn requires_factor(flow: &Flow) {
     flow.patch("web", &ClientPatch { require_second_factor: Some(true), ..ClientPatch::default() });
 }
 
-/// Anna signs in anew, with a passkey.
+/// Signs Anna in again, with a passkey.
 fn with_two_factors(flow: &Flow) {
     let mut passkey = give_passkey(&flow.world, ANNA, Algorithm::Es256);
     flow.session.set(*whole(sign_in(&flow.world, &assertion(&flow.world, &mut passkey)).unwrap()).session.hash());

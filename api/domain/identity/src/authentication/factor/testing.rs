@@ -1,4 +1,4 @@
-//! People with second factors, for this crate's tests.
+//! Helpers for users with second factors, for this crate's tests.
 
 use raft_store_core::{Read as _, TxDecision};
 use woad_test_authenticator::{self as device, Algorithm};
@@ -12,22 +12,22 @@ use crate::session::SessionSeed;
 use crate::signin::{NewSession, PasskeyRefused, Progress, with_passkey};
 use crate::testing::{World, root, vo};
 
-/// The token of the browser that challenges are for.
+/// Returns the token hash of the browser that challenges are issued to.
 pub(crate) fn browser() -> TokenHash {
     TokenHash::of(b"browser")
 }
 
-/// The recovery codes of everybody.
+/// Returns the recovery codes that every test user gets.
 pub(crate) fn codes() -> RecoveryCodes {
     RecoveryCodes::from_random(&std::array::from_fn(|at| u8::try_from(at * 7 % 251).unwrap()))
 }
 
-/// What an app shows now.
+/// Returns the code that an app currently shows.
 pub(crate) fn shown(world: &World, app: &device::App) -> String {
     app.code_at(world.store.look(|view| Ok(view.now().seconds())).unwrap())
 }
 
-/// Gives somebody an app, and lets the step of its first code pass. `session` stays.
+/// Adds an app for a user, and advances the clock past the time step of its first code. `session` is kept.
 pub(crate) fn give_app(world: &World, user: UserId, session: Option<&TokenHash>) -> device::App {
     let (seed, at) = (Seed::from_random(&[9; 20]), (vo(), user, browser()));
     let app = device::App::new(&seed.reveal());
@@ -41,20 +41,20 @@ pub(crate) fn give_app(world: &World, user: UserId, session: Option<&TokenHash>)
     app
 }
 
-/// A challenge that was not asked for before at this state.
+/// Issues a challenge that is unique to the current revision.
 pub(crate) fn fresh_challenge(world: &World) -> String {
     let random = u128::from(world.revision().0).to_be_bytes();
     world.store.look(|view| challenge(view, &vo(), &browser(), &random)).unwrap()
 }
 
-/// A device that has made nothing yet.
+/// Creates an authenticator that has not registered a credential yet.
 pub(crate) fn device_of(user: UserId, algorithm: Algorithm) -> device::Passkey {
     let mut passkey = device::Passkey::new("https://vo.example.org", algorithm);
     passkey.user = user.0.to_vec();
     passkey
 }
 
-/// Adds what a browser sent. `session` stays.
+/// Adds a passkey from a browser's registration response. `session` is kept.
 pub(crate) fn try_to_add(
     world: &World,
     user: UserId,
@@ -72,32 +72,32 @@ pub(crate) fn try_to_add(
     })
 }
 
-/// Gives somebody a passkey that signs in alone.
+/// Adds a passkey for a user that allows passwordless sign-in.
 pub(crate) fn give_passkey(world: &World, user: UserId, algorithm: Algorithm) -> device::Passkey {
     let passkey = device_of(user, algorithm);
     try_to_add(world, user, passkey.create(&fresh_challenge(world)), None).unwrap();
     passkey
 }
 
-/// A passkey's answer to a fresh challenge.
+/// Returns a passkey's response to a fresh challenge.
 pub(crate) fn assertion(world: &World, passkey: &mut device::Passkey) -> Assertion {
     let [client_data, authenticator_data, signature] = passkey.get(&fresh_challenge(world));
     Assertion { id: passkey.id.clone(), client_data, authenticator_data, signature, user: passkey.user.clone() }
 }
 
-/// The values of a session that has not begun.
+/// Returns the parameters for a new session.
 pub(crate) fn new_session(name: &[u8]) -> NewSession {
     let seed = SessionSeed { hash: TokenHash::of(name), amr: Vec::new(), address: None, user_agent: String::new() };
     NewSession { seed, old: None, device: [0; 16], going: String::new() }
 }
 
-/// Signs in with this answer alone.
+/// Signs in with only this assertion.
 pub(crate) fn sign_in(world: &World, assertion: &Assertion) -> Result<Progress, PasskeyRefused> {
     let (realm, new) = (world.realm(), new_session(&assertion.signature));
     world.decided(|tx| with_passkey(tx, &realm, (assertion, &browser()), &new, None, &Caller::anonymous(None, "")))
 }
 
-/// Sets the realm's rules.
+/// Sets the realm's MFA requirement.
 pub(crate) fn require(world: &World, of: &str, groups: &str) -> Result<(), UpdateRealmError> {
     let (second_factor_for, second_factor_groups) = (Some(of.to_owned()), Some(groups.to_owned()));
     let settings = SettingsPatch { second_factor_for, second_factor_groups, ..SettingsPatch::default() };

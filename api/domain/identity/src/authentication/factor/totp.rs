@@ -1,5 +1,5 @@
-//! Time-based one-time passwords (RFC 6238): HMAC-SHA-1, six digits, 30 seconds. None of these can be chosen: the most common apps
-//! use them whatever a QR code says.
+//! Time-based one-time passwords (RFC 6238): HMAC-SHA-1, six digits, 30 seconds. These parameters are not configurable,
+//! because the most common apps use them regardless of what a QR code specifies.
 
 use std::fmt;
 
@@ -10,14 +10,14 @@ use subtle::ConstantTimeEq as _;
 use url::form_urlencoded::byte_serialize;
 use zeroize::Zeroizing;
 
-/// Digits of a code.
+/// The number of digits in a code.
 pub(super) const DIGITS: usize = 6;
-/// How long a code is shown, in ms.
+/// The length of a time step, in ms.
 const STEP_MS: u64 = 30_000;
-/// Characters of each name in a QR code. With longer ones the picture gets too fine for a camera.
+/// Maximum length of each name in a QR code, in characters. Longer names make the image too dense for a camera.
 const MAX_NAME: usize = 48;
 
-/// The secret that an app shares with us. Can't be printed by accident.
+/// The secret that is shared with an authenticator app. `Debug` does not reveal it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Seed(pub(super) Zeroizing<Vec<u8>>);
 
@@ -28,22 +28,22 @@ impl fmt::Debug for Seed {
 }
 
 impl Seed {
-    /// From fresh random bytes, as many as RFC 4226 §4 recommends.
+    /// Creates a secret from fresh random bytes, of the length that RFC 4226 §4 recommends.
     #[must_use]
     pub fn from_random(random: &[u8; 20]) -> Self {
         Self(Zeroizing::new(random.to_vec()))
     }
 
-    /// In base32, as people type it into an app.
+    /// Returns the secret in base32, as users type it into an app.
     #[must_use]
     pub fn reveal(&self) -> String {
         BASE32_NOPAD.encode(&self.0)
     }
 
-    /// What the QR code holds. Apps list the entry under `issuer` and `account`.
+    /// Returns the `otpauth` URI for the QR code. Apps list the entry under `issuer` and `account`.
     #[must_use]
     pub fn uri(&self, issuer: &str, account: &str) -> String {
-        // A colon separates the two names, also an encoded one. Some apps show a `+` as it is.
+        // A colon separates the two names, even when it is encoded. Some apps show a `+` literally.
         let encoded = |name: &str| {
             let name: String = name.chars().take(MAX_NAME).map(|c| if c == ':' { ' ' } else { c }).collect();
             byte_serialize(name.as_bytes()).collect::<String>().replace('+', "%20")
@@ -52,7 +52,7 @@ impl Seed {
         format!("otpauth://totp/{issuer}:{}?secret={}&issuer={issuer}", encoded(account), self.reveal())
     }
 
-    /// The code of a time step (RFC 4226 §5.3).
+    /// Computes the code of a time step (RFC 4226 §5.3).
     pub(super) fn code(&self, step: u64) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, &self.0);
         let tag = hmac::sign(&key, &step.to_be_bytes());
@@ -61,7 +61,8 @@ impl Seed {
         format!("{:0DIGITS$}", (number & 0x7fff_ffff) % 1_000_000)
     }
 
-    /// The latest step whose code this is, of the present one and its two neighbours: clocks differ, and typing takes time.
+    /// Returns the latest time step that has this code, among the current step and its two neighbours. The window
+    /// allows for clock skew and typing time.
     pub(super) fn step_of(&self, code: &str, now: Timestamp) -> Option<u64> {
         let present = step_at(now);
         let steps = present.saturating_sub(1)..=present.saturating_add(1);
@@ -69,7 +70,7 @@ impl Seed {
     }
 }
 
-/// The time step of a moment.
+/// Returns the time step of a timestamp.
 pub(super) const fn step_at(now: Timestamp) -> u64 {
     now.0 / STEP_MS
 }

@@ -1,6 +1,6 @@
-//! Checks what a browser sends for a passkey (Web Authentication, level 3, §7.1 and §7.2). Pure.
+//! Verifies a browser's passkey responses (Web Authentication, level 3, §7.1 and §7.2). The functions are pure.
 //!
-//! No attestation is asked for, and none is looked at: any authenticator will do.
+//! No attestation statement is requested or checked, so any authenticator is accepted.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use coset::cbor::{Value, de};
@@ -11,11 +11,11 @@ use super::record::Passkey;
 use super::relying_party::RelyingParty;
 use crate::ids::UserId;
 
-/// Longest credential id (§7.1).
+/// Maximum length of a credential id in bytes (§7.1).
 const MAX_ID: usize = 1023;
-/// Longest key: an RSA key of 8192 bits with its labels.
+/// Maximum length of a key in bytes: an RSA key of 8192 bits with its labels.
 const MAX_KEY: usize = 1100;
-/// Deepest nesting of CBOR: certificates of an attestation lie at the third level.
+/// Maximum CBOR nesting depth. The certificates of an attestation are at the third level.
 const MAX_DEPTH: usize = 8;
 
 // The flags of authenticator data (§6.1).
@@ -25,7 +25,7 @@ const BACKUP_ELIGIBLE: u8 = 0x08;
 const BACKED_UP: u8 = 0x10;
 const HAS_CREDENTIAL: u8 = 0x40;
 
-/// A browser's answer when it has made a passkey.
+/// A browser's response after creating a passkey.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Attestation {
     /// `clientDataJSON`.
@@ -34,7 +34,7 @@ pub struct Attestation {
     pub object: Vec<u8>,
 }
 
-/// A browser's answer when a passkey has signed a challenge.
+/// A browser's response after a passkey has signed a challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assertion {
     /// The credential id.
@@ -43,47 +43,47 @@ pub struct Assertion {
     pub client_data: Vec<u8>,
     /// `authenticatorData`.
     pub authenticator_data: Vec<u8>,
-    /// The signature over both.
+    /// The signature over the authenticator data and the hash of the client data.
     pub signature: Vec<u8>,
-    /// `userHandle`: the id of the person whose passkey it is; empty: the authenticator does not keep it.
+    /// `userHandle`: the id of the passkey's user; empty if the authenticator does not store it.
     pub user: Vec<u8>,
 }
 
-/// Why such an answer is refused.
+/// The reason why a passkey response is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasskeyFault {
-    /// It can't be read, or answers another kind of request.
-    #[error("the answer is malformed")]
+    /// The response cannot be parsed, or belongs to another kind of request.
+    #[error("the passkey response is malformed")]
     Malformed,
-    /// It was given to another site, or to our page inside another's.
-    #[error("the answer is for another origin or relying party")]
+    /// The response was made for another site, or for a Woad page framed by another site.
+    #[error("the passkey response is for another origin or relying party")]
     OtherSite,
-    /// Nobody touched the authenticator.
-    #[error("nobody was present")]
+    /// The authenticator did not detect user presence.
+    #[error("the authenticator did not detect user presence")]
     NotPresent,
-    /// The key has an algorithm that is not among [`ALGORITHMS`](super::ALGORITHMS).
+    /// The key's algorithm is not among [`ALGORITHMS`](super::ALGORITHMS).
     #[error("the key is not supported")]
     Key,
-    /// It is not signed by the passkey.
-    #[error("the signature is wrong")]
+    /// The response is not signed by the passkey.
+    #[error("the signature is invalid")]
     Signature,
-    /// The challenge is not one of ours for this browser, is too old, or was answered before.
-    #[error("the challenge is unknown, used or over")]
+    /// The challenge was not issued to this browser, has expired, or was already used.
+    #[error("the challenge is unknown, already used or expired")]
     Challenge,
-    /// The person has no such passkey.
+    /// The user has no such passkey.
     #[error("the passkey is unknown")]
     Unknown,
-    /// It was to sign somebody in alone, but has not checked who they are, or was added only as a second factor.
-    #[error("the passkey is not enough by itself")]
+    /// The passkey was used without a password, but did not verify the user, or was added only as a second factor.
+    #[error("the passkey cannot be used without a password")]
     NotAlone,
 }
 
-/// What a sound answer says.
+/// The content of a valid response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Answered {
     /// The challenge in base64url. The caller has to check it.
     pub(super) challenge: String,
-    /// Whether the authenticator checked a PIN, a finger or a face.
+    /// Whether the authenticator verified the user by PIN, fingerprint or face.
     pub(super) verified: bool,
     pub(super) backup_eligible: bool,
     pub(super) counter: u32,
@@ -101,7 +101,8 @@ struct ClientData {
     top_origin: Option<String>,
 }
 
-/// Checks what both kinds of answer have. Also returns the flags, and the authenticator data behind the counter.
+/// Verifies the parts that attestations and assertions have in common. Also returns the flags, and the authenticator
+/// data that follows the counter.
 fn common<'a>(
     kind: &str,
     (origin, rp_id): (&str, &str),
@@ -130,14 +131,14 @@ fn common<'a>(
     Ok((answered, flags, rest))
 }
 
-/// The first CBOR value in `bytes`, and the bytes that it takes.
+/// Reads the first CBOR value in `bytes`, and also returns the bytes that it occupies.
 fn first_value(bytes: &[u8]) -> Option<(Value, &[u8])> {
     let mut rest = bytes;
     let value = de::from_reader_with_recursion_limit(&mut rest, MAX_DEPTH).ok()?;
     Some((value, bytes.get(..bytes.len() - rest.len())?))
 }
 
-/// The id and the key behind the counter (§6.5.1). Extensions may follow them.
+/// Parses the credential id and the key that follow the counter (§6.5.1). Extensions may follow them.
 fn credential(data: &[u8]) -> Option<(&[u8], &[u8])> {
     let (_aaguid, rest) = data.split_first_chunk::<16>()?;
     let (length, rest) = rest.split_first_chunk::<2>()?;
@@ -147,7 +148,7 @@ fn credential(data: &[u8]) -> Option<(&[u8], &[u8])> {
 }
 
 impl Attestation {
-    /// The new passkey, with what the authenticator says of it.
+    /// Verifies the registration response, and returns its content and the new passkey.
     pub(super) fn check(&self, party: &RelyingParty) -> Result<(Answered, Passkey), PasskeyFault> {
         let (object, _) = first_value(&self.object).ok_or(PasskeyFault::Malformed)?;
         let named = object.as_map().and_then(|all| all.iter().find(|(name, _)| name.as_text() == Some("authData")));
@@ -168,13 +169,14 @@ impl Attestation {
 }
 
 impl Assertion {
-    /// Whose passkey it says that it is. Those that were made for Keycloak have the id as text.
+    /// Returns the user id from the user handle, unverified. Passkeys that were created for Keycloak hold the id as
+    /// text.
     pub(crate) fn person(&self) -> Option<UserId> {
         let bytes = <[u8; 16]>::try_from(self.user.as_slice()).ok().map(UserId);
         bytes.or_else(|| UserId::parse(std::str::from_utf8(&self.user).ok()?).ok())
     }
 
-    /// What it says, if this passkey signed it.
+    /// Verifies that this passkey signed the assertion, and returns the assertion's content.
     pub(super) fn check(&self, party: &RelyingParty, passkey: &Passkey) -> Result<Answered, PasskeyFault> {
         let site = (party.origin.as_str(), passkey.rp_id.as_str());
         let (answered, ..) = common("webauthn.get", site, &self.client_data, &self.authenticator_data)?;

@@ -1,4 +1,4 @@
-//! Making a one-time link.
+//! Creates one-time links.
 
 use std::time::Duration;
 
@@ -15,26 +15,26 @@ use crate::password::{self, LocalPasswordError};
 use crate::text::mailbox;
 use crate::{Decided, refuse, user};
 
-/// The longest lifetime of a link for somebody who has a password: see [`LinkKind::longest`].
+/// The maximum lifetime of a link for a user who has a password. See [`LinkKind::longest`].
 pub const MAX_LIFETIME: Duration = Duration::from_secs(3600);
 
-/// Why no link was made.
+/// An error from creating a one-time link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateLinkError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// The user is not active, so that no link would work.
+    /// The user is not active, so no link would work.
     #[error("the user is not active")]
     Inactive,
     /// The user's identity source allows no local password.
     #[error(transparent)]
     Forbidden(#[from] LocalPasswordError),
     /// The lifetime is too long or too short.
-    #[error("a link lives between one second and one hour, that to a new account seven days")]
+    #[error("the lifetime of a link must be between one second and one hour, or up to seven days for a new account")]
     Lifetime,
-    /// A link of this token exists.
-    #[error("a link of this token exists")]
+    /// A link with this token already exists.
+    #[error("a link with this token already exists")]
     Exists,
 }
 
@@ -50,18 +50,19 @@ impl Refusal for CreateLinkError {
     }
 }
 
-/// A link that was made.
+/// A newly created link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkMade {
-    /// When it ends.
+    /// When the link expires.
     pub expires: Timestamp,
 }
 
-/// Makes a link that is stored under the hash of a fresh token, and lives for the given time. It ends early with
-/// everything else that is ended for the user: by suspension, or when the user sets a password by another link.
+/// Creates a link with the given lifetime, stored under the hash of a fresh token. The link is invalidated early
+/// whenever all of the user's access is revoked: by a suspension, or when the user sets a password through another
+/// link.
 ///
 /// # Errors
-/// Inner: see [`CreateLinkError`]; nothing is written then.
+/// Inner error: see [`CreateLinkError`]. Nothing is written in that case.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -103,8 +104,8 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(LinkMade { expires })))
 }
 
-/// Writes as much as [`create`] does, for nobody: the link never works. So the time that a request takes does not tell whether
-/// somebody is a member.
+/// Writes as much as [`create`] does, but for no user, so the link never works. This keeps the duration of a request
+/// from revealing whether an account exists.
 ///
 /// # Errors
 /// When storage fails.
@@ -117,7 +118,7 @@ pub fn pretend(
 ) -> Result<(), Abort> {
     let expires_ms = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX)).0;
     let row = OneTimeLink { user: vec![0; 16], kind: kind.stored(), expires_ms, ..OneTimeLink::default() };
-    // Taken: then there is nothing to hide.
+    // If the key is taken, there is nothing to hide.
     let _ = tx.insert::<OneTimeLinks>((realm.clone(), hash), row)?;
     Allowed::proven(realm, caller).record(tx, "link.create", "unknown", json!({"kind": kind.name()}))
 }

@@ -1,4 +1,5 @@
-//! One-time links: whoever holds one may set a person's password, once, within an hour or, for a new account, a week.
+//! One-time links. The holder of a link may set a user's password once, within an hour or, for a new account, within a
+//! week.
 
 mod create;
 mod record;

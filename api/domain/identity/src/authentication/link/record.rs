@@ -14,16 +14,16 @@ use crate::tables;
 pub enum LinkKind {
     /// The first administrator of a realm sets their password.
     FirstAdministrator,
-    /// Somebody sets a new password.
+    /// A user sets a new password.
     SetPassword,
-    /// The owner of a new account, who has none yet, sets the first password. The link was mailed to them.
+    /// The owner of a new account sets their first password. The link was emailed to them.
     NewAccount,
-    /// Somebody has forgotten their password, and had this link mailed to their own address.
+    /// A user who has forgotten their password had this link emailed to their own address.
     ForgottenPassword,
 }
 
 impl LinkKind {
-    /// Its name in the audit and in APIs.
+    /// Returns the name used in the audit log and in APIs.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -34,8 +34,9 @@ impl LinkKind {
         }
     }
 
-    /// How long such a link may live. One that changes a password is as good as it, and lies in somebody's mailbox. A new account
-    /// has nothing yet that others could want, and its owner may be on holiday.
+    /// Returns the maximum lifetime of a link of this kind. A link that changes a password is equivalent to that
+    /// password, and sits in a mailbox. A new account has nothing of value to others yet, and its owner may be on
+    /// holiday.
     #[must_use]
     pub const fn longest(self) -> Duration {
         match self {
@@ -61,40 +62,40 @@ impl LinkKind {
     }
 }
 
-/// A link's record. It goes when the link is used.
+/// The record of a one-time link. It is deleted when the link is used.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct OneTimeLink {
-    /// The person whose password it sets.
+    /// The id of the user whose password the link sets.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
     /// A [`LinkKind`].
     #[prost(int32, tag = "2")]
     pub kind: i32,
-    /// When it was made, cluster time in ms.
+    /// When the link was created, cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub created_ms: u64,
-    /// When it ends, cluster time in ms.
+    /// When the link expires, cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub expires_ms: u64,
-    /// The revision of the state it was made from: a "not before" marker above it kills it.
+    /// The revision of the state at which the link was created. A later "not before" marker invalidates the link.
     #[prost(uint64, tag = "5")]
     pub born_revision: u64,
-    /// The digest of the mailbox to which it was sent; empty: it was not emailed. The link verifies that address, and is valid
-    /// only while the account has it.
+    /// The digest of the mailbox to which the link was sent; empty if it was not emailed. The link verifies that
+    /// address, and is valid only while the account has it.
     #[prost(bytes = "vec", tag = "6")]
     pub proves: Vec<u8>,
 }
 
 impl OneTimeLink {
-    /// The person whose password it sets.
+    /// Returns the user whose password the link sets.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds no valid id.
     pub fn user(&self) -> Result<UserId, Abort> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("link user"))
     }
 
-    /// Its purpose.
+    /// Returns the link's purpose.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -103,7 +104,7 @@ impl OneTimeLink {
     }
 }
 
-/// Links by realm and the hash of their token. One that ended reads as absent, swept or not.
+/// Links by realm and token hash. An expired link reads as absent, whether or not it has been swept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OneTimeLinks;
 

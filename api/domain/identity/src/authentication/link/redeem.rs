@@ -1,4 +1,4 @@
-//! Looking at a one-time link, and using it.
+//! Validates and redeems one-time links.
 
 use raft_store_core::{Abort, Read, Revision, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -15,24 +15,24 @@ use crate::text::mailbox;
 use crate::user::{self, UserNotBefore, Users};
 use crate::{Decided, refuse, restore};
 
-/// There is no such link, or no longer. Callers are not told which.
+/// The link does not exist or is no longer valid. Callers cannot tell which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the link is unknown, used, or over")]
+#[error("the link is unknown, already used or expired")]
 pub struct NoLink;
 
-/// A link that may be used, at one state.
+/// A link that is valid in the state from which it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveLink {
-    /// Its purpose.
+    /// The link's purpose.
     pub kind: LinkKind,
-    /// The person whose password it sets.
+    /// The user whose password the link sets.
     pub user: Stored<Users>,
 }
 
-/// Looks at a link without using it up: programs, such as mail scanners, open links before people do.
+/// Validates a link without consuming it, because programs such as email scanners open links before users do.
 ///
 /// # Errors
-/// Inner: [`NoLink`]. Outer: when storage fails.
+/// Inner error: [`NoLink`]. Outer error: when storage fails.
 pub fn look(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveLink, NoLink>, Abort> {
     let Some(Stored { row, .. }) = read.get::<OneTimeLinks>(&(realm.clone(), *hash))? else {
         return Ok(Err(NoLink));
@@ -59,11 +59,11 @@ pub fn look(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Resul
     Ok(Ok(LiveLink { kind, user }))
 }
 
-/// Uses up a link: sets the password, which ends the user's sessions, refresh families and tokens, and all their other
-/// links. If a link is used twice at once, only one use succeeds. Returns the user whose password was set.
+/// Consumes a link and sets the password, which revokes the user's sessions, refresh families and tokens, and all their
+/// other links. If a link is used twice concurrently, only one use succeeds. Returns the user whose password was set.
 ///
 /// # Errors
-/// Inner: [`NoLink`].
+/// Inner error: [`NoLink`].
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &RealmId,

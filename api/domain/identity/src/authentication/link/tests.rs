@@ -1,4 +1,4 @@
-//! What a one-time link allows, and how often.
+//! Tests what a one-time link allows, and how often.
 
 use std::time::Duration;
 
@@ -38,7 +38,7 @@ fn used(world: &World, name: &str) -> Result<UserId, NoLink> {
     world.decided(|tx| redeem(tx, &vo(), &hash(name), &right_hash(), &Caller::anonymous(None, "r2")))
 }
 
-/// Looking at a link does not use it up, and it can be used once.
+/// Validating a link does not consume it, and it can be redeemed once.
 #[test]
 fn a_link_sets_the_password_once() {
     let world = world();

@@ -1,14 +1,14 @@
-//! Passwords that are tried first: the most frequent ones of the list that zxcvbn carries (MIT licence), the usual tails
-//! behind short words, walks over keyboards.
+//! Passwords that attackers try first: the most frequent ones from zxcvbn's list (MIT licence), short words with common
+//! suffixes, and keyboard walks.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-/// One a line, folded.
+/// One folded password per line.
 const TEXT: &str = include_str!("blocked.txt");
 static LIST: LazyLock<BTreeSet<&str>> = LazyLock::new(|| TEXT.lines().collect());
 
-/// Whether a folded password is among them.
+/// Returns whether a folded password is on the block list.
 pub(super) fn holds(folded: &str) -> bool {
     LIST.contains(folded)
 }

@@ -19,7 +19,8 @@ impl Refusal for LocalPasswordError {
     }
 }
 
-/// The identity source that keeps this user from setting a password. An existing password can always be changed and reset.
+/// Returns the identity source that prevents this user from setting a password, if any. An existing password can always
+/// be changed and reset.
 ///
 /// # Errors
 /// When storage fails.

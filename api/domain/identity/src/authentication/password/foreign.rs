@@ -1,5 +1,5 @@
-//! Hashes that other servers have made: bcrypt, PBKDF2, SHA-crypt, and the digests of LDAP directories. They are only ever compared
-//! with, and replaced at the first sign-in.
+//! Password hashes from other servers: bcrypt, PBKDF2, SHA-crypt, and the digests of LDAP directories. They are only
+//! verified, never created, and are replaced at the first sign-in.
 
 use std::num::NonZeroU32;
 
@@ -18,18 +18,19 @@ const LENIENT: GeneralPurposeConfig = GeneralPurposeConfig::new()
 const BASE64: GeneralPurpose = GeneralPurpose::new(&STANDARD, LENIENT);
 const BCRYPT_BASE64: GeneralPurpose = GeneralPurpose::new(&BCRYPT, LENIENT);
 
-/// The dearest of each kind that is computed: about a second. Keycloak's dearest default is that of PBKDF2 with SHA-1.
+/// The highest accepted cost for each algorithm, which takes about a second. Keycloak's costliest default is that of
+/// PBKDF2 with SHA-1.
 const MAX_BCRYPT_COST: u32 = 13;
 const MAX_ITERATIONS: u32 = 1_300_000;
 const MAX_SHA512_ITERATIONS: u32 = 600_000;
 const MAX_CRYPT_ROUNDS: u32 = 700_000;
-/// Bytes of a password that bcrypt looks at.
+/// The number of password bytes that bcrypt uses.
 const BCRYPT_BYTES: usize = 72;
-/// Bytes of PBKDF2's result that are compared at least, and at most: each block after the first costs as much again, and proves
-/// nothing more.
+/// The minimum and maximum number of bytes of PBKDF2's output that are compared. Each block after the first costs as
+/// much again and proves nothing more.
 const COMPARED: (usize, usize) = (16, 20);
 
-/// Such a hash, taken apart.
+/// A parsed password hash from another server.
 pub(super) enum Foreign<'a> {
     Bcrypt {
         cost: u32,
@@ -43,7 +44,7 @@ pub(super) enum Foreign<'a> {
         hash: Vec<u8>,
     },
     ShaCrypt(&'a str),
-    /// One digest of password and salt; `None`: MD5.
+    /// A single digest of password and salt. An `algorithm` of `None` means MD5.
     Digest {
         algorithm: Option<&'static digest::Algorithm>,
         salt: Vec<u8>,
@@ -51,14 +52,15 @@ pub(super) enum Foreign<'a> {
     },
 }
 
-/// The scheme that LDAP writes before a hash, as `{SSHA}`, in capitals; and the rest.
+/// Splits off the scheme that LDAP writes before a hash, such as `{SSHA}`. Returns the scheme in upper case, and the
+/// rest.
 pub(super) fn scheme(text: &str) -> (String, &str) {
     let split = text.strip_prefix('{').and_then(|rest| rest.split_once('}'));
     split.map_or((String::new(), text), |(scheme, rest)| (scheme.to_ascii_uppercase().replace('_', "-"), rest))
 }
 
 impl<'a> Foreign<'a> {
-    /// `None`: it is of another kind, broken, or too dear.
+    /// Parses a hash. Returns `None` if it is of an unsupported kind, malformed, or too expensive.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         let (scheme, rest) = scheme(text);
         let parts: Vec<&str> = rest.split('$').collect();
@@ -115,12 +117,12 @@ impl<'a> Foreign<'a> {
         Some(Self::Digest { algorithm, salt: salt.to_vec(), hash: hash.to_vec() })
     }
 
-    /// Whether it is made so fast that the time of an answer would tell that the account exists.
+    /// Returns whether verification is so fast that the response time would reveal that the account exists.
     pub(super) const fn is_quick(&self) -> bool {
         matches!(self, Self::Digest { .. } | Self::ShaCrypt(_))
     }
 
-    /// Whether it is that of a password as it was typed.
+    /// Returns whether this is the hash of the password, exactly as it was typed.
     pub(super) fn is_of(&self, password: &[u8]) -> bool {
         match self {
             Self::Bcrypt { cost, salt, hash } => {
@@ -149,7 +151,7 @@ mod tests {
 
     use crate::password::{PasswordHash, Verified, verify};
 
-    /// Of `pässword`, made by libxcrypt and Python's hashlib.
+    /// Hashes of `pässword`, created by libxcrypt and Python's hashlib.
     const MADE_ELSEWHERE: &[&str] = &[
         "$2a$04$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG",
         "{CRYPT}$5$saltsalt$rQBvFGQx3u6doxkk7cvWbhhnhS2qa1.FI.tt6NGFH66",

@@ -1,4 +1,4 @@
-//! From a password to its hash, and back to whether it was that password.
+//! Hashes and verifies passwords.
 
 use argon2::password_hash::phc;
 use argon2::{Algorithm, Argon2, Block, Version};
@@ -9,42 +9,43 @@ use zeroize::Zeroizing;
 use super::foreign::{self, Foreign};
 use super::policy::PasswordFault;
 
-/// Bytes of a password that are looked at: more is refused before it is hashed, and nothing is cut off.
+/// Maximum length of a password in bytes. A longer password is rejected before it is hashed, never truncated.
 pub const MAX_PASSWORD_BYTES: usize = 1024;
-/// Memory of the dearest hash that is computed, KiB: what an import brings must not cost more than six of ours.
+/// Maximum memory cost of an accepted hash, in KiB. An imported hash must not cost more than six of Woad's own.
 const MAX_MEMORY_KIB: u32 = 128 * 1024;
-/// Passes of the dearest hash that is computed.
+/// Maximum number of passes of an accepted hash.
 const MAX_PASSES: u32 = 10;
-/// Lanes of the dearest hash that is computed.
+/// Maximum number of lanes of an accepted hash.
 const MAX_LANES: u32 = 4;
-/// Compared with when there is no hash, at the cost of [`HashParams::default`]. No password is known to have it.
+/// The hash that is verified when there is no real one, with the cost of [`HashParams::default`]. No password is known
+/// to match it.
 const DUMMY: &str =
     "$argon2id$v=19$m=19456,t=2,p=1$d29hZC1uby1zdWNoLXVzZXI$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// The cost parameters of a hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HashParams {
-    /// Memory, KiB.
+    /// The memory cost, in KiB.
     pub memory_kib: u32,
-    /// Passes over it.
+    /// The number of passes over the memory.
     pub passes: u32,
-    /// Lanes.
+    /// The number of lanes (degree of parallelism).
     pub lanes: u32,
 }
 
 impl Default for HashParams {
-    /// OWASP's: 19 MiB, two passes, one lane.
+    /// Returns OWASP's recommendation: 19 MiB, two passes, one lane.
     fn default() -> Self {
         Self { memory_kib: 19 * 1024, passes: 2, lanes: 1 }
     }
 }
 
-/// Text that is no hash that could be computed here. Does not echo it.
+/// The input is not a hash that Woad can verify. The error does not echo it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the hash is of a kind that is not known here, or costs more than a sign-in may")]
+#[error("the password hash is of an unsupported kind, or too expensive to verify at sign-in")]
 pub struct InvalidHash;
 
-/// A password's hash in the PHC string format, or as another server wrote it. Never shown.
+/// A password hash in the PHC string format, or in another server's format. `Debug` does not reveal it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PasswordHash(Zeroizing<String>);
 
@@ -55,10 +56,10 @@ impl std::fmt::Debug for PasswordHash {
 }
 
 impl PasswordHash {
-    /// Takes a hash made elsewhere.
+    /// Parses a hash that was created elsewhere.
     ///
     /// # Errors
-    /// When it is none, or one that costs more than a sign-in may.
+    /// When the input is not a supported hash, or costs more than a sign-in may.
     pub fn parse(text: &str) -> Result<Self, InvalidHash> {
         if Foreign::parse(text).is_some() {
             return Ok(Self(Zeroizing::new(text.to_owned())));
@@ -75,17 +76,17 @@ impl PasswordHash {
         if cheap && whole { Ok(Self(Zeroizing::new(phc.to_owned()))) } else { Err(InvalidHash) }
     }
 
-    /// The text, to seal it.
+    /// Returns the hash as text, for sealing.
     pub(crate) fn reveal(&self) -> &str {
         &self.0
     }
 
-    /// Whether it is of a kind that only other servers make.
+    /// Returns whether the hash is of a kind that only other servers create.
     pub(crate) fn is_foreign(&self) -> bool {
         Foreign::parse(&self.0).is_some()
     }
 
-    /// Whether it protects less than [`HashParams::default`] would.
+    /// Returns whether the hash is weaker than one with [`HashParams::default`].
     fn is_weak(&self) -> bool {
         let Ok(parsed) = phc::PasswordHash::new(&self.0) else { return true };
         let Ok(params) = argon2::Params::try_from(&parsed) else { return true };
@@ -97,18 +98,18 @@ impl PasswordHash {
     }
 }
 
-/// The result of a comparison.
+/// The result of verifying a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Verified {
-    /// It is the password.
+    /// Whether the password matches.
     pub ok: bool,
-    /// It is, and its hash is weaker than those made today.
+    /// Whether the password matches and its hash is weaker than the current default.
     pub needs_rehash: bool,
 }
 
-/// The form in which passwords are hashed and compared: that of RFC 8265's `OpaqueString`, which maps spaces to the
-/// ASCII space and normalises to NFC. Unlike it, characters younger than its tables are taken: people have them on
-/// their keyboards.
+/// Normalises a password for hashing and comparison like RFC 8265's `OpaqueString`, which maps spaces to the ASCII
+/// space and normalises to NFC. Unlike that profile, it accepts characters newer than its tables, because users have
+/// them on their keyboards.
 ///
 /// # Errors
 /// [`PasswordFault::TooLong`], [`PasswordFault::Character`].
@@ -123,7 +124,7 @@ pub(super) fn prepare(password: &str) -> Result<Zeroizing<String>, PasswordFault
     Ok(Zeroizing::new(spaced.nfc().collect()))
 }
 
-/// Whether two texts are the same password.
+/// Returns whether two strings are the same password after normalisation.
 #[must_use]
 pub fn is_same(one: &str, other: &str) -> bool {
     prepare(one).is_ok_and(|one| prepare(other).is_ok_and(|other| one == other))
@@ -132,7 +133,8 @@ pub fn is_same(one: &str, other: &str) -> bool {
 /// Hashes a password. Takes tens of milliseconds and the memory of `params`: run it on the bounded pool.
 ///
 /// # Errors
-/// [`PasswordFault::TooLong`], [`PasswordFault::Character`]; [`PasswordFault::NotHashed`] without the memory.
+/// [`PasswordFault::TooLong`] or [`PasswordFault::Character`]; [`PasswordFault::NotHashed`] if the memory cannot be
+/// allocated.
 pub fn hash_in(
     memory: &mut HashMemory,
     params: HashParams,
@@ -157,12 +159,12 @@ pub fn hash_in(
     made().ok_or(PasswordFault::NotHashed)
 }
 
-/// Whether `password` is the one behind the hash. Takes as long as [`hash_in`]; a password that cannot be anybody's is
-/// told at once, whosever hash it is compared with.
+/// Verifies `password` against the hash. Takes as long as [`hash_in`], except that a password which no user can have is
+/// rejected immediately, regardless of the hash.
 #[must_use]
 pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -> Verified {
     let ok = prepare(password).is_ok_and(|prepared| {
-        // Other servers hash what was typed.
+        // Other servers hash the password as it was typed, without normalisation.
         if let Some(foreign) = Foreign::parse(&hash.0) {
             if foreign.is_quick() {
                 compares(memory, &dummy(), prepared.as_bytes());
@@ -175,15 +177,15 @@ pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -
     Verified { ok, needs_rehash: ok && hash.is_weak() }
 }
 
-/// [`hash_in`] with memory of its own: for one hash now and then.
+/// Like [`hash_in`], but allocates its own memory. Meant for occasional use.
 ///
 /// # Errors
-/// As [`hash_in`].
+/// See [`hash_in`].
 pub fn hash(params: HashParams, salt: [u8; 16], password: &str) -> Result<PasswordHash, PasswordFault> {
     hash_in(&mut HashMemory::default(), params, salt, password)
 }
 
-/// [`verify_in`] with memory of its own.
+/// Like [`verify_in`], but allocates its own memory.
 #[must_use]
 pub fn verify(hash: &PasswordHash, password: &str) -> Verified {
     verify_in(&mut HashMemory::default(), hash, password)
@@ -193,7 +195,7 @@ fn compares(memory: &mut HashMemory, hash: &PasswordHash, password: &[u8]) -> Op
     let parsed = phc::PasswordHash::new(&hash.0).ok()?;
     let (salt, expected) = (parsed.salt?, parsed.hash?);
     let algorithm = Algorithm::try_from(parsed.algorithm.as_str()).ok()?;
-    // The format's default where it is not written (PHC string format: absent is the first version).
+    // In the PHC string format, an absent version means the first version.
     let version = parsed.version.map_or(Ok(Version::V0x10), Version::try_from).ok()?;
     let params = argon2::Params::try_from(&parsed).ok()?;
     let mut out = Zeroizing::new(vec![0; expected.as_bytes().len()]);
@@ -201,8 +203,8 @@ fn compares(memory: &mut HashMemory, hash: &PasswordHash, password: &[u8]) -> Op
     Some(out.ct_eq(expected.as_bytes()).into())
 }
 
-/// Working memory of argon2, kept from one hash to the next. Allocating 19 MiB for each would leave as much with the
-/// allocator of every thread that hashes.
+/// Working memory of argon2, reused from one hash to the next. Allocating 19 MiB for each hash would leave that much
+/// with the allocator of every thread that hashes.
 #[derive(Default)]
 pub struct HashMemory(Vec<Block>);
 
@@ -213,7 +215,7 @@ impl std::fmt::Debug for HashMemory {
 }
 
 impl HashMemory {
-    /// `None` without the memory, or for inputs that argon2 does not take.
+    /// Computes a hash into `out`. Returns `None` if the memory cannot be allocated, or if argon2 rejects the inputs.
     fn compute(&mut self, argon2: &Argon2<'_>, password: &[u8], salt: &[u8], out: &mut [u8]) -> Option<()> {
         let wanted = argon2.params().block_count();
         let missing = wanted.saturating_sub(self.0.len());
@@ -229,8 +231,8 @@ impl HashMemory {
     }
 }
 
-/// A hash that no password matches, for when there is no user, no password, or a user who may not sign in: comparing
-/// takes the same time.
+/// Returns a hash that no password matches. Use it when there is no user, no password, or a user who may not sign in,
+/// so that verification takes the same time.
 #[must_use]
 pub fn dummy() -> PasswordHash {
     PasswordHash(Zeroizing::new(DUMMY.to_owned()))
@@ -242,7 +244,7 @@ mod tests {
 
     use super::*;
 
-    /// The cheapest there is: for tests.
+    /// The cheapest possible parameters, for tests.
     const CHEAP: HashParams = HashParams { memory_kib: 8, passes: 1, lanes: 1 };
 
     fn hashed(password: &str) -> PasswordHash {
@@ -266,7 +268,7 @@ mod tests {
             let params = HashParams { memory_kib, passes, lanes };
             let made = hash_in(&mut memory, params, [7; 16], "correct horse").unwrap();
             assert_eq!(made, hash(params, [7; 16], "correct horse").unwrap());
-            // The crate's own comparison says the same.
+            // The argon2 crate's own verification agrees.
             let parsed = phc::PasswordHash::new(made.reveal()).unwrap();
             argon2::PasswordVerifier::verify_password(&Argon2::default(), b"correct horse", &parsed).unwrap();
             assert!(verify_in(&mut memory, &made, "correct horse").ok);

@@ -1,4 +1,4 @@
-//! Passwords: argon2id hashes, and which passwords are refused.
+//! Passwords: argon2id hashes, and the policy that rejects weak passwords.
 
 mod block_list;
 mod first;

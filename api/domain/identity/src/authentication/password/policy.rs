@@ -8,34 +8,34 @@ use crate::realm::limits::pattern;
 use crate::text::fold;
 use crate::user::User;
 
-/// Some editors on Windows begin files with it. Nobody types it, so nobody could sign in with a password that contains
-/// it.
+/// Some editors on Windows begin files with this character. Users cannot type it, so they could not sign in with a
+/// password that contains it.
 const BYTE_ORDER_MARK: char = '\u{feff}';
-/// A password may be made of a name with fewer letters than this: `al` says little about the user.
+/// Names with fewer letters than this may be the basis of a password: `al` says little about the user.
 const MIN_PERSONAL: usize = 3;
 
-/// Why a password was refused. Never contains the password.
+/// The reason why a password was rejected. It never contains the password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasswordFault {
-    /// Fewer characters than the realm wants.
+    /// The password has fewer characters than the realm requires.
     #[error("the password is shorter than {0} characters")]
     TooShort(u32),
-    /// More than [`super::MAX_PASSWORD_BYTES`].
+    /// The password is longer than [`super::MAX_PASSWORD_BYTES`].
     #[error("the password is longer than {} bytes", super::MAX_PASSWORD_BYTES)]
     TooLong,
-    /// A control character.
-    #[error("the password holds a control character, or a byte order mark")]
+    /// The password contains a control character or a byte order mark.
+    #[error("the password contains a control character or a byte order mark")]
     Character,
-    /// It is one of the common passwords, which attackers try first.
-    #[error("the password is a common one")]
+    /// The password is one of the common ones that attackers try first.
+    #[error("the password is too common")]
     Common,
-    /// It is the user's own name or address.
-    #[error("the password is made of the person's own name or address")]
+    /// The password is the user's own name or email address.
+    #[error("the password is based on the user's own name or email address")]
     Personal,
-    /// It does not match the realm's pattern.
-    #[error("the password is not of the form that the organisation wants")]
+    /// The password does not match the realm's pattern.
+    #[error("the password does not match the organisation's password pattern")]
     Pattern,
-    /// There was no memory to hash it.
+    /// There was not enough memory to hash the password.
     #[error("the password could not be hashed")]
     NotHashed,
 }
@@ -70,14 +70,14 @@ pub fn check_policy(realm: &Realm, person: &User, password: &str) -> Result<(), 
         return Err(PasswordFault::Personal);
     }
     if !realm.password_pattern.is_empty() {
-        // A pattern that does not compile is refused when it is set.
+        // A pattern that does not compile is rejected when it is set.
         let matches = pattern(&realm.password_pattern).is_some_and(|pattern| pattern.is_match(&prepared));
         return if matches { Ok(()) } else { Err(PasswordFault::Pattern) };
     }
     Ok(())
 }
 
-/// Whether the password is a name or an address of the user, with nothing but digits and signs around it.
+/// Returns whether the password is a name or email address of the user, with only digits and symbols around it.
 fn is_personal(person: &User, folded: &str) -> bool {
     let name = person.name.clone().unwrap_or_default();
     let mut words = vec![person.user_name.clone(), person.display_name.clone(), person.nick_name.clone()];
@@ -96,7 +96,7 @@ fn is_personal(person: &User, folded: &str) -> bool {
     })
 }
 
-/// From the first letter to the last.
+/// Returns the text from its first letter to its last.
 fn letters_within(text: &str) -> &str {
     text.trim_matches(|c: char| !c.is_alphabetic())
 }

@@ -6,17 +6,17 @@ use super::hash::PasswordHash;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// A password's record.
+/// The stored record of a password.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Password {
     /// The hash in the PHC string format, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub hash: Vec<u8>,
-    /// When it was chosen, cluster time in ms.
+    /// When the password was set, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub changed_ms: u64,
-    /// Whether the person has to replace it before it gives anything, because somebody else chose it.
+    /// Whether the user must replace the password before it grants any access, because they did not choose it.
     #[prost(bool, tag = "3")]
     pub temporary: bool,
 }
@@ -40,7 +40,7 @@ impl Table for Passwords {
     const NAME: &'static str = "passwords";
 }
 
-/// A user's password hash, and the revision at which its record was written.
+/// Returns a user's password hash, and the revision at which its record was written.
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
@@ -57,7 +57,7 @@ pub(crate) fn stored(
     Ok(Some((hash, revision)))
 }
 
-/// Whether a user's password is one that they have to replace.
+/// Returns whether a user's password is temporary and must be replaced.
 ///
 /// # Errors
 /// When storage fails.
@@ -65,7 +65,7 @@ pub(crate) fn is_temporary(read: &impl Read, realm: &RealmId, user: UserId) -> R
     Ok(read.get::<Passwords>(&(realm.clone(), user))?.is_some_and(|stored| stored.row.temporary))
 }
 
-/// The hash of a user's password if it is one that they have to replace, to compare the new one with.
+/// Returns the hash of a user's password if it is temporary, so that the new password can be compared with it.
 ///
 /// # Errors
 /// When storage fails or the node is sealed.
@@ -74,7 +74,7 @@ pub fn temporary(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Opti
     Ok(hash.map(|(hash, _)| hash))
 }
 
-/// Stores a stronger hash of the same password, which ends nothing. Does nothing if the user has no password.
+/// Stores a stronger hash of the same password, which revokes nothing. Does nothing if the user has no password.
 pub(crate) fn rehash(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, hash: &PasswordHash) -> Result<(), Abort> {
     match tx.get::<Passwords>(&(realm.clone(), user))? {
         Some(stored) => write(tx, realm, user, hash, (stored.row.changed_ms, stored.row.temporary)),
@@ -82,7 +82,7 @@ pub(crate) fn rehash(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, hash: &Pass
     }
 }
 
-/// Writes the password record of a user who exists.
+/// Writes the password record of an existing user.
 pub(crate) fn put(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -93,7 +93,7 @@ pub(crate) fn put(
     write(tx, realm, user, hash, (changed_ms, false))
 }
 
-/// The same; `temporary`: they have to replace it.
+/// Like [`put`]. If `temporary` is `true`, the user must replace the password.
 pub(crate) fn write(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -108,7 +108,7 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// Removes the password of a user who is being deleted; returns how many rows that were.
+/// Removes the password of a user who is being deleted, and returns the number of rows removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, Abort> {
     Ok(usize::from(tx.delete::<Passwords>(&(realm.clone(), user))?))
 }

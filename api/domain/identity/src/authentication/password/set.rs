@@ -1,4 +1,4 @@
-//! Setting and removing passwords.
+//! Sets and removes passwords.
 
 use raft_store_core::{Abort, Level, Read, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -12,16 +12,16 @@ use crate::ids::{RealmId, UserId};
 use crate::user;
 use crate::{Decided, refuse};
 
-/// Why a password was not set.
+/// An error from setting a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SetPasswordError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
     /// The user's identity source allows no local password.
     #[error(transparent)]
     Forbidden(#[from] LocalPasswordError),
-    /// Nodes of 0.2 would accept a temporary password like any other.
+    /// The upgrade is not finalised, and nodes of release 0.2 would accept a temporary password like any other.
     #[error("passwords can be temporary once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     TooEarly,
 }
@@ -36,10 +36,10 @@ impl Refusal for SetPasswordError {
     }
 }
 
-/// Why there is no password to remove.
+/// An error from removing a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoPassword {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
     /// The user has no password.
@@ -62,11 +62,11 @@ fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<
     Ok(if forbidden_by(read, &user)?.is_some() { Err(LocalPasswordError.into()) } else { Ok(()) })
 }
 
-/// Sets a user's password. Ends all the user's sessions, refresh families and tokens, on every replica once this is
-/// committed. People change their own with [`signin::change_password`](crate::signin::change_password).
+/// Sets a user's password. Revokes all of the user's sessions, refresh families and tokens, on every replica once this
+/// is committed. Users change their own password with [`signin::change_password`](crate::signin::change_password).
 ///
 /// # Errors
-/// Inner: see [`SetPasswordError`].
+/// Inner error: see [`SetPasswordError`].
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -82,10 +82,10 @@ pub fn set(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// As [`set`], with a password that only lets its user choose another one, at the sign-in.
+/// Like [`set`], but the password only allows its user to choose another one at sign-in.
 ///
 /// # Errors
-/// Inner: see [`SetPasswordError`].
+/// Inner error: see [`SetPasswordError`].
 pub fn set_temporary(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -107,7 +107,7 @@ pub fn set_temporary(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// As [`set`], when it is already checked that the user exists and that the change is allowed.
+/// Like [`set`], for callers that have already checked that the user exists and that the change is authorized.
 pub(crate) fn change(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -120,10 +120,10 @@ pub(crate) fn change(
     allowed.record(tx, "user.set_password", &user.to_string(), Value::Null)
 }
 
-/// Removes a user's password; ends what [`set`] ends.
+/// Removes a user's password, and revokes the same access as [`set`].
 ///
 /// # Errors
-/// Inner: no such user, or no password.
+/// Inner error: the user does not exist, or has no password.
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -> Decided<(), NoPassword> {
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
     if user::get(tx, realm, user)?.is_none() {

@@ -1,6 +1,7 @@
-//! The step of people who have to add a second factor, or want to.
+//! The sign-in step in which a user adds a second factor, because they must or want to.
 //!
-//! A sign-in gets here with nothing but a password only if its person has no factor: otherwise that one is asked for first.
+//! A sign-in reaches this step with only a password only if the user has no factor. Otherwise the existing factor is
+//! verified first.
 
 use std::time::Duration;
 
@@ -19,12 +20,12 @@ use crate::session::Amr;
 use crate::text::mailbox;
 use crate::{Decided, refuse};
 
-/// What somebody adds.
+/// The factor that a user adds.
 #[derive(Clone, Copy)]
 pub enum NewFactor<'a> {
-    /// The app that has the seed of [`app_seed`], by one of its codes.
+    /// The authenticator app that has the secret from [`app_seed`], confirmed by one of its codes.
     App(&'a str),
-    /// A passkey that was made for a [challenge](factor::challenge) for this sign-in.
+    /// A passkey that was created for a [challenge](factor::challenge) of this sign-in.
     Passkey(&'a NewPasskey),
 }
 
@@ -34,18 +35,19 @@ impl std::fmt::Debug for NewFactor<'_> {
     }
 }
 
-/// Why the sign-in does not go on.
+/// An error from the step that adds a factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FactorNotAdded {
-    /// No sign-in waits for a new factor, or it [waits for a mail](waits_for_mail) first.
+    /// No sign-in is waiting for a new factor, or it [needs an email confirmation](waits_for_mail) first.
     #[error(transparent)]
     NoPending(#[from] NoPending),
-    /// What was to be added.
+    /// The factor could not be added.
     #[error(transparent)]
     NotAdded(#[from] NotAdded),
 }
 
-/// Whether this sign-in adds a factor only after its person has opened the link of [`mail_secret`].
+/// Returns whether this sign-in may add a factor only after its user has opened the link with the secret from
+/// [`mail_secret`].
 ///
 /// # Errors
 /// When storage fails.
@@ -58,7 +60,7 @@ pub fn waits_for_mail(read: &impl Read, realm: &Stored<Realms>, pending: &LivePe
         && factor::is_required(read, &realm.row, person)?)
 }
 
-/// The sign-in with this token, if it may add a factor now.
+/// Returns the sign-in with this token, if it may add a factor now.
 fn adding(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result<Option<LivePending>, Abort> {
     Ok(match look(read, &realm.key, token)? {
         Ok(pending) if pending.missing == Some(Obstacle::FactorMissing) && !waits_for_mail(read, realm, &pending)? => {
@@ -68,8 +70,9 @@ fn adding(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result
     })
 }
 
-/// What the link in the mail carries. It counts only in the browser that has this token: an owner who opens it elsewhere lets
-/// nobody in who has stolen their password. It is valid only while the account has the `address` to which it is sent.
+/// Creates the secret for the emailed link. It is valid only in the browser that has this token, so an owner who opens
+/// the link elsewhere does not admit an attacker who has stolen their password. It is also valid only while the account
+/// has the `address` to which it is sent.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -80,17 +83,17 @@ pub fn mail_secret(
     address: &str,
 ) -> Result<String, Abort> {
     let mut payload = TokenHash::of(token.as_bytes()).as_bytes().to_vec();
-    // Nodes of 0.3 reject a link that names its mailbox.
+    // Nodes of release 0.3 reject a link that includes its mailbox.
     if read.level() >= raft_store_core::Level::RELEASE_0_4 {
         payload.extend(mailbox::digest(address));
     }
     continuation::write(read, &realm.key, Kind::FirstFactor, &payload)
 }
 
-/// Notes that the link was opened. The sign-in goes on under the hash of a fresh token: `next`.
+/// Records that the emailed link was opened. The sign-in continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner: [`NoPending`], also when the link is another sign-in's.
+/// Inner error: [`NoPending`], also when the link belongs to another sign-in.
 pub fn open_mail(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -115,10 +118,11 @@ pub fn open_mail(
     }
 }
 
-/// The seed for the app that this sign-in adds: `fresh` the first time, and then the same at every node, whatever is typed.
+/// Returns the secret for the app that this sign-in adds. The first call stores `fresh`; later calls return the same
+/// secret on every node, whatever codes are entered.
 ///
 /// # Errors
-/// Inner: [`NoPending`].
+/// Inner error: [`NoPending`].
 pub fn app_seed(tx: &mut Tx<'_>, realm: &Stored<Realms>, token: &TokenHash, fresh: &Seed) -> Decided<Seed, NoPending> {
     let Some(pending) = adding(tx, realm, token)? else { return refuse(NoPending) };
     let at = (realm.key.clone(), pending.user.key.1, *token);
@@ -129,11 +133,12 @@ pub fn app_seed(tx: &mut Tx<'_>, realm: &Stored<Realms>, token: &TokenHash, fres
     Ok(TxDecision::Commit(Ok(fresh.clone())))
 }
 
-/// Adds a factor, which counts as shown. Returns whether it is the person's first: then `codes` are their recovery codes, and
-/// their other sessions have ended. The sign-in goes on under the hash of a fresh token: `next`.
+/// Adds a factor, which is then treated as verified. Returns whether it is the user's first factor, in which case
+/// `codes` become their recovery codes and their other sessions are terminated. The sign-in continues under `next`, the
+/// hash of a fresh token.
 ///
 /// # Errors
-/// Inner: see [`FactorNotAdded`]; nothing is written then.
+/// Inner error: see [`FactorNotAdded`]. Nothing is written in that case.
 pub fn add_factor(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -157,7 +162,7 @@ pub fn add_factor(
         Ok(is_first) => is_first,
         Err(reason) => return refuse(reason.into()),
     };
-    // A further factor proves nothing new, and must not make an old sign-in look recent.
+    // An additional factor proves nothing new, and must not make an old sign-in look recent.
     let proved = if Amr::are_two_factors(&pending.record.methods()?) { &[][..] } else { &[method] };
     let record = PendingSignIn { purpose: Purpose::Session.stored(), ..pending.record };
     advance(tx, &realm.key, (token, next), record, proved)?;

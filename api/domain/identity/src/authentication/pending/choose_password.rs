@@ -1,4 +1,4 @@
-//! The step of people whose password is temporary: they choose another one.
+//! The sign-in step in which a user replaces a temporary password.
 
 use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
 
@@ -11,17 +11,18 @@ use crate::opaque::TokenHash;
 use crate::password::{self, PasswordHash};
 use crate::{Decided, refuse};
 
-/// A password that was chosen in place of a temporary one.
+/// A password that was chosen to replace a temporary one.
 #[derive(Clone, Debug)]
 pub struct ChosenPassword {
-    /// Its hash. The caller has checked it against the realm's policy.
+    /// The hash of the new password. The caller has checked the password against the realm's policy.
     pub hash: PasswordHash,
-    /// The temporary password with which it was compared and found different, as in [`temporary_password`].
+    /// The revision of the temporary password that the new one was compared with and differs from, as returned by
+    /// [`temporary_password`].
     pub instead_of: Revision,
 }
 
-/// The hash of the temporary password that a pending sign-in waits to have replaced, to compare the new one with, and its
-/// revision; `None`: it waits for something else.
+/// Returns the hash and revision of the temporary password that a pending sign-in must replace, for comparison with the
+/// new one. Returns `None` if the sign-in is waiting for another action.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -32,11 +33,12 @@ pub fn temporary_password(read: &impl Read, pending: &LivePending) -> Result<Opt
     }
 }
 
-/// Sets the password that the person chose, and ends what [`password::set`] ends. The sign-in goes on under the hash of a
-/// fresh token: `next`.
+/// Sets the password that the user chose, and revokes the same access as [`password::set`]. The sign-in continues under
+/// `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner: [`NoPending`], also when the temporary password has changed meanwhile; nothing is written then.
+/// Inner error: [`NoPending`], also when the temporary password has changed in the meantime. Nothing is written in that
+/// case.
 pub fn choose_password(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! The step of people whose profile lacks something that the realm has come to ask for: they fill it in.
+//! The sign-in step in which a user fills in profile fields that the realm has started to require.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 
@@ -11,18 +11,18 @@ use crate::realm::{self, ProfileField, ProfileFields, Realms};
 use crate::user::{self, InvalidUser, Provenance, UserPatch};
 use crate::{Decided, refuse};
 
-/// Why the sign-in doesn't go on.
+/// An error from the step that completes the profile.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProfileNotComplete {
-    /// It waits for something else, or is over.
+    /// The sign-in is waiting for another action, or is no longer valid.
     #[error(transparent)]
     NoPending(#[from] NoPending),
-    /// These fields have no value, or none that can be taken.
-    #[error("{} fields are missing or wrong", .0.len())]
+    /// These fields are empty or invalid.
+    #[error("{} fields are missing or invalid", .0.len())]
     Fields(Vec<(ProfileField, Option<InvalidUser>)>),
 }
 
-/// The fields that a pending sign-in waits for; none: it waits for something else.
+/// Returns the fields that a pending sign-in is waiting for; empty if it is waiting for another action.
 ///
 /// # Errors
 /// When storage fails.
@@ -34,11 +34,11 @@ pub fn missing_fields(read: &impl Read, pending: &LivePending) -> Result<Vec<Pro
     Ok(realm.map(|realm| realm.row.profile_fields().missing(&pending.user.row)).unwrap_or_default())
 }
 
-/// Fills in the missing fields, and no other: `value` says what the person wrote into each. The sign-in goes on under the hash of a
-/// fresh token: `next`. `realm` must be read in the same transaction.
+/// Fills in only the missing fields. `value` returns the user's input for each field. The sign-in continues under
+/// `next`, the hash of a fresh token. `realm` must be read in the same transaction.
 ///
 /// # Errors
-/// Inner: see [`ProfileNotComplete`]; nothing is written then.
+/// Inner error: see [`ProfileNotComplete`]. Nothing is written in that case.
 pub fn complete_profile(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -56,7 +56,7 @@ pub fn complete_profile(
         return refuse(NoPending.into());
     }
     let id = pending.user.key.1;
-    // Attributes are set all together.
+    // A patch replaces all attributes at once.
     let attributes = missing.iter().any(|field| field.attribute().is_some());
     let attributes = attributes.then(|| pending.user.row.attributes.clone());
     let mut patch = UserPatch { attributes, ..UserPatch::default() };
@@ -72,11 +72,11 @@ pub fn complete_profile(
     if !faults.is_empty() {
         return refuse(ProfileNotComplete::Fields(faults));
     }
-    // Whoever proved who they are may answer what they are asked, also where people change nothing themselves.
+    // An authenticated user may fill in the required fields, even in a realm where users cannot edit their own profile.
     let caller = caller.as_user(id).entrusted();
     let changed = user::update(tx, realm, id, &patch, None, Provenance::Themselves, &caller)?;
     if changed.into_inner().is_err() {
-        // Cannot happen: each value was checked, and none of them can be taken by somebody else.
+        // Cannot happen: each value was validated, and none of them can conflict with another user's.
         return refuse(NoPending.into());
     }
     advance(tx, &realm.key, (token, next), pending.record, &[])?;

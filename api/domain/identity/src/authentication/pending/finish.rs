@@ -1,4 +1,4 @@
-//! From a pending sign-in to a session.
+//! Turns a pending sign-in into a session.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -10,11 +10,12 @@ use crate::realm::Realms;
 use crate::signin::{self, NewSession, Progress};
 use crate::{Decided, refuse, session};
 
-/// Begins the session if nothing is missing any more, and uses up the pending sign-in. Otherwise says what is missing, and
-/// writes nothing. The session rests on what was proved in all steps. `realm` must be read in the same transaction.
+/// Creates the session and consumes the pending sign-in if no action is required any more. Otherwise returns the
+/// required action and writes nothing. The session carries the authentication evidence of all steps. `realm` must be
+/// read in the same transaction.
 ///
 /// # Errors
-/// Inner: [`NoPending`].
+/// Inner error: [`NoPending`].
 pub fn finish(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Whether a pending sign-in is valid, and what it waits for.
+//! Validates a pending sign-in, and determines its next required action.
 
 use raft_store_core::{Abort, Read, Revision, Stored};
 
@@ -12,24 +12,24 @@ use crate::restore;
 use crate::session::{self, Amr};
 use crate::user::{self, UserNotBefore, Users};
 
-/// There is no such pending sign-in, or no longer. Callers are not told which.
+/// The pending sign-in does not exist or is no longer valid. Callers cannot tell which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the sign-in is unknown, complete, or over")]
+#[error("the sign-in is unknown, already complete or expired")]
 pub struct NoPending;
 
-/// A pending sign-in that can go on, at one state.
+/// A pending sign-in that is valid in the state from which it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LivePending {
-    /// The person.
+    /// The user who is signing in.
     pub user: Stored<Users>,
-    /// What they have to do next; `None`: nothing, and they get their session.
+    /// The action that the user must complete next; `None` if they can get their session.
     pub missing: Option<Obstacle>,
-    /// Its record.
+    /// The stored record.
     pub record: PendingSignIn,
 }
 
 impl LivePending {
-    /// The person's second factors, so that they can be asked for one.
+    /// Returns the user's second factors, so that they can be asked for one.
     ///
     /// # Errors
     /// When storage fails.
@@ -38,10 +38,11 @@ impl LivePending {
     }
 }
 
-/// The pending sign-in with this token. To decide anything by it, read linearizably or in the transaction.
+/// Returns the pending sign-in with this token, if it is valid. To base a decision on it, read linearizably or in the
+/// transaction.
 ///
 /// # Errors
-/// Inner: [`NoPending`]. Outer: when storage fails.
+/// Inner error: [`NoPending`]. Outer error: when storage fails.
 pub fn look(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Result<LivePending, NoPending>, Abort> {
     let Some(Stored { row: record, revision, .. }) = read.get::<PendingSignIns>(&(realm.clone(), *token))? else {
         return Ok(Err(NoPending));
@@ -50,7 +51,8 @@ pub fn look(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Resu
     if restore::is_of_past_life(read, revision)? {
         return Ok(Err(NoPending));
     }
-    // A step that sets a password ends whatever the person had, but not the sign-in that it is a step of.
+    // A step that sets a password revokes all of the user's existing access, but not the sign-in that the step belongs
+    // to.
     let ended = |marker: Option<Revision>| marker.is_some_and(|at| revision < at);
     if ended(read.marker::<RealmNotBefore>(realm)?) || ended(read.marker::<UserNotBefore>(&(realm.clone(), id))?) {
         return Ok(Err(NoPending));
@@ -70,7 +72,8 @@ pub fn look(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Resu
         Purpose::SecondFactor => !Amr::are_two_factors(&proved),
         Purpose::NewFactor => true,
     };
-    // A factor that they have and have not shown is an obstacle, so it is asked for before another one can be added.
+    // An existing factor that has not been verified is an access blocker, so it is requested before another one can be
+    // added.
     let missing = obstacle::after(read, &user, &proved)?.or(wants_one.then_some(Obstacle::FactorMissing));
     Ok(Ok(LivePending { user, missing, record }))
 }

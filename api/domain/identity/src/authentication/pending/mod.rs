@@ -1,10 +1,11 @@
-//! Sign-ins that are not complete: somebody has proved who they are, and something is missing before they get a session.
+//! Incomplete sign-ins: a user has authenticated, but must complete a required action before they get a session.
 //!
-//! A pending sign-in is kept under the hash of a fresh token, which the browser has in a cookie. It gives no right but to do
-//! what is missing, each step gives it another token, and it ends ten minutes after the last one. It is made only where
-//! something is missing: [`signin::complete`](crate::signin::complete) begins the session of everybody else at once.
+//! A pending sign-in is stored under the hash of a fresh token, which the browser holds in a cookie. It permits only
+//! the required actions. Each step issues a new token, and the sign-in expires ten minutes after the last step. One is
+//! created only if an action is required: for all other users, [`signin::complete`](crate::signin::complete) creates
+//! the session immediately.
 //!
-//! Whatever ends a person's access ends it, too.
+//! Anything that revokes a user's access also invalidates their pending sign-ins.
 
 mod add_factor;
 mod choose_password;
@@ -31,5 +32,5 @@ pub use step_up::{NoStepUp, step_up};
 
 pub(crate) use record::begin;
 
-/// How long a person has for each step, in ms: enough to think of a password or to fetch a telephone.
+/// How long a user has for each step, in ms: enough to think of a password or to fetch a phone.
 pub const STEP_MS: u64 = 10 * 60 * 1000;

@@ -8,44 +8,45 @@ use crate::opaque::TokenHash;
 use crate::session::{Amr, Evidence, InstituteSession};
 use crate::tables;
 
-/// A pending sign-in's record. It is never changed: each step replaces it by one under another token, so that its revision
-/// tells when that step was done.
+/// The record of a pending sign-in. It is never modified: each step replaces it with a record under another token, so
+/// that its revision shows when that step was completed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PendingSignIn {
-    /// The person.
+    /// The user's id.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
-    /// When it ends, cluster time in ms.
+    /// When the sign-in expires, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
-    /// What the person has proved, in their order; never nothing.
+    /// The authentication evidence so far, in order; never empty.
     #[prost(message, repeated, tag = "3")]
     pub evidence: Vec<Evidence>,
-    /// Where they were going: a [continuation](crate::continuation); empty: to their account.
+    /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
     #[prost(string, tag = "4")]
     pub going: String,
     /// A [`Purpose`].
     #[prost(int32, tag = "5")]
     pub purpose: i32,
-    /// The hash of the session that it [began with](super::step_up), and ends with; empty: none.
+    /// The hash of the session that the sign-in [steps up from](super::step_up) and cannot outlive; empty if there is
+    /// none.
     #[prost(bytes = "vec", tag = "6")]
     pub session: Vec<u8>,
-    /// Whether the person has [opened the link in a mail](super::open_mail).
+    /// Whether the user has [opened the emailed link](super::open_mail).
     #[prost(bool, tag = "7")]
     pub mail_opened: bool,
-    /// The session at the institute where the person signed in, if they did.
+    /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "8")]
     pub institute: Option<Box<InstituteSession>>,
 }
 
-/// What a sign-in is to end with.
+/// The result that a pending sign-in must achieve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// Any session that the person may have.
+    /// Any session that the user may have.
     Session,
-    /// A session that rests on two factors.
+    /// A session that is authenticated with two factors.
     SecondFactor,
-    /// The same, and a factor that the person did not have.
+    /// A session that is authenticated with two factors, and a newly added factor.
     NewFactor,
 }
 
@@ -60,7 +61,7 @@ impl Purpose {
 }
 
 impl PendingSignIn {
-    /// What it is to end with.
+    /// Returns the purpose of the sign-in.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -69,21 +70,21 @@ impl PendingSignIn {
         all.into_iter().find(|one| one.stored() == self.purpose).ok_or_else(|| Abort::corrupt("pending sign-in"))
     }
 
-    /// How the person has proved who they are so far.
+    /// Returns the authentication methods that the user has passed so far.
     pub(super) fn methods(&self) -> Result<Vec<Amr>, Abort> {
         self.evidence.iter().map(Evidence::amr).collect()
     }
 
-    /// The person.
+    /// Returns the user's id.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds no valid id.
     pub fn user(&self) -> Result<UserId, Abort> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("pending sign-in"))
     }
 }
 
-/// Pending sign-ins by realm and the hash of their token. One that ended reads as absent, swept or not.
+/// Pending sign-ins by realm and token hash. An expired sign-in reads as absent, whether or not it has been swept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PendingSignIns;
 
@@ -100,7 +101,7 @@ impl Table for PendingSignIns {
     }
 }
 
-/// Keeps one under the hash of a fresh token, with the full time for its next step.
+/// Stores a pending sign-in under the hash of a fresh token, with the full timeout for its next step.
 pub(crate) fn begin(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: PendingSignIn) -> Result<(), Abort> {
     let row = PendingSignIn { ends_ms: tx.now().plus_ms(STEP_MS).0, ..row };
     // Cannot fail with `Taken`: the table has no unique index.
@@ -108,7 +109,7 @@ pub(crate) fn begin(tx: &mut Tx<'_>, realm: &RealmId, token: TokenHash, row: Pen
     Ok(())
 }
 
-/// Replaces a sign-in by one under the next token, in which these were proved as well.
+/// Replaces a sign-in with one under the next token, adding these methods to its evidence.
 pub(super) fn advance(
     tx: &mut Tx<'_>,
     realm: &RealmId,

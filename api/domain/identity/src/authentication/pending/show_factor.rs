@@ -1,4 +1,4 @@
-//! The step of people who have a second factor: they show it.
+//! The sign-in step in which a user presents their second factor.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -12,12 +12,12 @@ use crate::realm::Realms;
 use crate::session::Amr;
 use crate::{Decided, refuse};
 
-/// What somebody shows.
+/// The factor that a user presents.
 #[derive(Clone, Copy)]
 pub enum ShownFactor<'a> {
-    /// A code of their app or a recovery code, as they typed it.
+    /// A code from the user's app or a recovery code, as entered.
     Code(&'a str),
-    /// The answer of a passkey to a [challenge](factor::challenge) for this sign-in.
+    /// A passkey's response to a [challenge](factor::challenge) of this sign-in.
     Passkey(&'a Assertion),
 }
 
@@ -27,21 +27,21 @@ impl std::fmt::Debug for ShownFactor<'_> {
     }
 }
 
-/// Why the sign-in does not go on.
+/// An error from the step that verifies a factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FactorRefused {
-    /// No sign-in waits for a factor.
+    /// No sign-in is waiting for a factor.
     #[error(transparent)]
     NoPending(#[from] NoPending),
-    /// What was shown.
+    /// The presented factor was rejected.
     #[error(transparent)]
     NotProved(#[from] NotProved),
 }
 
-/// Accepts a factor. The sign-in goes on under the hash of a fresh token: `next`.
+/// Verifies a factor. The sign-in continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner: see [`FactorRefused`]; a wrong code is counted.
+/// Inner error: see [`FactorRefused`]. A wrong code is counted.
 pub fn show_factor(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! The step of people who have to sign the realm's rules of use.
+//! The sign-in step in which a user signs the realm's acceptable use policy (AUP).
 
 use raft_store_core::{Tx, TxDecision};
 
@@ -11,22 +11,22 @@ use crate::opaque::TokenHash;
 use crate::rules::{self, SignError};
 use crate::{Decided, refuse};
 
-/// Why the rules were not signed.
+/// An error from the step that signs the AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotAccepted {
-    /// No sign-in waits for it.
+    /// No sign-in is waiting for a signature.
     #[error(transparent)]
     NoPending(#[from] NoPending),
-    /// They are not what the person has read, or there are none.
+    /// The AUP is not the version that the user has read, or the realm has none.
     #[error(transparent)]
     Rules(#[from] SignError),
 }
 
-/// Signs the version of the rules that came at `shown`, [`Terms::since_ms`](rules::Terms::since_ms). The sign-in goes on under the
-/// hash of a fresh token: `next`.
+/// Signs the AUP version that took effect at `shown` (see [`Terms::since_ms`](rules::Terms::since_ms)). The sign-in
+/// continues under `next`, the hash of a fresh token.
 ///
 /// # Errors
-/// Inner: see [`NotAccepted`]; nothing is written then.
+/// Inner error: see [`NotAccepted`]. Nothing is written in that case.
 pub fn sign_rules(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,5 @@
-//! From a session back to a pending sign-in: an application wants a second factor, or its person wants to add one.
+//! Step-up authentication: starts a pending sign-in from a session, because a client requires a second factor or the
+//! user wants to add one.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
@@ -9,25 +10,25 @@ use crate::obstacle::Obstacle;
 use crate::opaque::TokenHash;
 use crate::{Decided, access, factor, refuse, session};
 
-/// Why no sign-in was begun.
+/// An error from starting a step-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoStepUp {
     /// The session has ended, or is too old to add a factor.
-    #[error("the person has to sign in again")]
+    #[error("the user must sign in again")]
     SignInAgain,
-    /// The session rests on a second factor already.
-    #[error("nothing is missing")]
+    /// The session is already authenticated with a second factor.
+    #[error("the session already has a second factor")]
     Nothing,
-    /// Nodes of the release before would not ask for a factor.
+    /// The upgrade is not finalised, and nodes of the previous release would not ask for a factor.
     #[error("the cluster's upgrade is not finalised")]
     TooEarly,
 }
 
-/// Begins a pending sign-in with what a session has proved, under the hash of a fresh token, and says what it waits for. It lasts
-/// no longer than the session, which it replaces in the end.
+/// Creates a pending sign-in with a session's authentication evidence, under the hash of a fresh token, and returns its
+/// required action. The sign-in cannot outlive the session, which it eventually replaces.
 ///
 /// # Errors
-/// Inner: see [`NoStepUp`].
+/// Inner error: see [`NoStepUp`].
 pub fn step_up(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! From a temporary password to a session, and what ends a sign-in on the way there.
+//! Tests the path from a temporary password to a session, and the events that invalidate a pending sign-in.
 
 use raft_store_core::apply::Position;
 use raft_store_core::{Batch, Kv as _, Level};
@@ -23,7 +23,7 @@ fn own_hash() -> PasswordHash {
     password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [8; 16], OWN).unwrap()
 }
 
-/// Anna has a temporary password, and has signed in with it.
+/// Gives Anna a temporary password, and signs her in with it.
 fn begun() -> (World, TokenHash) {
     let world = world();
     world.decided(|tx| password::set_temporary(tx, &vo(), ANNA, &right_hash(), &root())).unwrap();
@@ -70,7 +70,7 @@ fn a_temporary_password_lets_its_person_choose_another_one_and_go_on() {
     let Ok(Progress::SignedIn(signed_in)) = finished(&world, &next) else { panic!("not signed in") };
     assert_eq!(finished(&world, &next), Err(NoPending), "used up");
     let live = world.store.look(|view| session::live(view, &vo(), signed_in.session.hash())).unwrap().unwrap();
-    // The password was proved a minute ago.
+    // The password was verified a minute ago.
     assert_eq!((live.auth_time_ms(), live.amr()), (START.0, &[Amr::Password][..]));
     assert_eq!(live.record().evidence(), [Evidence::new(Amr::Password, START)]);
     assert_eq!(live.record().created_ms, START.0 + 60_000);
@@ -112,7 +112,7 @@ fn whatever_ends_a_persons_access_ends_their_pending_sign_in() {
     }
 }
 
-/// The new password was compared with a temporary one that is not there any more.
+/// The new password was compared with a temporary password that no longer exists.
 #[test]
 fn a_password_is_chosen_in_place_of_the_one_it_was_compared_with() {
     let (world, token) = begun();

@@ -2,12 +2,12 @@
 
 use super::record::Amr;
 
-/// What a sign-in was worth. Only what was proved is claimed.
+/// The authentication context class of a sign-in. Only a class that was actually proved is claimed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Acr {
     /// A password over an encrypted connection.
     Password,
-    /// The key of a certificate, in the handshake of such a connection.
+    /// The key of a client certificate, proved in the TLS handshake.
     Certificate,
     /// Two factors.
     MultiFactor,
@@ -17,7 +17,7 @@ impl Acr {
     /// Every class that a sign-in can have.
     pub const ALL: [Self; 3] = [Self::Password, Self::Certificate, Self::MultiFactor];
 
-    /// As it stands in the `acr` claim: the names that SAML 2.0 gave these classes, and that of REFEDS, which INDIGO IAM uses.
+    /// Returns the value of the `acr` claim: the SAML 2.0 class names, and the REFEDS MFA name, which INDIGO IAM uses.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -27,12 +27,13 @@ impl Acr {
         }
     }
 
-    /// The class of this name.
+    /// Returns the class with this name.
     pub(crate) fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|acr| acr.name() == name)
     }
 
-    /// The class of a sign-in with these methods; `None`: there is none for them together, or none is known.
+    /// Returns the class of a sign-in with these methods, or `None` if no class fits their combination or no method is
+    /// known.
     #[must_use]
     pub fn of(methods: &[Amr]) -> Option<Self> {
         match methods {

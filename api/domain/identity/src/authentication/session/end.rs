@@ -1,4 +1,4 @@
-//! Ending sessions.
+//! Terminates sessions.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -12,7 +12,7 @@ use crate::opaque::TokenHash;
 use crate::user;
 use crate::{Decided, backchannel, refuse};
 
-/// There is no such session.
+/// The session does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such session")]
 pub struct NoSuchSession;
@@ -23,11 +23,11 @@ impl Refusal for NoSuchSession {
     }
 }
 
-/// Ends the browser's session when its user signs out. The browser presents the session's token, which may already be
-/// invalid.
+/// Terminates the browser's session when its user signs out. The browser presents the session's token, which may
+/// already be invalid.
 ///
 /// # Errors
-/// Inner: there is no such session.
+/// Inner error: the session does not exist.
 pub fn sign_out(tx: &mut Tx<'_>, realm: &RealmId, hash: &TokenHash, caller: &Caller) -> Decided<(), NoSuchSession> {
     let Some(session) = tx.get::<Sessions>(&(realm.clone(), *hash))? else { return refuse(NoSuchSession) };
     remove(tx, &session, "session.sign_out", &Allowed::proven(realm, caller))
@@ -43,16 +43,16 @@ fn remove(
     let own = session.row.sid(&session.key.1);
     backchannel::end(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own)?;
     let id = SessionId::of(&session.key.1).to_string();
-    // Clients know a session that has replaced another by the first one's name.
+    // Clients know a session that has replaced another by the `sid` of the first one.
     let changes = if id == own { json!({"session": id}) } else { json!({"session": id, "sid": own}) };
     allowed.record(tx, what, &session.row.user()?.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Ends one of a person's sessions by its public name.
+/// Terminates one of a user's sessions by its public id.
 ///
 /// # Errors
-/// Inner: the user has no session of that name.
+/// Inner error: the user has no session with that id.
 pub fn end(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -68,8 +68,8 @@ pub fn end(
     }
 }
 
-/// Ends the session that clients know by this `sid`, at the verified request of one of them. The others are told also if it has
-/// already ended as idle.
+/// Terminates the session that clients know by this `sid`, at the verified request of one of them. The other clients
+/// are notified even if the session has already timed out.
 pub(crate) fn end_from_client(
     tx: &mut Tx<'_>,
     person: &(RealmId, UserId),
@@ -82,9 +82,9 @@ pub(crate) fn end_from_client(
     }
 }
 
-/// Ends all access of a user, and of applications in the user's name: the sessions, and, at every replica once the
-/// transaction is committed, every code, refresh family, access token and one-time link. Returns how many valid
-/// sessions there were.
+/// Revokes all access of a user, and of clients acting for the user: the sessions and, on every replica once the
+/// transaction is committed, every code, refresh family, access token and one-time link. Returns the number of sessions
+/// that were valid.
 ///
 /// # Errors
 /// Only when storage fails.
@@ -99,13 +99,13 @@ pub fn end_all_access(
     for session in records(tx, realm, user)? {
         tx.delete::<Sessions>(&session.key)?;
     }
-    // Needed even without a session: applications keep their access without one.
+    // This is needed even without a session, because clients keep their access without one.
     user::end_access(tx, &(realm.clone(), user))?;
     allowed.record(tx, "user.end_access", &user.to_string(), json!({"sessions": counted}))?;
     Ok(TxDecision::Commit(counted))
 }
 
-/// Ends a person's sessions, all or all but one. The tokens that applications hold stay.
+/// Terminates all of a user's sessions except `but`, if given. The tokens that clients hold stay valid.
 pub(crate) fn end_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, but: Option<&TokenHash>) -> Result<(), Abort> {
     let mut stays = None;
     for session in records(tx, realm, user)? {
@@ -118,7 +118,7 @@ pub(crate) fn end_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, but: Op
     backchannel::end(tx, &(realm.clone(), user), |sid| Some(sid) != stays.as_deref())
 }
 
-/// Removes at most `limit` sessions of a user who is being deleted; returns how many.
+/// Removes at most `limit` sessions of a user who is being deleted, and returns the number removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let all = records(tx, realm, user)?;
     for session in all.iter().take(limit) {

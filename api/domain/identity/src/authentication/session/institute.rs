@@ -1,4 +1,4 @@
-//! Sessions that began at a SAML identity provider, which can end them by its own names for the person and the session.
+//! Sessions that began at a SAML identity provider, which can terminate them by its own `NameID` and `SessionIndex`.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Evaluated, Level, Read, Table, TableId, Timestamp, Tx};
@@ -12,18 +12,19 @@ use crate::opaque::TokenHash;
 use crate::pending::PendingSignIns;
 use crate::tables;
 
-/// People of one name at an institute whose sessions are ended. Only a name that is no identifier has more than one.
+/// Maximum number of users with the same `NameID` at an identity provider whose sessions are terminated. Only a
+/// `NameID` that is not a unique identifier has more than one user.
 const MAX_NAMESAKES: usize = 4;
 
-/// That somebody has sessions under a name.
+/// The record that a user has sessions under a `NameID`.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct NameInUse {
-    /// When the last of them ends, cluster time in ms.
+    /// When the last of these sessions expires, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub(crate) ends_ms: u64,
 }
 
-/// These by realm, the SHA-256 of institute and name, and person.
+/// `NameID`s in use, by realm, the SHA-256 of the entity id and `NameID`, and user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct InstituteNames;
 
@@ -41,11 +42,11 @@ impl Table for InstituteNames {
 }
 
 fn hashed(institute: &str, name: &str) -> [u8; 32] {
-    // No entity id has a line end.
+    // An entity id cannot contain a newline.
     digest(&SHA256, format!("{institute}\n{name}").as_bytes()).as_ref().try_into().unwrap_or_default()
 }
 
-/// Makes a session findable by its name at its institute, if it has one.
+/// Indexes a session by its `NameID` at its identity provider, if it has one.
 pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> Result<(), Abort> {
     let Some(there) = &session.institute else { return Ok(()) };
     let key = (realm.clone(), hashed(&there.institute, &there.name), session.user()?);
@@ -55,7 +56,8 @@ pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, session: &Session) -> R
     Ok(())
 }
 
-/// Notes where the session, or the pending sign-in, comes from that this transaction has just begun under a token.
+/// Attaches the identity provider's session to the session or pending sign-in that this transaction has just created
+/// under `token`.
 ///
 /// # Errors
 /// When storage fails.
@@ -73,8 +75,8 @@ pub fn began_at(tx: &mut Tx<'_>, realm: &RealmId, token: &TokenHash, there: &Ins
     Ok(())
 }
 
-/// Ends the sessions of a name at an institute: those with these indexes, or with none all. The caller has verified that the
-/// institute asks for it.
+/// Terminates the sessions of a `NameID` at an identity provider: those with the given session indexes, or all of them
+/// if no index is given. The caller has verified that the request comes from that provider.
 ///
 /// # Errors
 /// When storage fails.

@@ -13,15 +13,15 @@ use crate::realm::RealmNotBefore;
 use crate::restore;
 use crate::user::UserNotBefore;
 
-/// Bytes of a session's public name: too many to guess, though knowing the name gives no access.
+/// The length of a session's public id in bytes: too long to guess, although knowing the id gives no access.
 const ID_LEN: usize = 12;
 
-/// A session's public name: the beginning of its token's hash.
+/// A session's public id: a prefix of its token's hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SessionId([u8; ID_LEN]);
 
 impl SessionId {
-    /// The name of the session kept under this hash.
+    /// Returns the id of the session that is stored under this hash.
     #[must_use]
     pub fn of(hash: &TokenHash) -> Self {
         let mut out = [0; ID_LEN];
@@ -29,7 +29,7 @@ impl SessionId {
         Self(out)
     }
 
-    /// Takes what [`fmt::Display`] writes; `None` for anything else.
+    /// Parses the format that [`fmt::Display`] writes. Returns `None` for anything else.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         BASE64_URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok().map(Self)
@@ -42,7 +42,7 @@ impl fmt::Display for SessionId {
     }
 }
 
-/// The valid sessions of a user, the most recently used first.
+/// Lists the valid sessions of a user, most recently used first.
 ///
 /// # Errors
 /// When storage fails.
@@ -59,7 +59,7 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
     Ok(valid)
 }
 
-/// All session records of a user, also of sessions that are no longer valid, the most recently used first.
+/// Lists all session records of a user, including those that are no longer valid, most recently used first.
 pub(super) fn records(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Stored<Sessions>>, Abort> {
     let mut all = read.all::<SessionsOfUser>(&(realm.clone(), user))?;
     all.sort_by(|one, other| other.row.last_seen_ms.cmp(&one.row.last_seen_ms).then(one.key.1.cmp(&other.key.1)));

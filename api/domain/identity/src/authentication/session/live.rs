@@ -1,4 +1,4 @@
-//! Whether a session is valid.
+//! Validates sessions and records their use.
 
 use raft_store_core::{Abort, Read, Revision, Stored, Timestamp, Tx, TxDecision};
 
@@ -12,26 +12,27 @@ use crate::realm::{RealmNotBefore, Realms};
 use crate::user::{self, UserNotBefore, Users};
 use crate::{Decided, refuse, restore};
 
-/// Why there is no session. For logs only: the user is asked to sign in, whatever the reason.
+/// The reason why a session is not valid. It is only for logs: the user is asked to sign in, whatever the reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoSession {
-    /// The session never existed, was ended, or has expired.
+    /// The session never existed, was terminated, or has expired.
     #[error("no such session")]
     Unknown,
     /// The cluster was restored after the session began.
     #[error("the cluster was restored")]
     Restored,
-    /// All access to the realm was ended after the session began.
-    #[error("sessions of the realm ended")]
+    /// All access to the realm was revoked after the session began.
+    #[error("the realm's sessions were revoked")]
     RealmEnded,
-    /// All access of the user was ended after the session began, as by suspension, deletion or a new password.
-    #[error("sessions of the user ended")]
+    /// All of the user's access was revoked after the session began, for example by a suspension, a deletion or a new
+    /// password.
+    #[error("the user's sessions were revoked")]
     UserEnded,
-    /// The person is gone.
-    #[error("user of the session is gone")]
+    /// The user no longer exists.
+    #[error("the session's user no longer exists")]
     UserGone,
-    /// Something stands between its user and their sessions.
-    #[error("user of the session is stopped: {0}")]
+    /// An access blocker prevents the user from using their sessions.
+    #[error("the session's user is blocked: {0}")]
     Stopped(Obstacle),
 }
 
@@ -50,65 +51,67 @@ impl LiveSession {
         Ok(Self { hash, row, user, amr })
     }
 
-    /// Its public name.
+    /// Returns the session's public id.
     #[must_use]
     pub fn id(&self) -> SessionId {
         SessionId::of(&self.hash)
     }
 
-    /// What clients call it. That stays the same when its person signs in again in the same browser, or shows a second factor.
+    /// Returns the `sid` by which clients know the session. It stays the same when the user signs in again in the same
+    /// browser, or presents a second factor.
     #[must_use]
     pub fn sid(&self) -> String {
         self.row.sid(&self.hash)
     }
 
-    /// The hash of the session's token, under which the session is stored.
+    /// Returns the hash of the session's token, under which the session is stored.
     #[must_use]
     pub const fn hash(&self) -> &TokenHash {
         &self.hash
     }
 
-    /// The session's user.
+    /// Returns the session's user.
     #[must_use]
     pub const fn user(&self) -> &Stored<Users> {
         &self.user
     }
 
-    /// When the person proved who they are, cluster time in ms.
+    /// Returns when the user authenticated, cluster time in ms.
     #[must_use]
     pub const fn auth_time_ms(&self) -> u64 {
         self.row.auth_time_ms
     }
 
-    /// How they proved it.
+    /// Returns the authentication methods that the user passed.
     #[must_use]
     pub fn amr(&self) -> &[Amr] {
         &self.amr
     }
 
-    /// Whether it rests on two factors.
+    /// Returns whether the session is authenticated with two factors.
     #[must_use]
     pub fn has_second_factor(&self) -> bool {
         Amr::are_two_factors(&self.amr)
     }
 
-    /// The revision of the state it was made from.
+    /// Returns the revision of the state at which the session was created.
     #[must_use]
     pub const fn born(&self) -> Revision {
         Revision(self.row.born_revision)
     }
 
-    /// Its record.
+    /// Returns the stored record.
     #[must_use]
     pub const fn record(&self) -> &Session {
         &self.row
     }
 }
 
-/// The session with this token hash, if it is valid. To decide anything by it, read linearizably or in the transaction.
+/// Returns the session with this token hash, if it is valid. To base a decision on it, read linearizably or in the
+/// transaction.
 ///
 /// # Errors
-/// Inner: see [`NoSession`]. Outer: when storage fails.
+/// Inner error: see [`NoSession`]. Outer error: when storage fails.
 pub fn live(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveSession, NoSession>, Abort> {
     let session = live_or_blocked(read, realm, hash)?;
     if let Ok(session) = &session
@@ -119,11 +122,11 @@ pub fn live(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Resul
     Ok(session)
 }
 
-/// As [`live`], but also a session that becomes valid again when its user is no longer blocked. Use it only to terminate the
-/// session, or to query the user's identity source.
+/// Like [`live`], but also returns a session that becomes valid again when its user is no longer blocked. Use it only
+/// to terminate the session, or to query the user's identity source.
 ///
 /// # Errors
-/// As [`live`].
+/// See [`live`].
 pub fn live_or_blocked(
     read: &impl Read,
     realm: &RealmId,
@@ -147,8 +150,8 @@ pub fn live_or_blocked(
     LiveSession::new(*hash, row, user).map(Ok)
 }
 
-/// Whether to record again that the session is used: [`TOUCH_EVERY_MS`] after the last time, or a quarter of the idle
-/// timeout if that is shorter.
+/// Returns whether the session's use should be recorded again: [`TOUCH_EVERY_MS`] after the last time, or after a
+/// quarter of the idle timeout if that is shorter.
 #[must_use]
 pub fn touch_is_due(session: &LiveSession, realm: &Stored<Realms>, now: Timestamp) -> bool {
     let row = &session.row;
@@ -156,11 +159,11 @@ pub fn touch_is_due(session: &LiveSession, realm: &Stored<Realms>, now: Timestam
     now.0 >= row.last_seen_ms.saturating_add(every)
 }
 
-/// Records that a session is used, if that [is due](touch_is_due), so that it does not end as idle. Returns whether
+/// Records that a session is in use, if that [is due](touch_is_due), so that it does not time out. Returns whether
 /// anything was written.
 ///
 /// # Errors
-/// Inner: see [`NoSession`].
+/// Inner error: see [`NoSession`].
 pub fn touch(tx: &mut Tx<'_>, realm: &Stored<Realms>, hash: &TokenHash) -> Decided<bool, NoSession> {
     let session = match live(tx, &realm.key, hash)? {
         Ok(session) => session,

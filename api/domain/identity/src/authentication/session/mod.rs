@@ -1,7 +1,8 @@
 //! Browser sessions: a user who has signed in need not do so again for a while.
 //!
-//! A session is found by the hash of its token. It ends when it was not used for some time, when it reaches its maximum
-//! age, when it is ended explicitly, and when all access of its user ends: by suspension, deletion or a new password.
+//! A session is found by the hash of its token. It ends when it has been idle for some time, when it reaches its
+//! maximum age, when it is terminated explicitly, and when all of its user's access is revoked by a suspension, a
+//! deletion or a new password.
 
 mod acr;
 mod end;
@@ -31,7 +32,7 @@ pub(crate) use start::begin;
 #[cfg(test)]
 pub(crate) use testing::start;
 
-/// For how long after a sign-in its session may change how its person signs in, in ms.
+/// How long after a sign-in the session may change its user's credentials, in ms.
 pub const RECENT_MS: u64 = 15 * 60 * 1000;
 /// How often the use of a session is recorded, in ms: rarely enough that browsing causes few writes.
 pub const TOUCH_EVERY_MS: u64 = 5 * 60 * 1000;

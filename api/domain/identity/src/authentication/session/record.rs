@@ -7,21 +7,24 @@ use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::tables;
 
-/// How somebody proved who they are (RFC 8176).
+/// An authentication method reference (RFC 8176).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Amr {
-    /// By password.
+    /// A password.
     Password,
-    /// By the key of a certificate. RFC 8176 calls a key that may be kept in software `swk`; whether this one is in
-    /// hardware is not known.
+    /// The key of a certificate. RFC 8176 uses `swk` for a key that may be kept in software; whether this key is in
+    /// hardware is unknown.
     Certificate,
-    /// By the code of an authenticator app, or by a recovery code.
+    /// A code from an authenticator app, or a recovery code.
     OneTimePassword,
-    /// By the key of a passkey: `pop`, proof of possession, since it may be in hardware or not.
+    /// The key of a passkey. It is reported as `pop` (proof of possession), since the key may or may not be in
+    /// hardware.
     Passkey,
-    /// By the PIN, finger or face that a passkey checked before it signed: `mfa`, since that makes it two factors in one.
+    /// The PIN, fingerprint or face that a passkey verified before it signed. It is reported as `mfa`, since that makes
+    /// the passkey two factors in one.
     UserVerified,
-    /// At another provider: `ext`, as INDIGO IAM calls it. With [`Self::UserVerified`] if that has checked two factors.
+    /// A sign-in at an upstream provider, reported as `ext` like INDIGO IAM does. It is combined with
+    /// [`Self::UserVerified`] if the provider has verified two factors.
     External,
 }
 
@@ -29,7 +32,7 @@ impl Amr {
     const ALL: [Self; 6] =
         [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::UserVerified, Self::External];
 
-    /// Whether these together are two factors.
+    /// Returns whether these methods together amount to two factors.
     #[must_use]
     pub fn are_two_factors(methods: &[Self]) -> bool {
         let has = |some: &[Self]| some.iter().any(|one| methods.contains(one));
@@ -38,7 +41,7 @@ impl Amr {
             || (has(&[Self::External]) && has(&[Self::UserVerified]))
     }
 
-    /// As it stands in the `amr` claim.
+    /// Returns the value used in the `amr` claim.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -66,31 +69,31 @@ impl Amr {
         Self::ALL.into_iter().find(|amr| amr.stored() == value).ok_or_else(|| Abort::corrupt("amr"))
     }
 
-    /// By its name in the `amr` claim.
+    /// Returns the method with this name in the `amr` claim.
     pub(crate) fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|amr| amr.name() == name)
     }
 }
 
-/// That somebody proved who they are: how, and when.
+/// The method and time of one successful authentication.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct Evidence {
     /// An [`Amr`].
     #[prost(int32, tag = "1")]
     pub method: i32,
-    /// Cluster time in ms.
+    /// When the user authenticated, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub at_ms: u64,
 }
 
 impl Evidence {
-    /// Of this method at this moment.
+    /// Creates the evidence for a method at a given time.
     #[must_use]
     pub const fn new(amr: Amr, at: Timestamp) -> Self {
         Self { method: amr.stored(), at_ms: at.0 }
     }
 
-    /// How they proved it.
+    /// Returns the authentication method.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -99,25 +102,25 @@ impl Evidence {
     }
 }
 
-/// A session at an institute. Parts that were not named are empty.
+/// A session at a SAML identity provider. Values that the provider did not send are empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct InstituteSession {
-    /// The identity manager.
+    /// The id of the identity source.
     #[prost(string, tag = "1")]
     pub manager: String,
-    /// The institute's entity id.
+    /// The identity provider's entity id.
     #[prost(string, tag = "2")]
     pub institute: String,
-    /// The person's `NameID`.
+    /// The user's `NameID`.
     #[prost(string, tag = "3")]
     pub name: String,
-    /// Its `Format`.
+    /// The `Format` of the `NameID`.
     #[prost(string, tag = "4")]
     pub format: String,
-    /// Its `NameQualifier`.
+    /// The `NameQualifier` of the `NameID`.
     #[prost(string, tag = "5")]
     pub name_qualifier: String,
-    /// Its `SPNameQualifier`.
+    /// The `SPNameQualifier` of the `NameID`.
     #[prost(string, tag = "6")]
     pub sp_name_qualifier: String,
     /// The `SessionIndex`.
@@ -125,65 +128,66 @@ pub struct InstituteSession {
     pub index: String,
 }
 
-/// A session's record.
+/// The stored record of a browser session.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Session {
-    /// The person.
+    /// The user's id.
     #[prost(bytes = "vec", tag = "1")]
     pub user: Vec<u8>,
-    /// When it began, cluster time in ms.
+    /// When the session began, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
-    /// When the person last proved who they are, cluster time in ms.
+    /// When the user last authenticated, cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub auth_time_ms: u64,
-    /// When it was last used, to within [`super::TOUCH_EVERY_MS`]; cluster time in ms.
+    /// When the session was last used, to within [`super::TOUCH_EVERY_MS`]; cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub last_seen_ms: u64,
-    /// When it ends unless it is used, cluster time in ms.
+    /// When the session expires unless it is used, cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub idle_end_ms: u64,
-    /// When it ends however it is used, cluster time in ms.
+    /// When the session expires regardless of use, cluster time in ms.
     #[prost(uint64, tag = "6")]
     pub absolute_end_ms: u64,
-    /// [`Amr`]s: how they proved it.
+    /// The authentication methods, as stored [`Amr`] values.
     #[prost(int32, repeated, tag = "7")]
     pub amr: Vec<i32>,
-    /// The revision of the state it was made from: a "not before" marker above it kills it.
+    /// The revision of the state at which the session was created. A later "not before" marker invalidates the session.
     #[prost(uint64, tag = "8")]
     pub born_revision: u64,
-    /// Where it began; empty: not known.
+    /// The IP address from which the session began; empty if unknown.
     #[prost(string, tag = "9")]
     pub address: String,
-    /// The browser, as it calls itself, cut.
+    /// The browser's user agent, truncated.
     #[prost(string, tag = "10")]
     pub user_agent: String,
-    /// Each proof, where they were not all given at `auth_time_ms`: see [`Self::evidence`].
+    /// The individual authentications, if they did not all happen at `auth_time_ms`. See [`Self::evidence`].
     #[prost(message, repeated, tag = "11")]
     pub separate: Vec<Evidence>,
-    /// The `sid` of the session that it took the place of, when its person signed in again; empty: it is its own public name.
+    /// The `sid` of the session that this one replaced when its user signed in again; empty if the `sid` is the
+    /// session's own public id.
     #[prost(string, tag = "12")]
     pub inherited_sid: String,
-    /// The session at the institute where its person signed in, if they did.
+    /// The session at the SAML identity provider where the user signed in, if any.
     #[prost(message, optional, boxed, tag = "13")]
     pub institute: Option<Box<InstituteSession>>,
 }
 
 impl Session {
-    /// The person.
+    /// Returns the user's id.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds no valid id.
     pub fn user(&self) -> Result<UserId, Abort> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("session user"))
     }
 
-    /// What clients call the session that is stored under this hash.
+    /// Returns the `sid` by which clients know the session that is stored under this hash.
     pub(super) fn sid(&self, hash: &TokenHash) -> String {
         if self.inherited_sid.is_empty() { SessionId::of(hash).to_string() } else { self.inherited_sid.clone() }
     }
 
-    /// How they proved who they are.
+    /// Returns the authentication methods that the user passed.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -191,7 +195,7 @@ impl Session {
         self.amr.iter().map(|value| Amr::from_stored(*value)).collect()
     }
 
-    /// Each proof that it rests on, in their order.
+    /// Returns the session's authentication evidence, in order.
     #[must_use]
     pub fn evidence(&self) -> Vec<Evidence> {
         if !self.separate.is_empty() {
@@ -200,7 +204,7 @@ impl Session {
         self.amr.iter().map(|method| Evidence { method: *method, at_ms: self.auth_time_ms }).collect()
     }
 
-    /// Lets it rest on these proofs.
+    /// Replaces the session's authentication evidence, and updates its methods and authentication time.
     pub(super) fn rest_on(&mut self, evidence: Vec<Evidence>) {
         self.auth_time_ms = evidence.iter().map(|one| one.at_ms).max().unwrap_or_default();
         self.amr.clear();
@@ -213,14 +217,14 @@ impl Session {
         self.separate = if at_once { Vec::new() } else { evidence };
     }
 
-    /// When it ends unless it is used, or however it is used; cluster time in ms.
+    /// Returns the earlier of the idle and the absolute expiry, cluster time in ms.
     #[must_use]
     pub fn end_ms(&self) -> u64 {
         self.idle_end_ms.min(self.absolute_end_ms)
     }
 }
 
-/// Sessions by realm and the hash of their token.
+/// Sessions by realm and token hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sessions;
 
@@ -236,7 +240,7 @@ impl Table for Sessions {
     }
 }
 
-/// A person's sessions.
+/// An index of sessions by user.
 #[derive(Clone, Copy, Debug)]
 pub struct SessionsByUser;
 
@@ -251,7 +255,7 @@ impl Index for SessionsByUser {
     }
 }
 
-/// A person's sessions, under one guard.
+/// A user's sessions, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct SessionsOfUser;
 

@@ -1,4 +1,4 @@
-//! Beginning a session.
+//! Creates sessions.
 
 use std::net::IpAddr;
 
@@ -12,26 +12,27 @@ use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::user::Users;
 
-/// Sessions one person may have: the oldest goes for a new one. Bounds what ending them all writes.
+/// Maximum number of sessions per user; a new session evicts the least recently used one. This bounds the writes needed
+/// to terminate them all.
 pub const MAX_SESSIONS: usize = 50;
-/// Characters kept of what a browser calls itself: enough to tell browsers apart.
+/// The number of characters of the user agent that are kept: enough to tell browsers apart.
 const MAX_USER_AGENT: usize = 200;
 
-/// The values of a new session.
+/// The parameters of a new session.
 #[derive(Clone, Debug)]
 pub struct SessionSeed {
-    /// Of a fresh token.
+    /// The hash of a fresh token.
     pub hash: TokenHash,
-    /// How the person has just proved who they are.
+    /// The authentication methods that the user has just passed.
     pub amr: Vec<Amr>,
-    /// Where they are.
+    /// The user's IP address.
     pub address: Option<IpAddr>,
-    /// Their browser, as it calls itself.
+    /// The browser's user agent.
     pub user_agent: String,
 }
 
-/// Begins a session of a person who proved who they are: by the seed's methods now, and before that as `earlier` says. The session
-/// that the browser had before ends.
+/// Creates a session for a user who has authenticated with the methods in `seed` just now, and before that as `earlier`
+/// records. The browser's previous session is terminated.
 pub(crate) fn begin(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -72,12 +73,12 @@ pub(crate) fn begin(
     let fresh = seed.amr.iter().map(|amr| Evidence::new(*amr, now));
     row.rest_on(earlier.iter().copied().chain(fresh).collect());
     super::institute::remember(tx, &realm.key, &row)?;
-    // The table has no unique index, so there is nothing that could be taken.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Sessions>((realm.key.clone(), seed.hash), row.clone())?;
     LiveSession::new(seed.hash, row, user)
 }
 
-/// The beginning of what a browser calls itself, without what could deceive whoever reads it.
+/// Truncates a user agent, and removes characters that could mislead a reader.
 fn printable(user_agent: &str) -> String {
     user_agent.chars().filter(|c| c.is_ascii_graphic() || *c == ' ').take(MAX_USER_AGENT).collect()
 }

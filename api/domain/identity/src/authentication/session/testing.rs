@@ -10,7 +10,7 @@ use crate::realm::Realms;
 use crate::testing::{World, root, vo};
 use crate::user::{self, NewUser, Provenance, UserPatch, Users};
 
-/// Makes an active person with this name and the address `<name>@example.org`.
+/// Creates an active user with this name and the email address `<name>@example.org`.
 pub(crate) fn person(world: &World, id: UserId, name: &str, password: Option<&PasswordHash>) {
     let realm = world.realm();
     let email = user::Email { value: format!("{name}@example.org"), primary: true, ..user::Email::default() };
@@ -24,12 +24,12 @@ pub(crate) fn person(world: &World, id: UserId, name: &str, password: Option<&Pa
     world.decided(|tx| user::create(tx, &realm, &new, password, &root())).unwrap();
 }
 
-/// Suspends or restores somebody.
+/// Suspends or resumes a user.
 pub(crate) fn set_active(world: &World, id: UserId, active: bool) {
     world.decided(|tx| user::set_status(tx, &vo(), id, active, &root())).unwrap();
 }
 
-/// Begins a session of somebody who has just proved who they are.
+/// Creates a session for a user who has just authenticated.
 pub(crate) fn start(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

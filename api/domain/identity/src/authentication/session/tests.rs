@@ -1,4 +1,4 @@
-//! What a session outlives, and what it does not.
+//! Tests which events invalidate a session, and which do not.
 
 use raft_store_core::{Stored, Timestamp, TxDecision};
 
@@ -170,7 +170,7 @@ fn sessions_are_ended_by_token_by_name_and_all() {
     assert_eq!(told[told.len() - 3..], ["session.sign_out", "session.end", "user.end_access"]);
 }
 
-/// Applications keep their access without a session, so their refresh families and tokens must end as well.
+/// Clients keep their access without a session, so their refresh families and tokens must be revoked as well.
 #[test]
 fn ending_all_access_ends_what_applications_hold() {
     for signed_in in [true, false] {

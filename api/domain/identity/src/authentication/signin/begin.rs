@@ -1,4 +1,4 @@
-//! Counting a sign-in attempt, before its password is verified.
+//! Counts a sign-in attempt before its password is verified.
 
 use std::time::Duration;
 
@@ -15,8 +15,8 @@ use crate::obstacle::{self, Way};
 use crate::password::{self, PasswordHash};
 use crate::{Decided, idm, refuse, user};
 
-/// Too many attempts: this one was not counted, and its password must not be verified. The answer is the same whether
-/// or not the account exists and the password is right.
+/// There were too many attempts. This one was not counted, and its password must not be verified. The response is the
+/// same whether or not the account exists and the password is correct.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("too many sign-in attempts")]
 pub struct Throttled {
@@ -24,7 +24,7 @@ pub struct Throttled {
     pub retry_after: Duration,
 }
 
-/// An attempt that was counted. Can only be had from [`begin()`].
+/// A sign-in attempt that has been counted. Only [`begin()`] creates one.
 #[derive(Clone, Debug)]
 pub struct Attempt {
     pub(super) realm: RealmId,
@@ -38,33 +38,33 @@ pub struct Attempt {
     pub(super) candidate: Result<Candidate, SignInRefused>,
 }
 
-/// The user whom the right password would sign in.
+/// The user whom the correct password would sign in.
 #[derive(Clone, Debug)]
 pub(super) struct Candidate {
     pub(super) user: UserId,
     pub(super) password: Password,
 }
 
-/// Where a candidate's password is.
+/// The location of a candidate's password.
 #[derive(Clone, Debug)]
 pub(super) enum Password {
     Here { hash: PasswordHash, revision: Revision, temporary: bool },
     Elsewhere(ManagerId),
 }
 
-/// Who can tell whether the password of an attempt is right.
+/// The party that can verify the password of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Checker<'a> {
-    /// [`Attempt::hash`].
+    /// The password is verified against [`Attempt::hash`].
     Hash,
-    /// The identity manager of this person.
+    /// This user's identity source verifies the password.
     Manager(&'a ManagerId, UserId),
-    /// Nobody here has this name, but a directory may know it.
+    /// No local user has this name, but a directory may know it.
     AnyManager,
 }
 
 impl Attempt {
-    /// Who can tell whether its password is right.
+    /// Returns the party that can verify this attempt's password.
     #[must_use]
     pub const fn checker(&self) -> Checker<'_> {
         match &self.candidate {
@@ -74,23 +74,26 @@ impl Attempt {
         }
     }
 
-    /// Notes whom an identity manager has found by this attempt's name. It counts only if they are that manager's.
+    /// Records the user whom an identity source has found under this attempt's name. The attempt succeeds only if the
+    /// user belongs to that source.
     pub fn is_of(&mut self, manager: &ManagerId, user: UserId) {
         self.candidate = Ok(Candidate { user, password: Password::Elsewhere(manager.clone()) });
     }
 
-    /// The identity manager that checks its password.
+    /// Returns the identity source that verifies the password, if any.
     pub(super) const fn manager(&self) -> Option<&ManagerId> {
         if let Checker::Manager(manager, _) = self.checker() { Some(manager) } else { None }
     }
 
-    /// The user whom the login names, if they can sign in with a password. Refusals are counted under this id.
+    /// Returns the user whom the login identifies, if they can sign in with a password. Rejected attempts are counted
+    /// under this id.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.candidate.as_ref().ok().map(|candidate| candidate.user)
     }
 
-    /// Whether this password may replace the present one, once that was verified: a temporary one may not stay.
+    /// Returns whether the new password may replace the current one, once that has been verified. A temporary password
+    /// must not be reused.
     #[must_use]
     pub fn may_become(&self, present: &str, new: &str) -> bool {
         let temporary =
@@ -98,7 +101,8 @@ impl Attempt {
         !temporary || !password::is_same(present, new)
     }
 
-    /// The hash to verify the password against. If none is kept for this login, it is a dummy of the same cost.
+    /// Returns the hash to verify the password against. If none is stored for this login, it is a dummy of the same
+    /// cost.
     #[must_use]
     pub fn hash(&self) -> PasswordHash {
         match &self.candidate {
@@ -108,11 +112,11 @@ impl Attempt {
     }
 }
 
-/// Counts an attempt to sign in with a user name or an e-mail address, from `caller`'s address, in a browser with this
-/// device cookie. While a delay lasts, the attempt is refused and nothing is written.
+/// Counts an attempt to sign in with a user name or email address, from the IP address of `caller`, in a browser with
+/// this device cookie. During a delay, the attempt is rejected and nothing is written.
 ///
 /// # Errors
-/// Inner: [`Throttled`].
+/// Inner error: [`Throttled`].
 pub fn begin(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -162,8 +166,8 @@ pub fn begin(
     Ok(TxDecision::Commit(Ok(Attempt { realm: realm.clone(), account, name, network, device, fresh, candidate })))
 }
 
-/// The user whom a login names. User names are tried before e-mail addresses; an address that several users share names
-/// none of them.
+/// Returns the user whom a login identifies. User names are tried before email addresses; an address that several users
+/// share identifies none of them.
 fn who(read: &impl Read, realm: &RealmId, login: &str) -> Result<Option<UserId>, Abort> {
     if let Some(user) = user::by_name(read, realm, login)? {
         return Ok(Some(user.key.1));
@@ -183,7 +187,7 @@ fn candidate(
         return Ok(Err(SignInRefused::UnknownUser));
     };
     let user = stored.key.1;
-    // It is asked even about somebody whom it has suspended: it may have changed its mind.
+    // The source is queried even for a user whom it has suspended, because it may have resumed them since.
     if let Some(manager) = idm::checker_of(read, &stored)? {
         return Ok(Ok(Candidate { user, password: Password::Elsewhere(manager) }));
     }

@@ -1,4 +1,4 @@
-//! Signing in with a certificate.
+//! Sign-in with a client certificate.
 
 use raft_store_core::{Abort, Level, Read, Stored, Tx, TxDecision};
 
@@ -12,22 +12,23 @@ use crate::realm::Realms;
 use crate::user::{self, CertificateIdentity, Users};
 use crate::{Decided, refuse};
 
-/// Why a certificate signs nobody in. Whoever presents it has proved its key, so they may know.
+/// The reason why a certificate cannot sign a user in. It is safe to reveal, because the presenter has proved
+/// possession of the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateRefused {
-    /// It belongs to no account.
+    /// The certificate is not linked to any account.
     #[error("certificate not linked")]
     NotLinked,
-    /// Something stops them that they can't do anything about.
-    #[error("user stopped: {0}")]
+    /// The user has an access blocker that they cannot resolve themselves.
+    #[error("user blocked: {0}")]
     Stopped(Obstacle),
-    /// Nodes of the release before could not read such a session.
+    /// The upgrade is not finalised, and nodes of the previous release could not read such a session.
     #[error("the cluster's upgrade is not finalised")]
     NotYet,
 }
 
 impl CertificateRefused {
-    /// The reason in one word, for metrics.
+    /// Returns the reason as a single word, for metrics.
     #[must_use]
     pub const fn reason(self) -> &'static str {
         match self {
@@ -39,13 +40,13 @@ impl CertificateRefused {
     }
 }
 
-/// Whether people can sign in with certificates: from the cluster's second level on.
+/// Returns whether users can sign in with certificates, which requires cluster level 2.
 #[must_use]
 pub fn takes_certificates(read: &impl Read) -> bool {
     read.level() >= Level::CERTIFICATE_SESSIONS
 }
 
-/// Whose certificate it is. `way` is the first thing that they want to do with it.
+/// Returns the user who owns a certificate. `way` is the access method that they first want to use it for.
 pub(crate) fn owner(
     read: &impl Read,
     realm: &RealmId,
@@ -58,17 +59,19 @@ pub(crate) fn owner(
     let Some(person) = user::by_certificate(read, realm, certificate)? else {
         return Ok(Err(CertificateRefused::NotLinked));
     };
-    // What only keeps back a session or a token is asked for before there is one.
+    // A blocker that only prevents new sessions and tokens, such as an unsigned AUP, is ignored here. It is checked
+    // before one is issued.
     Ok(match obstacle::before_what_is_there(read, &person, way)? {
         None => Ok(person),
         Some(obstacle) => Err(CertificateRefused::Stopped(obstacle)),
     })
 }
 
-/// The user name of whoever this certificate would sign in. The caller has verified it, and knows that its key was proved.
+/// Returns the name of the user whom this certificate would sign in. The caller has verified the certificate and the
+/// possession of its key.
 ///
 /// # Errors
-/// When storage fails. Inner: see [`CertificateRefused`].
+/// When storage fails. Inner error: see [`CertificateRefused`].
 pub fn owner_of_certificate(
     read: &impl Read,
     realm: &RealmId,
@@ -77,11 +80,12 @@ pub fn owner_of_certificate(
     Ok(owner(read, realm, certificate, Way::PendingSignIn)?.map(|person| person.row.user_name))
 }
 
-/// Begins a session of whoever has this certificate or, where something is missing, a pending sign-in. Keeps the certificate's new
-/// end if it is a renewed one. The caller has verified it, and knows that its key was proved. `device` is the cookie of a browser that may have signed in before.
+/// Creates a session for the owner of this certificate, or a pending sign-in if an action is required. Stores the
+/// certificate's new expiry if it was renewed. The caller has verified the certificate and the possession of its key.
+/// `device` is the cookie of a browser that may have signed in before.
 ///
 /// # Errors
-/// Inner: see [`CertificateRefused`]; nothing is written then.
+/// Inner error: see [`CertificateRefused`]. Nothing is written in that case.
 pub fn with_certificate(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

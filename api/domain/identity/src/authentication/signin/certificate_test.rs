@@ -1,4 +1,4 @@
-//! Whom a certificate signs in.
+//! Tests which user a certificate signs in.
 
 use super::testing::{ANNA, HOME, from, whole, world};
 use super::*;

@@ -1,4 +1,4 @@
-//! Changing one's password with nothing but the present one.
+//! Changes a user's own password, authorized only by the current password.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -11,14 +11,14 @@ use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
 use crate::{Decided, refuse};
 
-/// Why a password was not changed.
+/// An error from changing one's own password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasswordNotChanged {
-    /// The present one was not proved.
+    /// The current password could not be verified.
     #[error(transparent)]
     Refused(#[from] SignInRefused),
-    /// It was the password of another person than the caller.
-    #[error("this is the password of somebody else")]
+    /// The password belongs to a user other than the caller.
+    #[error("the password belongs to another user")]
     SomebodyElse,
 }
 
@@ -32,15 +32,16 @@ impl Refusal for PasswordNotChanged {
     }
 }
 
-/// Changes the password of a caller who has just proved the present one. Ends what [`password::set`] ends.
+/// Changes the password of a caller whose current password has just been verified. Revokes the same access as
+/// [`password::set`].
 ///
-/// The caller has asked [`Attempt::may_become`] whether the new one will do.
+/// The caller must have checked the new password with [`Attempt::may_become`].
 ///
-/// No other right is needed: whoever knows the present password can sign in and change it. `realm` must be read in the same
-/// transaction.
+/// No other permission is needed: anyone who knows the current password can sign in and change it. `realm` must be read
+/// in the same transaction.
 ///
 /// # Errors
-/// Inner: see [`PasswordNotChanged`]; nothing is written then.
+/// Inner error: see [`PasswordNotChanged`]. Nothing is written in that case.
 pub fn change_password(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

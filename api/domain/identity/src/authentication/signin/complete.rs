@@ -1,4 +1,4 @@
-//! Beginning a session after the password was verified.
+//! Creates a session after the password has been verified.
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 
@@ -13,47 +13,48 @@ use crate::role::{self, Role};
 use crate::user::{self, Users};
 use crate::{Decided, idm, refuse};
 
-/// Why nobody is signed in. For logs only: the user gets the same answer for each.
+/// The reason why a password sign-in failed. It is only for logs: the user gets the same response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignInRefused {
-    /// There is no such person.
-    #[error("user unknown")]
+    /// The user does not exist.
+    #[error("unknown user")]
     UnknownUser,
-    /// Something stops them that they can't do anything about.
-    #[error("user stopped: {0}")]
+    /// The user has an access blocker that they cannot resolve themselves.
+    #[error("user blocked: {0}")]
     Stopped(Obstacle),
-    /// They have no password.
+    /// The user has no password.
     #[error("user has no password")]
     NoPassword,
-    /// Only administrators sign in with a password that is kept here.
+    /// Only administrators may sign in with a local password.
     #[error("passwords are for administrators only")]
     OnlyAdministrators,
     /// The password is wrong.
-    #[error("password wrong")]
+    #[error("wrong password")]
     WrongPassword,
-    /// Their password was changed while it was verified.
-    #[error("password changed meanwhile")]
+    /// The user's password was changed while it was being verified.
+    #[error("password changed during verification")]
     Changed,
 }
 
 /// The result of verifying the password against [`Attempt::hash`].
 #[derive(Clone, Debug)]
 pub struct Proof {
-    /// Whether the password is right.
+    /// Whether the password is correct.
     pub verified: bool,
-    /// The same password under a stronger hash, where the stored one is weak.
+    /// A stronger hash of the same password, if the stored hash is weak.
     pub rehash: Option<PasswordHash>,
 }
 
-/// Somebody who has just proved their password.
+/// A user whose password has just been verified.
 pub(crate) struct Proved {
     pub(crate) person: Stored<Users>,
-    /// What they have to do before they get what they came for.
+    /// The action that the user must complete before they get the requested access.
     pub(crate) missing: Option<Obstacle>,
 }
 
-/// The person for whom an attempt was made, if the password was right and the account did not change meanwhile. `way` is what
-/// they want to do with it. Clears the attempts counted against this browser. After a refusal nothing was written.
+/// Returns the user of an attempt, if the password was correct and the account has not changed in the meantime. `way`
+/// is the requested access method. Clears the attempts that were counted against this browser. Nothing is written on
+/// error.
 pub(crate) fn prove(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -99,11 +100,11 @@ pub(crate) fn prove(
     Ok(Ok(Proved { person, missing }))
 }
 
-/// Begins a session for whoever has proved their password or, where something is missing, a pending sign-in. `realm` must be
-/// read in the same transaction; `caller` is not authenticated yet.
+/// Creates a session for a user whose password has been verified, or a pending sign-in if an action is required.
+/// `realm` must be read in the same transaction; `caller` is not authenticated yet.
 ///
 /// # Errors
-/// Inner: see [`SignInRefused`]; nothing is written then.
+/// Inner error: see [`SignInRefused`]. Nothing is written in that case.
 pub fn complete(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

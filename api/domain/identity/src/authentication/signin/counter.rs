@@ -1,55 +1,59 @@
-//! How attempts are counted, and what delay that gives. Pure.
+//! Brute-force protection: how attempts are counted, and the delays that result. The functions are pure.
 
 use super::counters::LoginAttempt;
 
-/// Attempts on one name or e-mail address from one network before there is a delay: people mistype.
+/// The number of attempts on one user name or email address from one network before a delay applies. This allows for
+/// typing errors.
 pub const PAIR_FREE: u32 = 5;
-/// Attempts in one browser that has signed in to the account before.
+/// The number of attempts before a delay applies in a browser that has signed in to the account before.
 pub const DEVICE_FREE: u32 = 5;
-/// Attempts on one account from all unknown browsers together before there is a delay. With the longest delay this
-/// makes at most a hundred in twelve hours (NIST SP 800-63B-4 §3.2.2).
+/// The number of attempts on one account from all unknown browsers together before a delay applies. With the maximum
+/// delay, this allows at most a hundred attempts in twelve hours (NIST SP 800-63B-4 §3.2.2).
 pub const ACCOUNT_FREE: u32 = 20;
-/// Attempts on one account by networks within their [`PAIR_FREE`] that the account's delay does not stop: so many
-/// networks must join before one of them keeps the owner out elsewhere.
+/// The number of attempts on one account that are exempt from the account's delay because their networks are within
+/// [`PAIR_FREE`]. Attackers must use these up, which takes several networks, before they can lock the owner out of
+/// another network.
 pub const ACCOUNT_FRESH: u32 = 20;
-/// Attempts from one network on all accounts: behind one address there may be a whole institute.
+/// The number of attempts from one network on all accounts before a delay applies. A whole institution may share one IP
+/// address.
 pub const SOURCE_FREE: u32 = 100;
-/// After this long one attempt of a network is forgotten, in ms: an institute's daily typing errors leave no trace, and
-/// a list of stolen passwords is tried at two a minute.
+/// The interval after which one attempt of a network is forgotten, in ms. An institution's daily typing errors leave no
+/// trace, while a list of stolen passwords can be tried at only two per minute.
 pub const SOURCE_FORGIVES_MS: u64 = 30_000;
-/// User codes of devices that one user enters wrongly before there is a delay. Networks have [`SOURCE_FREE`].
+/// The number of wrong device user codes that one user may enter before a delay applies. Networks are limited by
+/// [`SOURCE_FREE`].
 pub const USER_CODES_FREE: u32 = 5;
-/// Wrong codes of a second factor before there is a delay.
+/// The number of wrong second-factor codes before a delay applies.
 pub const CODES_FREE: u32 = 5;
 /// The first delay, in ms. Each further attempt doubles it.
 pub(super) const FIRST_DELAY_MS: u64 = 1_000;
-/// The longest delay, in ms: nobody is locked out for good.
+/// The maximum delay, in ms, so that no user is locked out permanently.
 pub const LONGEST_DELAY_MS: u64 = 15 * 60 * 1000;
-/// How long after the last attempt a counter is forgotten, in ms.
+/// How long after the last attempt a counter expires, in ms.
 pub const REMEMBERED_MS: u64 = 12 * 3600 * 1000;
 
-/// The kinds of counters.
+/// The kind of an attempt counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// A name, as it is typed, from one network. Not an account: a delay must not tell that a user name and an e-mail
-    /// address are of one.
+    /// Attempts on a name, as typed, from one network. It does not count by account, because a delay must not reveal
+    /// that a user name and an email address belong to the same account.
     Pair,
-    /// An account in one browser that has signed in to it before.
+    /// Attempts on an account in one browser that has signed in to it before.
     Device,
-    /// An account in all other browsers.
+    /// Attempts on an account in all other browsers.
     Account,
-    /// A network on all accounts.
+    /// Attempts from one network on all accounts.
     Source,
-    /// User codes of devices that a user entered, and that nobody was shown.
+    /// Unknown device user codes that one user has entered.
     UserCodes,
-    /// The same by network.
+    /// Unknown device user codes that were entered from one network.
     UserCodesOfSource,
-    /// Codes of a person's second factors.
+    /// Wrong codes for a user's second factors.
     Codes,
 }
 
 impl Kind {
-    /// Whether attempts are forgotten one by one.
+    /// Returns whether counted attempts are forgotten one by one over time.
     const fn forgives(self) -> bool {
         matches!(self, Self::Source | Self::UserCodesOfSource)
     }
@@ -77,11 +81,11 @@ impl Kind {
         }
     }
 
-    /// The delay after this many attempts, in ms.
+    /// Returns the delay after this many attempts, in ms.
     pub(super) const fn delay_ms(self, count: u32) -> u64 {
         match count.checked_sub(self.free()) {
             None | Some(0) => 0,
-            // Ten doublings exceed the longest delay.
+            // Ten doublings exceed the maximum delay.
             Some(beyond @ 1..=10) => {
                 let delay = FIRST_DELAY_MS << (beyond - 1);
                 if delay < LONGEST_DELAY_MS { delay } else { LONGEST_DELAY_MS }
@@ -90,7 +94,7 @@ impl Kind {
         }
     }
 
-    /// The counter as it stands at `now_ms`.
+    /// Returns the counter as of `now_ms`, without the attempts that have been forgotten by then.
     pub(super) fn at(self, mut row: LoginAttempt, now_ms: u64) -> LoginAttempt {
         if self.forgives() {
             let forgiven = now_ms.saturating_sub(row.counted_ms) / SOURCE_FORGIVES_MS;
@@ -100,7 +104,7 @@ impl Kind {
         row
     }
 
-    /// Counts one attempt. Answers whether it is the first that brings a delay.
+    /// Counts one attempt. Returns whether it is the first one that causes a delay.
     pub(crate) fn count(self, row: &mut LoginAttempt, now_ms: u64) -> bool {
         if !self.forgives() || row.count == 0 {
             row.counted_ms = now_ms;
@@ -114,7 +118,7 @@ impl Kind {
         crosses
     }
 
-    /// Takes back an attempt that turned out to be the owner's.
+    /// Refunds an attempt that turned out to be the owner's.
     pub(super) fn take_back(self, row: &mut LoginAttempt) {
         row.count = row.count.saturating_sub(1);
         if self.delay_ms(row.count) == 0 {

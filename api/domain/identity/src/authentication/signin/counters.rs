@@ -1,4 +1,4 @@
-//! The counters' records.
+//! The stored counters of sign-in attempts.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -16,30 +16,32 @@ use crate::text::fold;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad login attempts v1";
 
-/// A counter of login attempts. What it counts stands hashed in its key: people type passwords where names belong.
+/// A counter of sign-in attempts. Its subject is hashed in the key, because users sometimes type passwords into the
+/// name field.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct LoginAttempt {
-    /// How many.
+    /// The number of attempts.
     #[prost(uint32, tag = "1")]
     pub count: u32,
-    /// For accounts: how many of the attempts came from networks that had not used up their own free attempts.
+    /// For accounts, the number of attempts that came from networks which had not used up their own free attempts.
     #[prost(uint32, tag = "2")]
     pub fresh: u32,
-    /// Before this no attempt is taken, cluster time in ms; zero: at any time.
+    /// The time before which no attempt is accepted, cluster time in ms; zero if there is no delay.
     #[prost(uint64, tag = "3")]
     pub next_ms: u64,
-    /// Up to when attempts were forgiven, else the last one; cluster time in ms.
+    /// For a counter that decays, the time up to which decay has been applied; otherwise the time of the last attempt.
+    /// Cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub counted_ms: u64,
-    /// When it is forgotten, cluster time in ms.
+    /// When the counter expires, cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub expires_ms: u64,
-    /// Whether the audit knows that there is a delay.
+    /// Whether the delay has been recorded in the audit log.
     #[prost(bool, tag = "6")]
     pub reported: bool,
 }
 
-/// Counters by realm and hash of what they count.
+/// Attempt counters by realm and the hash of their subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LoginAttempts;
 
@@ -55,7 +57,7 @@ impl Table for LoginAttempts {
     }
 }
 
-/// The target of an attempt: a person, or a name as it was typed, whether or not somebody has it.
+/// The target of an attempt: a user, or a name as it was typed, whether or not a user has it.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Account {
     Person(UserId),
@@ -66,14 +68,14 @@ impl fmt::Debug for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Person(user) => write!(f, "{user}"),
-            // It may be a password in the wrong field.
+            // The name may be a password that was typed into the wrong field.
             Self::Name(_) => f.write_str("name"),
         }
     }
 }
 
 impl Account {
-    /// The name that was typed, however it is written.
+    /// Creates the target for a typed name, folded so that all its spellings are equal.
     pub(super) fn named(login: &str) -> Self {
         Self::Name(fold::user_name(login))
     }
@@ -86,10 +88,10 @@ impl Account {
     }
 }
 
-/// The network that an address stands for: of IPv6 what one customer is given, of IPv4 the address itself, behind
-/// which there may be many. Connections without an address share one.
+/// Returns the network of an IP address: for IPv6 the prefix that one customer is assigned, and for IPv4 the address
+/// itself, which many users may share. All connections without an address share one network.
 pub(crate) fn network(address: Option<IpAddr>) -> Vec<u8> {
-    /// Bytes of an IPv6 address that one customer has no choice of (a /56).
+    /// The number of leading bytes of an IPv6 address that a customer cannot choose (a /56).
     const CUSTOMER: usize = 7;
     match address.map(|address| address.to_canonical()) {
         None => Vec::new(),
@@ -98,7 +100,7 @@ pub(crate) fn network(address: Option<IpAddr>) -> Vec<u8> {
     }
 }
 
-/// One counter: its place, and how it stands.
+/// A loaded counter, with its kind and key.
 pub(crate) struct Counter {
     pub(crate) kind: Kind,
     key: (RealmId, [u8; 32]),
@@ -117,7 +119,7 @@ impl Counter {
         let mut context = hmac::Context::with_key(&hash_key);
         let [of, name] = account.map_or([&b""[..], b""], Account::parts);
         for part in [PURPOSE, kind.name().as_bytes(), of, name, rest] {
-            // Each part is preceded by its length, so that no two lists of parts hash alike.
+            // Each part is preceded by its length, so that no two lists of parts have the same hash input.
             context.update(&(part.len() as u64).to_be_bytes());
             context.update(part);
         }
@@ -129,12 +131,12 @@ impl Counter {
     }
 
     pub(crate) fn save(&self, tx: &mut Tx<'_>) -> Result<(), Abort> {
-        // The table has no unique index, so there is nothing that could be taken.
+        // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<LoginAttempts>(self.key.clone(), self.row.clone())?;
         Ok(())
     }
 
-    /// Takes one attempt back. A counter that counts nothing more goes.
+    /// Refunds one attempt. A counter that reaches zero is deleted.
     fn take_back(&mut self, tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
         self.kind.take_back(&mut self.row);
         if self.kind == Kind::Account && attempt.fresh {
@@ -149,7 +151,7 @@ impl Counter {
     }
 }
 
-/// The counters that an attempt was counted by.
+/// Loads the counters that counted an attempt.
 fn of(read: &impl Read, attempt: &Attempt) -> Result<Vec<Counter>, Abort> {
     let Attempt { realm, account, name, network, device, .. } = attempt;
     let load = |kind, account, rest: &[u8]| Counter::load(read, realm, kind, account, rest);
@@ -163,8 +165,8 @@ fn of(read: &impl Read, attempt: &Attempt) -> Result<Vec<Counter>, Abort> {
     })
 }
 
-/// After the owner was proved: the counters of their own browser and network are cleared; where strangers count as
-/// well, only this attempt is taken back.
+/// Updates the counters after the owner has authenticated. The counters of their own browser and of their name on this
+/// network are cleared. Counters that are shared with other clients only get this attempt refunded.
 pub(super) fn settle(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
     for mut counter in of(tx, attempt)? {
         match counter.kind {
@@ -177,7 +179,8 @@ pub(super) fn settle(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
     Ok(())
 }
 
-/// Takes back an attempt whose password was never looked at, for want of room on the pool: nobody learnt anything.
+/// Refunds an attempt whose password was never verified because the hashing pool was full. Such an attempt revealed
+/// nothing.
 ///
 /// # Errors
 /// When storage fails.
@@ -185,7 +188,8 @@ pub fn withdraw(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
     of(tx, attempt)?.iter_mut().try_for_each(|counter| counter.take_back(tx, attempt))
 }
 
-/// Forgets the attempts that were counted for an account over all networks: its owner was proved in another way.
+/// Clears the attempts that were counted for an account across all networks, because its owner has authenticated in
+/// another way.
 pub(crate) fn forgive(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<(), Abort> {
     Counter::load(tx, realm, Kind::Account, Some(&Account::Person(user)), &[])?.clear(tx)
 }

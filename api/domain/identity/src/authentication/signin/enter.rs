@@ -1,4 +1,4 @@
-//! What follows a proof: a session, or a pending sign-in where something is missing.
+//! The outcome of a successful authentication: a session, or a pending sign-in if an action is required.
 
 use raft_store_core::{Abort, Read, Stored, Timestamp, Tx};
 use serde_json::{Map, Value, json};
@@ -14,16 +14,16 @@ use crate::realm::Realms;
 use crate::session::{self, Amr, Evidence, LiveSession, SessionSeed};
 use crate::user::{CertificateIdentity, Users};
 
-/// The values of the session that a sign-in begins.
+/// The parameters of the session that a sign-in creates.
 #[derive(Clone, Debug)]
 pub struct NewSession {
-    /// The session. Where something is missing, the pending sign-in has this token instead.
+    /// The session's parameters. If an action is required, the pending sign-in gets this token instead.
     pub seed: SessionSeed,
-    /// The session that the browser had before; it ends.
+    /// The browser's previous session, which is terminated.
     pub old: Option<TokenHash>,
-    /// Fresh randomness: the id for a browser without a valid device cookie.
+    /// Fresh random bytes: the id for a browser without a valid device cookie.
     pub device: [u8; 16],
-    /// Where the person is going: a [continuation](crate::continuation); empty: to their account.
+    /// The user's destination, as a [continuation](crate::continuation); empty for their account page.
     pub going: String,
 }
 
@@ -34,31 +34,31 @@ pub struct SignedIn {
     pub session: LiveSession,
     /// The cookie that identifies the browser at later sign-ins, for [`super::DEVICE_REMEMBERED`].
     pub device: DeviceToken,
-    /// When they signed in before, if ever.
+    /// The time of the user's previous sign-in, if any.
     pub before: Option<Timestamp>,
 }
 
-/// How far a sign-in came.
+/// The state of a sign-in after authentication.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The person is signed in.
+    /// The user is signed in.
     SignedIn(Box<SignedIn>),
-    /// They have to do this first, in the pending sign-in that has the token of [`NewSession::seed`].
+    /// The user must complete this action first, in the pending sign-in that has the token of [`NewSession::seed`].
     Missing(Obstacle),
 }
 
-/// Somebody who has proved who they are.
+/// A user who has just authenticated, and the circumstances of the sign-in.
 pub(super) struct Arrived<'a> {
     pub(super) person: Stored<Users>,
-    /// When they signed in before, if ever.
+    /// The time of the user's previous sign-in, if any.
     pub(super) before: Option<Timestamp>,
-    /// What they have to do before they get a session.
+    /// The action that the user must complete before they get a session.
     pub(super) missing: Option<Obstacle>,
-    /// Their browser, if they signed in with it before.
+    /// The user's browser, if they have signed in with it before.
     pub(super) device: Option<DeviceId>,
-    /// The certificate that signed them in.
+    /// The certificate that authenticated the user.
     pub(super) certificate: Option<&'a CertificateIdentity>,
-    /// The identity manager that vouched for them.
+    /// The identity source that authenticated the user.
     pub(super) manager: Option<&'a ManagerId>,
 }
 
@@ -66,7 +66,7 @@ fn names(methods: &[Amr]) -> Value {
     methods.iter().map(|amr| amr.name()).collect()
 }
 
-/// Begins their session, or a pending sign-in.
+/// Creates the user's session, or a pending sign-in if an action is required.
 pub(super) fn enter(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -95,8 +95,8 @@ pub(super) fn enter(
     Ok(Progress::Missing(missing))
 }
 
-/// Begins the session of somebody who has done all that was missing. `device` is the cookie of a browser that may have signed in
-/// before.
+/// Creates the session of a user who has completed all required actions. `device` is the cookie of a browser that may
+/// have signed in before.
 pub(crate) fn resume(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! The bytes of what is stored of sessions, attempts and links.
+//! Golden tests for the stored bytes of sessions, attempt counters and links.
 
 use prost::Message;
 

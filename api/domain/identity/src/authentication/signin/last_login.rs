@@ -1,11 +1,12 @@
-//! When somebody last signed in.
+//! The time of each user's last sign-in.
 
 use raft_store_core::{Abort, Blind, Read, Table, TableId, Timestamp, Tx};
 
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// The time of the last sign-in. Kept apart from the user's record, so that signing in conflicts with no other write.
+/// The time of the last sign-in. It is stored separately from the user's record, so that signing in conflicts with no
+/// other write.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct LastLogin {
     /// Cluster time in ms.
@@ -13,7 +14,7 @@ pub struct LastLogin {
     pub at_ms: u64,
 }
 
-/// Last logins by realm and person.
+/// Last sign-ins by realm and user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LastLogins;
 
@@ -28,7 +29,7 @@ impl Table for LastLogins {
 
 impl Blind for LastLogins {}
 
-/// When a person last signed in, if ever.
+/// Returns when a user last signed in, if ever.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,7 +43,7 @@ pub(super) fn remember(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result
     tx.put_blind::<LastLogins>(&(realm.clone(), user), &row)
 }
 
-/// Removes the record of a user who is being deleted; returns whether there was one.
+/// Removes the record of a user who is being deleted, and returns whether there was one.
 pub(crate) fn forget(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<bool, Abort> {
     tx.delete::<LastLogins>(&(realm.clone(), user))
 }

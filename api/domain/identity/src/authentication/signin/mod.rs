@@ -1,9 +1,11 @@
-//! Signing in with a password, [a certificate](with_certificate), [a passkey](with_passkey) or [a provider](with_provider).
+//! Sign-in with a password, [a certificate](with_certificate), [a passkey](with_passkey) or [an upstream
+//! provider](with_provider).
 //!
-//! [`begin()`] counts the attempt, or refuses it, before the password is verified, so that parallel guesses at all
-//! replicas are all counted. Then the caller verifies the password against [`Attempt::hash`], and [`complete()`] begins
-//! the session, or a [pending sign-in](crate::pending) if the person has to do something first. If there was no capacity to verify the password, the attempt was no guess, and [`withdraw`] takes it
-//! back. See `docs/adr/0012-attempts-count-before-passwords.md`.
+//! [`begin()`] counts or rejects the attempt before the password is verified, so that parallel guesses on all replicas
+//! are counted. The caller then verifies the password against [`Attempt::hash`], and [`complete()`] creates the
+//! session, or a [pending sign-in](crate::pending) if the user has a required action. If there was no capacity to
+//! verify the password, the attempt was not a guess, and [`withdraw`] cancels it. See
+//! `docs/adr/0012-attempts-count-before-passwords.md`.
 
 mod begin;
 mod certificate;

@@ -1,4 +1,4 @@
-//! Signing in with a passkey alone.
+//! Passwordless sign-in with a passkey.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -13,23 +13,23 @@ use crate::realm::Realms;
 use crate::session::SessionSeed;
 use crate::{Decided, refuse, user};
 
-/// Why a passkey signs nobody in.
+/// The reason why a passkey cannot sign a user in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasskeyRefused {
-    /// The browser's answer.
+    /// The browser's WebAuthn response is invalid.
     #[error(transparent)]
     Passkey(#[from] PasskeyFault),
-    /// Something stops its person that they can't do anything about.
-    #[error("user stopped: {0}")]
+    /// The user has an access blocker that they cannot resolve themselves.
+    #[error("user blocked: {0}")]
     Stopped(Obstacle),
 }
 
-/// Begins a session of whoever has this passkey or, where something is missing, a pending sign-in. The passkey must have checked
-/// who they are. `browser` is the token that the [challenge](factor::challenge) was made for, `device` the cookie of a browser that
-/// may have signed in before. What `new` says was proved is ignored.
+/// Creates a session for the owner of this passkey, or a pending sign-in if an action is required. The passkey must
+/// have verified the user. `browser` is the token that the [challenge](factor::challenge) was issued for, and `device`
+/// is the cookie of a browser that may have signed in before. The authentication methods in `new` are ignored.
 ///
 /// # Errors
-/// Inner: see [`PasskeyRefused`].
+/// Inner error: see [`PasskeyRefused`].
 pub fn with_passkey(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -49,7 +49,7 @@ pub fn with_passkey(
         Err(fault) => return refuse(fault.into()),
     };
     if let Some(obstacle) = obstacle::between(tx, &person, Way::PendingSignIn)? {
-        // The challenge is used up all the same.
+        // The challenge is consumed nevertheless.
         return Ok(TxDecision::Commit(Err(PasskeyRefused::Stopped(obstacle))));
     }
     let before = last_login::last_login(tx, &realm.key, id)?;

@@ -1,4 +1,4 @@
-//! Signing in at another provider.
+//! Sign-in at an upstream identity provider.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -12,12 +12,12 @@ use crate::realm::Realms;
 use crate::user::Users;
 use crate::{Decided, refuse};
 
-/// Begins a session of a person for whom a provider has just vouched or, where something is missing, a pending sign-in. The caller
-/// has verified the provider's answer, and read the person in this transaction. `device` is the cookie of a browser that may have
-/// signed in before.
+/// Creates a session for a user whom a provider has just authenticated, or a pending sign-in if an action is required.
+/// The caller has verified the provider's response, and has read the user in this transaction. `device` is the cookie
+/// of a browser that may have signed in before.
 ///
 /// # Errors
-/// Inner: what stops them that they can't do anything about; nothing is written then.
+/// Inner error: an access blocker that the user cannot resolve themselves. Nothing is written in that case.
 pub fn with_provider(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

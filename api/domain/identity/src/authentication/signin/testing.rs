@@ -1,4 +1,4 @@
-//! People who try to sign in, for this crate's tests.
+//! Helpers for sign-in attempts, for this crate's tests.
 
 use std::sync::OnceLock;
 
@@ -18,14 +18,14 @@ pub(crate) const HOME: &str = "198.51.100.1";
 pub(crate) const EVIL: &str = "203.0.113.1";
 pub(crate) const RIGHT: &str = "correct horse";
 
-/// The right password's hash, made cheaply and once.
+/// Returns the hash of the correct password, computed once with cheap parameters.
 pub(crate) fn right_hash() -> PasswordHash {
     static HASH: OnceLock<PasswordHash> = OnceLock::new();
     let cheap = HashParams { memory_kib: 8, passes: 1, lanes: 1 };
     HASH.get_or_init(|| hash(cheap, [7; 16], RIGHT).unwrap()).clone()
 }
 
-/// A realm with `anna`, who has a password, and `idle`, who has none.
+/// Creates a realm with `anna`, who has a password, and `idle`, who has none.
 pub(crate) fn world() -> World {
     let world = World::new();
     person(&world, ANNA, "anna", Some(&right_hash()));
@@ -41,7 +41,7 @@ pub(crate) fn tried(world: &World, login: &str, address: &str, device: Option<&s
     world.decided(|tx| begin(tx, &vo(), login, device, &from(address)))
 }
 
-/// Somebody who has nothing else to do.
+/// Unwraps a completed sign-in. Panics if an action is required.
 pub(crate) fn whole(progress: Progress) -> SignedIn {
     match progress {
         Progress::SignedIn(signed_in) => *signed_in,
@@ -58,7 +58,7 @@ pub(crate) fn ended(
     completed(world, attempt, verified, old).map(whole)
 }
 
-/// The session, or the pending sign-in, has the hash of the present revision as its token.
+/// Completes an attempt. The session or pending sign-in uses the hash of the current revision as its token.
 pub(crate) fn completed(
     world: &World,
     attempt: &Attempt,
@@ -79,7 +79,7 @@ pub(crate) fn completed(
     world.decided(|tx| complete(tx, &realm, attempt, &proof, &new, &from(HOME)))
 }
 
-/// Signs Anna in; returns her device cookie.
+/// Signs Anna in and returns her device cookie.
 pub(crate) fn sign_in(world: &World, address: &str, device: Option<&str>) -> Result<String, Throttled> {
     let attempt = tried(world, "anna", address, device)?;
     Ok(ended(world, &attempt, true, None).unwrap().device.as_str().to_owned())

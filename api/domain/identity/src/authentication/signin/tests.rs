@@ -1,4 +1,4 @@
-//! Who is signed in, and who is not.
+//! Tests which password sign-ins succeed, and which are rejected.
 
 use raft_store_core::Timestamp;
 
@@ -38,7 +38,7 @@ fn a_right_password_begins_a_session_and_ends_the_one_before() {
     assert_eq!(event["changes"]["amr"], serde_json::json!(["pwd"]));
 }
 
-/// Each login is verified against a hash of the same cost, and refused whatever the verification says.
+/// Each login is verified against a hash of the same cost, and is rejected regardless of the result.
 #[test]
 fn nobody_else_is_signed_in_and_all_cost_the_same() {
     let world = world();

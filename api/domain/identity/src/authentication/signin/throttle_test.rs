@@ -1,4 +1,4 @@
-//! How far attackers are slowed down, and that account owners are not locked out.
+//! Tests that attackers are throttled, and that account owners are not locked out.
 
 use std::net::Ipv4Addr;
 
@@ -13,7 +13,7 @@ use crate::testing::{World, vo};
 const LONGEST_S: u64 = LONGEST_DELAY_MS / 1000;
 const HOUR: u64 = 3600;
 
-/// Tries a wrong password; returns whether the attempt was accepted.
+/// Tries a wrong password, and returns whether the attempt was allowed.
 fn guess(world: &World, login: &str, address: &str) -> bool {
     match tried(world, login, address, None) {
         Ok(attempt) => ended(world, &attempt, false, None).is_err(),
@@ -25,7 +25,7 @@ fn wait_s(world: &World, login: &str, address: &str) -> u64 {
     tried(world, login, address, None).map_or_else(|throttled| throttled.retry_after.as_secs(), |_| 0)
 }
 
-/// Attacks from this many networks, as fast as the delays allow; returns how many guesses were accepted.
+/// Attacks from this many networks, as fast as the delays allow. Returns the number of guesses that were allowed.
 fn attack(world: &World, networks: u8, seconds: u64, logins: &[&str]) -> u32 {
     let mut taken = 0;
     let mut passed = 0;
@@ -73,7 +73,7 @@ fn delays_double_and_end() {
     assert_eq!(expected, LONGEST_S);
 }
 
-/// A refused attempt is not recorded, so that trying again and again does not lengthen the delay.
+/// A throttled attempt is not recorded, so repeated attempts do not lengthen the delay.
 #[test]
 fn attempts_during_a_delay_do_not_count() {
     let world = world();
@@ -122,7 +122,7 @@ fn a_known_browser_is_slowed_down_itself() {
     assert_eq!(taken, usize::try_from(DEVICE_FREE).unwrap() + 1);
 }
 
-/// At most a hundred guesses at an account in the time a counter is remembered, from any number of networks.
+/// An account allows at most a hundred guesses within a counter's lifetime, from any number of networks.
 #[test]
 fn an_account_takes_a_hundred_guesses_in_twelve_hours() {
     for networks in [1, 2, 4, 5, 20, 100] {
@@ -147,7 +147,7 @@ fn a_second_name_is_worth_a_second_network() {
     assert_eq!(by_both, at_once(&one, &["anna"]) + PAIR_FREE + 1);
 }
 
-/// A list of stolen passwords tried from one network.
+/// Simulates a list of stolen passwords that is tried from one network.
 #[test]
 fn one_network_tries_few_of_many_accounts() {
     let world = world();
@@ -184,7 +184,7 @@ fn names_that_are_nobodys_count_like_all_others() {
     }
 }
 
-/// If attempts on one name at once delayed the other, that would reveal that both belong to the same account.
+/// If attempts on one name immediately delayed the other, that would reveal that both belong to the same account.
 #[test]
 fn no_delay_tells_which_address_is_whose() {
     for (first, second) in [("anna", "anna@example.org"), ("anna@example.org", "anna")] {
@@ -252,7 +252,7 @@ fn attempts_count_before_any_of_them_ends() {
     assert_eq!(attempts.len(), usize::try_from(PAIR_FREE).unwrap() + 1);
 }
 
-/// The hashing pool was full, so that no password was tested: this must not cause a delay.
+/// The hashing pool was full, so no password was tested. This must not cause a delay.
 #[test]
 fn an_attempt_whose_password_was_not_looked_at_is_taken_back() {
     let world = world();
@@ -292,7 +292,7 @@ fn connections_without_an_address_share_one_network() {
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
-    /// Whatever strangers do, no wait exceeds the longest delay, and it ends by itself.
+    /// Whatever attackers do, no wait exceeds the maximum delay, and every delay expires.
     #[test]
     fn nobody_waits_longer_than_the_longest_delay(
         steps in prop::collection::vec((0u8..4, 0u8..3, 0u64..400), 1..60),

@@ -1,4 +1,4 @@
-//! Assertions by which clients prove who they are (RFC 7521 §4.2, RFC 7523 §3, OpenID Connect Core §9).
+//! JWT assertions for client authentication (RFC 7521 §4.2, RFC 7523 §3, OpenID Connect Core §9).
 
 use raft_store_core::Timestamp;
 use serde::Deserialize;
@@ -10,57 +10,56 @@ use crate::ids::ClientId;
 use crate::token::OneOrMany;
 use crate::tokens::endpoints::{PUSH_PATH, TOKEN_PATH, is_endpoint};
 
-/// The only `client_assertion_type` there is.
+/// The only supported `client_assertion_type`.
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
-/// Bytes of an assertion: as many as of an access token.
+/// Maximum size of an assertion in bytes, the same as for an access token.
 pub const MAX_ASSERTION_BYTES: usize = 8 * 1024;
-/// How far ahead an assertion may end, s. Its id is remembered that long.
+/// Maximum time until an assertion expires, in seconds. Its id is remembered for that long.
 pub const MAX_LIFE_SECONDS: u64 = 3600;
-/// How far the clocks of client and cluster may differ, s.
+/// Allowed clock skew between a client and the cluster, in seconds.
 pub const LEEWAY_SECONDS: u64 = 60;
-/// Bytes of `jti`.
 const MAX_JTI: usize = 1024;
-/// What `typ` may say: other kinds of tokens prove nothing here.
+/// Accepted `typ` values. Other kinds of token cannot authenticate a client.
 const TYPES: [&str; 3] = ["", "jwt", "client-authentication+jwt"];
 
-/// A fault of the assertion itself. None tells anything about the client it names, so its sender may know.
+/// An error in the assertion itself. It reveals nothing about the named client, so it is safe to return to the sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AssertionFault {
-    /// It has another type.
+    /// `client_assertion_type` has an unsupported value.
     #[error("client_assertion_type must be {ASSERTION_TYPE}")]
     Type,
-    /// It is longer than [`MAX_ASSERTION_BYTES`].
+    /// The assertion is longer than [`MAX_ASSERTION_BYTES`].
     #[error("client_assertion is larger than 8 KiB")]
     TooLarge,
-    /// It has not three parts, or its header is none.
+    /// The assertion does not have three parts, or its header is invalid.
     #[error("client_assertion is not a signed JWT")]
     Malformed,
-    /// Its header names an algorithm that is not served, `none` for example.
-    #[error("client_assertion is signed by an algorithm that is not supported")]
+    /// The header specifies an unsupported algorithm, such as `none`.
+    #[error("client_assertion is signed with an algorithm that is not supported")]
     Algorithm,
-    /// A claim is missing, or of the wrong type.
+    /// A claim is missing or has the wrong type.
     #[error("client_assertion needs iss, sub, aud, exp and jti, and times as numbers")]
     Claims,
-    /// It is not the client that speaks about itself.
+    /// `iss` and `sub` are not both the client's id.
     #[error("client_assertion: iss and sub must both be the client's id")]
     Subject,
-    /// It is for somebody else, perhaps among others.
+    /// `aud` is empty or includes a party other than this server.
     #[error("client_assertion: aud must be this server's issuer or its token endpoint, and nothing else")]
     Audience,
-    /// It has ended.
+    /// The assertion has expired.
     #[error("client_assertion has expired")]
     Expired,
-    /// It ends later than [`MAX_LIFE_SECONDS`] from now.
+    /// The assertion expires more than [`MAX_LIFE_SECONDS`] from now.
     #[error("client_assertion: exp is more than an hour ahead")]
     TooLong,
-    /// It is not valid yet.
+    /// The assertion is not valid yet.
     #[error("client_assertion: nbf or iat is in the future")]
     Early,
-    /// It may have been used before the cluster was restored, which forgot it.
-    #[error("client_assertion may be from before this server was restored; make a new one")]
+    /// The assertion may have been used before a restore, which lost the record of its use.
+    #[error("client_assertion may be from before this server was restored; create a new one")]
     BeforeRestore,
-    /// It was used before.
-    #[error("client_assertion was used before; make a new one for each request")]
+    /// The assertion has already been used.
+    #[error("client_assertion was used before; create a new one for each request")]
     Used,
 }
 
@@ -77,7 +76,7 @@ struct Claims {
     nbf: Option<NumericDate>,
 }
 
-/// An assertion that can be read. It proves nothing yet.
+/// A parsed client assertion that has not been verified yet.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Assertion {
     jws: Jws,
@@ -91,7 +90,7 @@ impl std::fmt::Debug for Assertion {
 }
 
 impl Assertion {
-    /// Reads an assertion.
+    /// Parses an assertion.
     ///
     /// # Errors
     /// See [`AssertionFault`].
@@ -113,13 +112,13 @@ impl Assertion {
         Ok(Self { jws, claims })
     }
 
-    /// The client that it is about.
+    /// The id of the client that is the assertion's subject.
     #[must_use]
     pub fn client_id(&self) -> &str {
         &self.claims.sub
     }
 
-    /// The algorithm of its signature.
+    /// The signature algorithm.
     #[must_use]
     pub const fn alg(&self) -> AssertionAlg {
         self.jws.alg()
@@ -129,18 +128,18 @@ impl Assertion {
         &self.claims.jti
     }
 
-    /// When it ceases to be taken.
+    /// The time from which the assertion is no longer accepted, including the leeway.
     pub(super) const fn ends(&self) -> Timestamp {
         Timestamp(self.claims.exp.0.saturating_add(LEEWAY_SECONDS).saturating_mul(1000))
     }
 
-    /// The earliest time at which it can have been used.
+    /// The earliest time at which the assertion could have been used.
     pub(super) fn made(&self) -> Timestamp {
         let made = self.claims.iat.map_or_else(|| self.claims.exp.0.saturating_sub(MAX_LIFE_SECONDS), |iat| iat.0);
         Timestamp(made.saturating_mul(1000))
     }
 
-    /// Checks for whom it is, and when.
+    /// Validates the audience and the validity period.
     ///
     /// # Errors
     /// See [`AssertionFault`].
@@ -166,13 +165,13 @@ impl Assertion {
         Ok(())
     }
 
-    /// Whether one of these keys has signed it.
+    /// Whether the assertion is signed by one of these keys.
     #[must_use]
     pub fn is_signed_by(&self, keys: &KeySet) -> bool {
         self.jws.is_signed_by(keys)
     }
 
-    /// Whether it is signed with this secret.
+    /// Whether the assertion is signed with this secret.
     pub(super) fn is_signed_with(&self, secret: &[u8]) -> bool {
         self.jws.is_signed_with(secret)
     }

@@ -1,4 +1,4 @@
-//! Whether a client is who it says.
+//! Client authentication.
 
 use raft_store_core::{Abort, Read, Sealed, Stored, Table as _, Tx};
 
@@ -17,31 +17,31 @@ use crate::restore;
 /// The client's credentials in a request.
 #[derive(Clone, Copy)]
 pub struct Presented<'a> {
-    /// The id as sent; need not be one.
+    /// The client id as sent, which may be malformed.
     pub client_id: &'a str,
-    /// Its proof.
+    /// The credential that was sent with the id.
     pub proof: Proof<'a>,
 }
 
-/// A client's proof of who it is.
+/// The credential with which a client authenticates.
 #[derive(Clone, Copy)]
 pub enum Proof<'a> {
-    /// Nothing: a public client has none.
+    /// No credential, as for a public client.
     None,
     /// The secret as sent, in the header or in the form.
     Secret(&'a str, AuthMethod),
     /// An assertion, and the keys at the client's `jwks_uri` if it has one.
     Assertion(&'a Assertion, Option<&'a FetchedKeys>),
-    /// The certificate that its connection has, and the keys at its `jwks_uri`.
+    /// The TLS client certificate of the connection, and the keys at the client's `jwks_uri`.
     Certificate(&'a ClientCertificate, Option<&'a FetchedKeys>),
 }
 
-/// Keys that a client publishes.
+/// Keys fetched from a client's `jwks_uri`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FetchedKeys {
-    /// Where they were fetched from.
+    /// The URI that the keys were fetched from.
     pub uri: String,
-    /// They themselves.
+    /// The fetched key set.
     pub keys: std::sync::Arc<KeySet>,
 }
 
@@ -51,11 +51,11 @@ impl std::fmt::Debug for Presented<'_> {
     }
 }
 
-/// Why a client is not authenticated. Callers of the protocol learn of [`ClientAuthError::Suspended`] and of faults of
-/// an assertion itself ([`AssertionFault`]); the other variants are for logs.
+/// A client authentication failure. Protocol callers are told only of [`ClientAuthError::Suspended`] and of errors in
+/// the assertion itself ([`AssertionFault`]); the other variants are for logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ClientAuthError {
-    /// There is no such client.
+    /// The client does not exist.
     #[error("client unknown")]
     UnknownClient,
     /// The secret is wrong, missing or expired.
@@ -64,27 +64,27 @@ pub enum ClientAuthError {
     /// The method is not one that the client is registered for.
     #[error("client authentication method is not the registered one")]
     WrongMethod,
-    /// None of the client's keys has signed the assertion, or is that of the certificate.
-    #[error("no key of the client fits")]
+    /// None of the client's keys signed the assertion or matches the certificate.
+    #[error("no key of the client matches")]
     WrongKey,
-    /// The certificate is somebody else's.
-    #[error("client certificate has another name than the registered one")]
+    /// The certificate does not have the name registered for the client.
+    #[error("client certificate does not have the registered name")]
     WrongCertificate,
-    /// The assertion is of no use to anybody.
+    /// The assertion is invalid, regardless of the client.
     #[error(transparent)]
     Assertion(#[from] AssertionFault),
-    /// An assertion came where nobody notes that it was used.
-    #[error("no assertions are taken here")]
+    /// An assertion was presented where its use cannot be recorded.
+    #[error("client assertions are not accepted here")]
     NotOnce,
-    /// Nodes of the release before do not know of assertions.
-    #[error("no assertions are taken until the cluster's upgrade is finalised")]
+    /// Nodes of the previous release do not support assertions.
+    #[error("client assertions are not accepted until the cluster's upgrade is finalised")]
     NotYet,
-    /// It proved who it is, and is disabled.
+    /// The client authenticated successfully but is suspended.
     #[error("client suspended")]
     Suspended,
 }
 
-/// A client that proved who it is and is active. Can only be had from [`authenticate`] and [`authenticate_once`].
+/// An authenticated, active client. Obtained only from [`authenticate`] and [`authenticate_once`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AuthenticatedClient {
     stored: Stored<Clients>,
@@ -93,7 +93,7 @@ pub struct AuthenticatedClient {
 }
 
 impl AuthenticatedClient {
-    /// The same client in a request that has proved this as well.
+    /// Attaches the proof of possession that the request has presented.
     #[must_use]
     pub fn holding(self, possession: Possession) -> Self {
         Self { possession, ..self }
@@ -103,47 +103,48 @@ impl AuthenticatedClient {
         &self.possession
     }
 
-    /// The thumbprint of what a refresh token is bound to that it gets now; empty: nothing. Other clients than public ones prove who
-    /// they are with each refresh, and may change their keys.
+    /// Returns the thumbprint to which a refresh token issued now is bound, or an empty string if it is unbound. Only
+    /// public clients' tokens are bound: other clients authenticate at each refresh, and may change their keys.
     pub(crate) fn refresh_binding(&self) -> String {
         let bound = self.possession.binds(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
         bound.map(Confirmation::into_thumbprint).unwrap_or_default()
     }
 
-    /// Its realm.
+    /// The client's realm.
     #[must_use]
     pub const fn realm(&self) -> &RealmId {
         &self.stored.key.0
     }
 
-    /// Its id.
+    /// The client's id.
     #[must_use]
     pub const fn id(&self) -> &ClientId {
         &self.stored.key.1
     }
 
-    /// Its record, with key and revision.
+    /// The client's record, with its key and revision.
     #[must_use]
     pub const fn stored(&self) -> &Stored<Clients> {
         &self.stored
     }
 
-    /// Its record.
+    /// The client's record.
     #[must_use]
     pub const fn record(&self) -> &Client {
         &self.stored.row
     }
 
-    /// How it proved it; [`AuthMethod::None`] is no proof.
+    /// The authentication method that was used. [`AuthMethod::None`] proves nothing.
     #[must_use]
     pub const fn method(&self) -> AuthMethod {
         self.method
     }
 
-    /// The same client in a later state, for an operation of several transactions: what it presented may work only once.
+    /// Reloads the client at a later state, for an operation that spans several transactions: its credential may work
+    /// only once.
     ///
     /// # Errors
-    /// Inner: it is gone or suspended. Outer: when storage fails.
+    /// Inner: the client was deleted or suspended. Outer: when storage fails.
     pub fn again(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, Abort> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
@@ -160,9 +161,9 @@ fn find(read: &impl Read, realm: &RealmId, id: &str) -> Result<Option<Stored<Cli
     }
 }
 
-/// Authenticates by secret or certificate, or recognises a public client. A secret may come in the header or in the form,
-/// whichever of the two is registered: programs choose by what their library does. An assertion is refused: it works only
-/// once, which [`authenticate_once`] sees to.
+/// Authenticates by secret or certificate, or identifies a public client. A secret may be sent in the header or in the
+/// form, regardless of which is registered, because clients use whatever their library does. Assertions are rejected:
+/// they are single-use, which [`authenticate_once`] enforces.
 ///
 /// # Errors
 /// Inner: see [`ClientAuthError`]. Outer: when storage fails, or this node is sealed.
@@ -205,8 +206,8 @@ pub fn authenticate(
     })
 }
 
-/// Authenticates by any method. An assertion is noted as used in this transaction. If that writes nothing in the end, the
-/// assertion still works, and the caller has to note it in another transaction.
+/// Authenticates by any method. An assertion is recorded as used in this transaction. If the transaction does not
+/// commit, the assertion remains usable, and the caller must record it in another transaction.
 ///
 /// # Errors
 /// As [`authenticate`].
@@ -241,7 +242,7 @@ pub fn authenticate_once(
     } else if !keys(row, fetched).is_some_and(|keys| assertion.is_signed_by(&keys)) {
         return Ok(Err(ClientAuthError::WrongKey));
     }
-    // Assertions from before a restore are refused: the record that one was used may be lost.
+    // Assertions from before a restore are rejected, because the record of their use may have been lost.
     if restore::began(tx)?.is_some_and(|began| assertion.made() < began) {
         return Ok(Err(AssertionFault::BeforeRestore.into()));
     }
@@ -263,13 +264,12 @@ fn active(
     }
 }
 
-/// Whether its secret has not expired.
 fn has_secret(read: &impl Read, client: &Client) -> bool {
     let expires = client.client_secret_expires_ms;
     expires == 0 || read.now().0 < expires
 }
 
-/// The client's keys: registered ones, or those that were fetched from where it has them now.
+/// Returns the client's registered keys, or the fetched keys if they came from its current `jwks_uri`.
 pub(super) fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std::sync::Arc<KeySet>> {
     if client.jwks_uri.is_empty() {
         return KeySet::parse(&client.jwk).ok().map(Into::into);
@@ -277,16 +277,16 @@ pub(super) fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std
     fetched.filter(|fetched| fetched.uri == client.jwks_uri).map(|fetched| std::sync::Arc::clone(&fetched.keys))
 }
 
-/// How a client authenticates, and where its keys are if they have to be fetched.
+/// A client's registered authentication method, and the location of its keys if they must be fetched.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Registered {
-    /// Its method.
+    /// The registered authentication method.
     pub method: AuthMethod,
-    /// Its `jwks_uri`.
+    /// The client's `jwks_uri`, if it has one.
     pub jwks_uri: Option<String>,
 }
 
-/// What the caller needs to know of a client before it can judge a proof, for example where to fetch its keys.
+/// Loads what the caller needs before it can verify a client's credential, such as where to fetch the client's keys.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Clients that prove who they are by a TLS certificate (RFC 8705 §2).
+//! Mutual-TLS client authentication (RFC 8705 §2).
 
 use std::net::IpAddr;
 
@@ -13,25 +13,25 @@ use super::public_key::PublicKey;
 use super::record::Client;
 use crate::user::DistinguishedName;
 
-/// Bytes of a registered name.
+/// Maximum length of a registered name, in bytes.
 const MAX_NAME: usize = 1024;
-/// Names of a certificate that are looked at.
+/// Maximum number of a certificate's alternative names that are examined.
 const MAX_NAMES: usize = 128;
 
-/// A certificate whose key was proved in the TLS handshake.
+/// A certificate whose private key the client proved possession of in the TLS handshake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientCertificate {
-    /// Nobody vouches for it: its key alone counts.
+    /// Not verified against a CA, so only its key identifies the client.
     Own(OwnKey),
-    /// An authority vouches for what it says.
+    /// Verified against a CA, so its names are trusted.
     Vouched(VouchedNames),
 }
 
-/// The key of a certificate.
+/// The public key of a self-signed certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnKey(PublicKey);
 
-/// The names in a certificate: its subject, and its alternative names.
+/// The subject and the subject alternative names of a CA-issued certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VouchedNames {
     subject: Option<DistinguishedName>,
@@ -39,20 +39,20 @@ pub struct VouchedNames {
 }
 
 impl ClientCertificate {
-    /// Reads the key of a certificate in DER; `None`: there is none that counts.
+    /// Extracts the key of a DER certificate. Returns `None` if there is no acceptable key.
     #[must_use]
     pub fn own(der: &[u8]) -> Option<Self> {
         let (_, certificate) = X509Certificate::from_der(der).ok()?;
         PublicKey::of_info(certificate.public_key()).ok().map(OwnKey).map(Self::Own)
     }
 
-    /// Whether its key is in the set.
+    /// Whether the certificate is self-signed and its key is in the set.
     #[must_use]
     pub fn is_among(&self, keys: &KeySet) -> bool {
         matches!(self, Self::Own(own) if keys.has(own.key()))
     }
 
-    /// Reads the names of a certificate in DER that an authority vouches for. The caller has verified that.
+    /// Extracts the names of a DER certificate that the caller has already verified against a CA.
     #[must_use]
     pub fn vouched(der: &[u8]) -> Option<Self> {
         let (_, certificate) = X509Certificate::from_der(der).ok()?;
@@ -82,7 +82,7 @@ impl OwnKey {
 }
 
 impl VouchedNames {
-    /// Whether it has the name that the client is registered by.
+    /// Whether the certificate has the name that is registered for the client.
     pub(super) fn are_of(&self, client: &Client) -> Result<bool, Abort> {
         let Some((kind, registered)) = client.certificate_name()? else { return Ok(false) };
         if kind == CertificateName::Subject {
@@ -95,7 +95,7 @@ impl VouchedNames {
 
 fn same(kind: CertificateName, one: &str, other: &str) -> bool {
     match kind {
-        // Letter case has a meaning before the @ alone (RFC 5280 §7.5).
+        // Only the part before the @ is case-sensitive (RFC 5280 §7.5).
         CertificateName::Email => match (one.rsplit_once('@'), other.rsplit_once('@')) {
             (Some((one, here)), Some((other, there))) => one == other && here.eq_ignore_ascii_case(there),
             _ => false,
@@ -105,7 +105,7 @@ fn same(kind: CertificateName, one: &str, other: &str) -> bool {
     }
 }
 
-/// A name in the form in which it is kept, or what it should be.
+/// Converts a name to its stored form, or returns an error that describes the expected format.
 pub(super) fn name(kind: CertificateName, text: &str) -> Result<String, InvalidClient> {
     let wrong = |why| InvalidClient { field: kind.name(), why };
     if text.len() > MAX_NAME || text.chars().any(char::is_control) {
@@ -116,7 +116,7 @@ pub(super) fn name(kind: CertificateName, text: &str) -> Result<String, InvalidC
             wrong("a distinguished name, such as CN=fts.example.org,O=Lab,C=IT or /C=IT/O=Lab/CN=fts.example.org")
         }),
         CertificateName::Ip => {
-            text.parse::<IpAddr>().map(|ip| ip.to_string()).map_err(|_| wrong("an address, such as 192.0.2.7"))
+            text.parse::<IpAddr>().map(|ip| ip.to_string()).map_err(|_| wrong("an IP address, such as 192.0.2.7"))
         }
         CertificateName::Dns => {
             let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_');
@@ -129,7 +129,7 @@ pub(super) fn name(kind: CertificateName, text: &str) -> Result<String, InvalidC
         }
         CertificateName::Email => {
             let address = text.split_once('@').is_some_and(|(local, host)| !local.is_empty() && !host.is_empty());
-            if address { Ok(text.to_owned()) } else { Err(wrong("an e-mail address")) }
+            if address { Ok(text.to_owned()) } else { Err(wrong("an email address")) }
         }
     }
 }

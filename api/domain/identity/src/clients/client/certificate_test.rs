@@ -1,4 +1,4 @@
-//! Clients that prove who they are by a certificate.
+//! Tests of mutual-TLS client authentication.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

@@ -1,4 +1,4 @@
-//! Making a client.
+//! Client creation.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -20,25 +20,25 @@ use crate::{Decided, realm_scope, refuse};
 /// A client to create.
 #[derive(Clone, Debug)]
 pub struct NewClient {
-    /// Its id, which never changes.
+    /// The client id, which never changes.
     pub id: ClientId,
-    /// Its fields. The default method is `client_secret_basic`; without scopes the client gets the default system
-    /// scopes.
+    /// The client's fields. The default method is `client_secret_basic`; without scopes the client gets the default
+    /// system scopes.
     pub fields: ClientPatch,
-    /// Whether it registered itself, or a user registered it.
+    /// Whether the client registered itself or was registered by a user.
     pub dynamically_registered: bool,
 }
 
-/// Why no client was made.
+/// An error from creating a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateClientError {
-    /// There is a client with this id.
+    /// A client with this id already exists.
     #[error("the client exists")]
     Exists,
-    /// A user has this id: tokens of both would have the same `sub`.
+    /// A user has this id, so tokens of both would have the same `sub`.
     #[error("the id is in use")]
     IdOfUser,
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidClient),
 }
@@ -56,12 +56,12 @@ impl Refusal for CreateClientError {
     }
 }
 
-/// A client that was made.
+/// A newly created client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Created {
-    /// Its record.
+    /// The client's record.
     pub client: Client,
-    /// Whether the client uses the secret that was passed to [`create`]. Only then is the secret to be shown.
+    /// Whether the client uses the secret that was passed to [`create`]. Show the secret only if it does.
     pub with_secret: bool,
 }
 
@@ -90,7 +90,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(created)))
 }
 
-/// Makes a client, for a function that has checked who may do so. After an error nothing was written.
+/// Creates a client without an access check, for callers that have already done one. Writes nothing on error.
 pub(super) fn make(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

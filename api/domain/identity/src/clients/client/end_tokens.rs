@@ -1,4 +1,4 @@
-//! Ending the tokens that a client has, while it stays as it is.
+//! Revokes a client's tokens without otherwise changing the client.
 
 use raft_store_core::{Read, Revision, Tx, TxDecision};
 use serde_json::json;
@@ -9,11 +9,11 @@ use crate::access::{self, Caller};
 use crate::ids::{ClientId, RealmId};
 use crate::{Decided, refuse};
 
-/// Ends every refresh token of a client, and its access tokens and codes with them (RFC 7009 §2.1). No replica accepts one
-/// once this is committed.
+/// Revokes every refresh token of a client, along with its access tokens and codes (RFC 7009 §2.1). No replica accepts
+/// them once this is committed.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn end_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
     let allowed = access::may_manage(tx, realm, caller, id)?;
     if super::get(tx, realm, id)?.is_none() {
@@ -24,11 +24,12 @@ pub fn end_tokens(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Call
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Ends the access tokens of a client that were issued up to a revision; its refresh tokens stay. For all that were issued
-/// before a request, `until` has to be the revision of a linearizable view: the state of the transaction may be older.
+/// Revokes the access tokens issued to a client up to a revision; its refresh tokens remain valid. To cover all tokens
+/// issued before a request, `until` must be the revision of a linearizable view, because the transaction's state may be
+/// older.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn end_access_tokens(
     tx: &mut Tx<'_>,
     realm: &RealmId,

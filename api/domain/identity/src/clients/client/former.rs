@@ -1,4 +1,4 @@
-//! A client of another server, with the secret and the registration tokens that its program has.
+//! Imports a client from another server, keeping its existing secret and registration access tokens.
 
 use raft_store_core::{Abort, Level, Read, Stored, Tx, TxDecision};
 use serde_json::{Map, Value, json};
@@ -13,20 +13,21 @@ use crate::ids::ClientId;
 use crate::realm::{Realm, Realms};
 use crate::{Decided, refuse, text};
 
-/// Without these the client would prove less, or learn more, than it did.
+/// Fields that an import must not drop: without them the client would authenticate more weakly, or see more, than
+/// before.
 const ESSENTIAL: [&str; 6] =
     ["token_endpoint_auth_method", "jwk", "jwks_uri", "code_challenge_method", "pairwise_sector", "scope"];
-/// Characters of a value that a note repeats.
+/// Maximum number of characters of a value that a note quotes.
 const SHOWN: usize = 200;
 
-/// What the other server knows of a secret.
+/// The form in which the source server stores a client's secret.
 #[derive(Clone)]
 pub enum FormerSecret {
-    /// Nothing.
+    /// The secret is not available.
     None,
-    /// The secret.
+    /// The secret in plain text.
     Plain(Zeroizing<String>),
-    /// Its SHA-256.
+    /// The SHA-256 of the secret.
     Digest([u8; 32]),
 }
 
@@ -36,28 +37,28 @@ impl std::fmt::Debug for FormerSecret {
     }
 }
 
-/// Such a client. Times are in ms; zero: not known.
+/// A client exported from another server. Times are in milliseconds; zero means unknown.
 #[derive(Clone, Debug)]
 pub struct FormerClient {
-    /// Its id, which stays.
+    /// The client id, which is preserved.
     pub id: ClientId,
-    /// Its fields, as [`ClientPatch`] names them.
+    /// The client's fields, under the names of [`ClientPatch`].
     pub fields: Map<String, Value>,
-    /// Its secret.
+    /// The client's secret.
     pub secret: FormerSecret,
-    /// Whether it may act.
+    /// Whether the client is enabled.
     pub active: bool,
-    /// Whether it registered itself, or a user registered it.
+    /// Whether the client registered itself or was registered by a user.
     pub dynamically_registered: bool,
-    /// When it was made.
+    /// The creation time.
     pub created_ms: u64,
-    /// When it last got a token.
+    /// The time at which the client last got a token.
     pub last_used_ms: u64,
-    /// The SHA-256 of its registration access tokens, the newest first. Two count.
+    /// The SHA-256 of the client's registration access tokens, newest first. Only the first two are kept.
     pub registration_tokens: Vec<[u8; 32]>,
 }
 
-/// Takes the entries out of a list that can't be had here.
+/// Removes unsupported entries from a list field, and adds a note for each.
 fn keep(
     fields: &mut Map<String, Value>,
     (name, why): (&str, &str),
@@ -72,14 +73,14 @@ fn keep(
     });
 }
 
-/// The fields without what is refused here, and what that was.
+/// Drops or replaces the values that this server rejects. Returns the patch, with a note for each change.
 fn fitted(
     former: &FormerClient,
     (realm, level): (&Realm, Level),
 ) -> Result<Result<(ClientPatch, Vec<String>), InvalidClient>, Abort> {
     let (mut fields, mut notes) = (former.fields.clone(), Vec::new());
     for name in ["redirect_uris", "post_logout_redirect_uris"] {
-        let why = "it has to be exact, and http goes to loopback alone";
+        let why = "it must be exact, and http is allowed only for loopback addresses";
         keep(&mut fields, (name, why), |uri| uris::is_redirect(uri) && !uri.contains('*'), &mut notes);
     }
     let has_redirects = fields.get("redirect_uris").and_then(Value::as_array).is_some_and(|all| !all.is_empty());
@@ -87,9 +88,10 @@ fn fitted(
         Some(GrantType::AuthorizationCode | GrantType::Implicit) => has_redirects,
         grant => grant.is_some(),
     };
-    keep(&mut fields, ("grant_types", "it is not known, or needs a redirect URI"), can_be_used, &mut notes);
+    keep(&mut fields, ("grant_types", "it is unknown, or needs a redirect URI"), can_be_used, &mut notes);
     if fields.get("grant_types").and_then(Value::as_array).is_none_or(Vec::is_empty) {
-        // A client has at least one. This one gives nothing by itself: such clients only introspect.
+        // A client needs at least one grant type. This one grants nothing by itself, which suits clients that only
+        // introspect.
         fields.insert("grant_types".to_owned(), json!([GrantType::RefreshToken.name()]));
     }
     let scopes = fields.get("scope").and_then(Value::as_str).unwrap_or_default().split_whitespace();
@@ -100,7 +102,7 @@ fn fitted(
     fields.entry("client_name").or_insert_with(|| former.id.as_str().into());
     loop {
         let Ok(patch) = serde_json::from_value::<ClientPatch>(fields.clone().into()) else {
-            return Ok(Err(InvalidClient { field: "client", why: "a field is not known, or of another type" }));
+            return Ok(Err(InvalidClient { field: "client", why: "a field is unknown or has the wrong type" }));
         };
         let mut row = Client {
             token_endpoint_auth_method: AuthMethod::ClientSecretBasic.stored(),
@@ -120,12 +122,12 @@ fn fitted(
         if ESSENTIAL.contains(&invalid.field) || before.is_none() || before == instead {
             return Ok(Err(invalid));
         }
-        let now = instead.map_or_else(|| "left out".to_owned(), |value| format!("{value} here"));
+        let now = instead.map_or_else(|| "left out".to_owned(), |value| format!("set to {value}"));
         notes.push(format!("{} is {now} ({})", invalid.field, invalid.why));
     }
 }
 
-/// Makes the client. Answers with what was left out.
+/// Creates the imported client. Returns notes about the values that were dropped or changed.
 ///
 /// # Errors
 /// Inner: see [`CreateClientError`]; nothing is written then.
@@ -156,7 +158,7 @@ pub fn client(
     match (plain, &former.secret) {
         _ if !method.needs_secret() => {}
         (Some(text), _) if text.len() < FEWEST_CHOSEN => {
-            notes.push("its secret is short: give it a new one soon".to_owned());
+            notes.push("its secret is short: rotate it soon".to_owned());
         }
         (Some(_), _) => {}
         (None, FormerSecret::Digest(digest)) if !row.computes_with_secret()? => {
@@ -180,10 +182,11 @@ pub fn client(
     Ok(TxDecision::Commit(Ok(notes)))
 }
 
-/// In what a client that was imported before differs from the source now; `None`: it was deleted.
+/// Lists the aspects in which a previously imported client now differs from its source. Returns `None` if the client
+/// was deleted.
 ///
 /// # Errors
-/// When the caller is no operator, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn client_differences(
     read: &impl Read,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! The organisation's own applications that people can open, for their start page.
+//! The organisation's own clients that users can open from their start page.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Read as _, Stored, View};
 
@@ -7,10 +7,10 @@ use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
 
-/// Bytes of a name by which it is put in order.
+/// Number of leading bytes of a client's name that determine its sort order.
 const MAX_ORDER: usize = 64;
 
-/// Clients that sign people in and have a home page, without those that somebody registered.
+/// Index of the clients that sign users in and have a home page, excluding dynamically registered ones.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsWithHomePage;
 
@@ -27,8 +27,8 @@ impl Index for ClientsWithHomePage {
     }
 }
 
-/// Where a client stands in the order of names. Only the case of ASCII letters is looked at: that of others may change with Unicode, and
-/// with it the index.
+/// Returns a client's sort key. Only ASCII letters are case-folded: the folding of other letters may change with the
+/// Unicode version, which would change the index.
 fn place(row: &Client) -> String {
     let mut end = row.client_name.len().min(MAX_ORDER);
     while !row.client_name.is_char_boundary(end) {
@@ -37,7 +37,8 @@ fn place(row: &Client) -> String {
     row.client_name.get(..end).unwrap_or_default().to_ascii_lowercase()
 }
 
-/// At most `limit` of these clients by name, after `after`. None is found while the index is being filled, after an upgrade.
+/// Lists at most `limit` of these clients after `after`, ordered by name. Returns nothing while the index is being
+/// filled after an upgrade.
 pub(crate) fn with_home_page(
     view: &View<'_>,
     realm: &RealmId,

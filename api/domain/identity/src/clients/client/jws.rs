@@ -1,4 +1,4 @@
-//! JSON Web Signatures (RFC 7515) that clients make: assertions, request objects and proofs of possession.
+//! JSON Web Signatures (RFC 7515) created by clients: assertions, request objects and proofs of possession.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
@@ -11,12 +11,12 @@ use super::key_set::{self, KeySet};
 use super::kinds::AssertionAlg;
 use super::public_key::PublicKey;
 
-/// Why a text can't be read.
+/// An error from parsing a JWS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum JwsFault {
-    /// It has not three parts, or its header is none, or that of another type of token.
+    /// The JWS does not have three parts, or its header is invalid or belongs to another type of token.
     Malformed,
-    /// Its header names an algorithm that is not served, `none` for example.
+    /// The header specifies an unsupported algorithm, such as `none`.
     Algorithm,
 }
 
@@ -29,15 +29,15 @@ struct Header {
     typ: Option<String>,
     #[serde(default)]
     jwk: Option<Box<Map<String, Value>>>,
-    /// Asks to read the token in another way than it was signed.
+    /// Critical extensions, which change how the token is interpreted. A token that has any is rejected.
     #[serde(default)]
     crit: Option<IgnoredAny>,
 }
 
-/// A signature that can be read. It proves nothing yet.
+/// A parsed JWS whose signature has not been verified yet.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Jws {
-    /// Header and claims, as they were signed.
+    /// The encoded header and claims, exactly as they were signed.
     signed: String,
     signature: Vec<u8>,
     alg: AssertionAlg,
@@ -46,7 +46,8 @@ pub(crate) struct Jws {
 }
 
 impl Jws {
-    /// Reads one whose `typ` is among `types`, where the empty text stands for none. Returns its claims as JSON, too.
+    /// Parses a JWS whose `typ` is in `types`, where the empty string stands for a missing `typ`. Also returns its
+    /// claims as JSON.
     pub(crate) fn parse(text: &str, types: &[&str]) -> Result<(Self, Vec<u8>), JwsFault> {
         let malformed = JwsFault::Malformed;
         let (signed, signature) = text.rsplit_once('.').ok_or(malformed)?;
@@ -66,13 +67,13 @@ impl Jws {
         self.alg
     }
 
-    /// Whether one of these keys has signed it. A key in its own header counts for nothing here.
+    /// Whether the JWS is signed by one of these keys. A key embedded in its header is ignored.
     pub(crate) fn is_signed_by(&self, keys: &KeySet) -> bool {
         let signed = self.signed.as_bytes();
         keys.fitting(self.alg, self.kid.as_deref()).any(|key| key.has_signed(self.alg, signed, &self.signature))
     }
 
-    /// Whether it is signed with this secret.
+    /// Whether the JWS is signed with this secret.
     pub(super) fn is_signed_with(&self, secret: &[u8]) -> bool {
         use aws_lc_rs::hmac::{HMAC_SHA256, HMAC_SHA384, HMAC_SHA512, Key, verify};
         let by = match self.alg {
@@ -84,7 +85,7 @@ impl Jws {
         verify(&Key::new(by, secret), self.signed.as_bytes(), &self.signature).is_ok()
     }
 
-    /// The thumbprint (RFC 7638) of the public key in its header, if that key has signed it.
+    /// Returns the thumbprint (RFC 7638) of the public key in the header, if that key signed the JWS.
     pub(crate) fn own_key(&self) -> Option<String> {
         let jwk = self.jwk.as_ref().filter(|jwk| !key_set::is_private(jwk))?;
         let key = PublicKey::of_jwk(jwk).ok()?;
@@ -92,8 +93,9 @@ impl Jws {
     }
 }
 
-/// The claims of a JWT of another issuer, as JSON, if one of these keys has signed it by one of these algorithms. Its `typ` must be
-/// among `types`, where the empty text stands for none. Nothing in the claims is checked.
+/// Returns the claims of another issuer's JWT, as JSON, if it is signed by one of these keys with one of these
+/// algorithms. Its `typ` must be in `types`, where the empty string stands for a missing `typ`. The claims themselves
+/// are not validated.
 #[must_use]
 pub fn signed_claims(text: &str, types: &[&str], algorithms: &[AssertionAlg], keys: &KeySet) -> Option<Vec<u8>> {
     let (jws, claims) = Jws::parse(text, types).ok()?;
@@ -106,23 +108,23 @@ fn thumbprint(key: &PublicKey) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.to_string().as_bytes()))
 }
 
-/// Whole seconds since 1970. Programs also write fractions (RFC 7519 §2).
+/// Whole seconds since the Unix epoch. Clients may also send fractions (RFC 7519 §2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct NumericDate(pub(crate) u64);
 
 impl<'de> Deserialize<'de> for NumericDate {
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked before")]
+    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the range is checked first")]
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let number = serde_json::Number::deserialize(from)?;
         let whole = number.as_u64().or_else(|| {
             let seconds = number.as_f64().filter(|seconds| (0.0..1e15).contains(seconds))?;
             Some(seconds as u64)
         });
-        whole.map(Self).ok_or_else(|| D::Error::custom("no time"))
+        whole.map(Self).ok_or_else(|| D::Error::custom("not a valid NumericDate"))
     }
 }
 
-/// A time that may be missing, but not null.
+/// Deserializes a time that may be missing but must not be null.
 pub(super) fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<NumericDate>, D::Error> {
     NumericDate::deserialize(from).map(Some)
 }

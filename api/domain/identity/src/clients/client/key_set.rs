@@ -6,29 +6,30 @@ use x509_parser::pem::Pem;
 use super::kinds::AssertionAlg;
 use super::public_key::{KeyFault, PublicKey};
 
-/// Keys in a set: a client has one, and two while it replaces it.
+/// Maximum number of keys in a set. A client normally has one, or two during a rotation.
 pub const MAX_KEYS: usize = 32;
-/// Keys of a set that are tried on an assertion which names none of them: each costs as much as the signature of a token.
+/// Maximum number of keys tried for an assertion that identifies none of them. Each attempt costs as much as signing a
+/// token.
 const MAX_TRIED: usize = 8;
-/// Members of a JWK that are secret.
+/// The JWK members that hold secret material.
 const PRIVATE_MEMBERS: [&str; 8] = ["d", "p", "q", "dp", "dq", "qi", "oth", "k"];
 
-/// Why a set can't be used.
+/// An error from parsing a key set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("is not {}", self.why())]
 pub enum KeySetFault {
-    /// It is none.
+    /// The text is not a key set.
     Malformed,
-    /// It has a private key.
+    /// The set contains a private key.
     Private,
-    /// It has more than [`MAX_KEYS`].
+    /// The set has more than [`MAX_KEYS`] keys.
     TooMany,
-    /// None of its keys can verify a signature.
+    /// No key in the set can verify a signature.
     Useless,
 }
 
 impl KeySetFault {
-    /// What would be right.
+    /// Describes what a valid key set would be.
     pub(super) const fn why(self) -> &'static str {
         match self {
             Self::Malformed => "a JSON Web Key Set, or public keys or certificates in PEM",
@@ -42,17 +43,17 @@ impl KeySetFault {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Registered {
     kid: Option<String>,
-    /// The only algorithm that it is for, if its owner says so.
+    /// The only algorithm that the key may be used with, if the JWK specifies one.
     alg: Option<AssertionAlg>,
     key: PublicKey,
 }
 
-/// The keys of a set that verify signatures.
+/// The signature verification keys of a key set.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct KeySet(Vec<Registered>);
 
 impl KeySet {
-    /// Reads a set, or a single key. Keys for other purposes and of unknown kinds are left out.
+    /// Parses a key set or a single key. Keys for other purposes and keys of unknown types are skipped.
     ///
     /// # Errors
     /// See [`KeySetFault`].
@@ -62,7 +63,8 @@ impl KeySet {
         if usable.is_empty() { Err(KeySetFault::Useless) } else { Ok(Self(usable)) }
     }
 
-    /// The keys that may have signed by this algorithm: those of this id, or where none has it those without any.
+    /// Returns the keys that could have signed with this algorithm: those with this `kid` or, if none has it, those
+    /// without a `kid`.
     pub(super) fn fitting(&self, alg: AssertionAlg, kid: Option<&str>) -> impl Iterator<Item = &PublicKey> {
         let named = kid.is_some() && self.0.iter().any(|one| one.kid.as_deref() == kid);
         let fits = move |one: &&Registered| {
@@ -72,18 +74,17 @@ impl KeySet {
         self.0.iter().filter(fits).map(|one| &one.key).take(MAX_TRIED)
     }
 
-    /// Whether a key is in the set.
     pub(super) fn has(&self, key: &PublicKey) -> bool {
         self.0.iter().any(|one| one.key == *key)
     }
 }
 
-/// Whether a key has a member that is secret.
+/// Whether a JWK contains secret material.
 pub(super) fn is_private(jwk: &Map<String, Value>) -> bool {
     PRIVATE_MEMBERS.iter().any(|member| jwk.contains_key(*member))
 }
 
-/// Each key of a set, none of them private.
+/// Returns the JWKs of a set, and fails if any of them is private.
 fn members(json: &str) -> Result<Vec<Map<String, Value>>, KeySetFault> {
     let Ok(Value::Object(mut set)) = serde_json::from_str::<Value>(json) else { return Err(KeySetFault::Malformed) };
     let keys = match set.remove("keys") {
@@ -115,14 +116,14 @@ fn registered(jwk: &Map<String, Value>) -> Option<Registered> {
     Some(Registered { kid: text("kid").map(str::to_owned), alg, key })
 }
 
-/// Whether it is a set of public keys, whatever they are good for.
+/// Checks that the text is a set of public keys, whatever their purpose.
 pub(super) fn check(json: &str) -> Result<(), KeySetFault> {
     members(json).map(drop)
 }
 
-/// A set in the form in which it is kept. Public keys and certificates in PEM become one. JSON is written as it was read
-/// here: the original text may hold a member twice, and another parser may take the one that was not checked. What is
-/// neither stays, for [`check`] to refuse.
+/// Converts a key set to its stored form. Public keys and certificates in PEM become a JWK set. JSON is serialized
+/// again after parsing: the original text may contain a member twice, and another parser might use the one that was not
+/// checked. Any other text is returned unchanged, for [`check`] to reject.
 pub(super) fn as_read(text: &str) -> String {
     if text.trim_start().starts_with("-----BEGIN ") {
         return of_pem(text.trim()).unwrap_or_else(|_| text.to_owned());
@@ -130,7 +131,7 @@ pub(super) fn as_read(text: &str) -> String {
     serde_json::from_str::<Value>(text).map_or_else(|_| text.to_owned(), |value| value.to_string())
 }
 
-/// Why [`as_read`] left a text in PEM as it is.
+/// Returns the error because of which [`as_read`] left a PEM text unchanged.
 pub(super) fn pem_fault(text: &str) -> Option<KeySetFault> {
     text.trim_start().starts_with("-----BEGIN ").then(|| of_pem(text.trim()).err()).flatten()
 }

@@ -1,4 +1,4 @@
-//! The fields of a client's record that hold one of a fixed set of values.
+//! The enumerated fields of a client's record.
 
 use raft_store_core::{Abort, Level};
 
@@ -11,10 +11,10 @@ macro_rules! kinds {
         }
 
         impl $name {
-            /// All of them.
+            /// All values.
             pub const ALL: &'static [Self] = &[$(Self::$variant),*];
 
-            /// The name on the wire.
+            /// The protocol name of the value.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -22,7 +22,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// By its name on the wire, in exactly this case.
+            /// Parses a protocol name, which is case-sensitive.
             #[must_use]
             pub fn by_name(name: &str) -> Option<Self> {
                 match name {
@@ -48,7 +48,7 @@ macro_rules! kinds {
 }
 
 kinds!(
-    /// A grant type. Includes all that INDIGO can store, also those that this server does not serve.
+    /// A grant type. Includes all that INDIGO IAM can store, even those that this server does not support.
     GrantType, "grant type",
     /// RFC 6749 §4.1.
     AuthorizationCode = 1, "authorization_code";
@@ -70,7 +70,7 @@ kinds!(
     Redelegate = 9, "urn:ietf:params:oauth:grant_type:redelegate";
 );
 
-/// A grant type that the token endpoint serves.
+/// A grant type that the token endpoint supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServedGrant {
     /// RFC 6749 §4.1.
@@ -88,7 +88,7 @@ pub enum ServedGrant {
 }
 
 impl ServedGrant {
-    /// All of them.
+    /// All supported grant types.
     pub const ALL: [Self; 6] = [
         Self::AuthorizationCode,
         Self::RefreshToken,
@@ -111,24 +111,24 @@ impl ServedGrant {
         }
     }
 
-    /// Whether discovery lists it. Programs that register themselves ask for all that is listed there, and nobody is given
-    /// the password grant but by an administrator.
+    /// Whether the discovery document lists this grant type. Self-registering clients request everything that is
+    /// listed, and only an administrator can give a client the password grant.
     #[must_use]
     pub const fn is_listed(self) -> bool {
         !matches!(self, Self::Password)
     }
 
-    /// The cluster's level from which on it is served.
+    /// The cluster level from which this grant type is supported.
     #[must_use]
     pub const fn since(self) -> Level {
         match self {
             Self::AuthorizationCode | Self::RefreshToken | Self::ClientCredentials | Self::Password => Level::FIRST,
-            // As their tables.
+            // The level that introduced their tables.
             Self::TokenExchange | Self::DeviceCode => Level(2),
         }
     }
 
-    /// By its name on the wire.
+    /// Parses a protocol name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|served| served.grant_type().name() == name)
@@ -136,7 +136,7 @@ impl ServedGrant {
 }
 
 kinds!(
-    /// How a client proves who it is (RFC 7591 §2).
+    /// A client authentication method (RFC 7591 §2).
     AuthMethod, "client authentication method",
     /// HTTP Basic.
     ClientSecretBasic = 1, "client_secret_basic";
@@ -146,28 +146,28 @@ kinds!(
     ClientSecretJwt = 3, "client_secret_jwt";
     /// An assertion signed with a registered key.
     PrivateKeyJwt = 4, "private_key_jwt";
-    /// Not at all: a public client.
+    /// No authentication: a public client.
     None = 5, "none";
-    /// A certificate that an installed authority issued to the client (RFC 8705 §2.1).
+    /// A certificate issued to the client by a trusted CA (RFC 8705 §2.1).
     TlsClientAuth = 6, "tls_client_auth";
     /// Any certificate whose key is registered (RFC 8705 §2.2).
     SelfSignedTlsClientAuth = 7, "self_signed_tls_client_auth";
 );
 
 impl AuthMethod {
-    /// Whether it signs assertions.
+    /// Whether the client authenticates with a signed assertion.
     #[must_use]
     pub const fn signs(self) -> bool {
         matches!(self, Self::ClientSecretJwt | Self::PrivateKeyJwt)
     }
 
-    /// Whether it uses a shared secret.
+    /// Whether the method uses a shared secret.
     #[must_use]
     pub const fn needs_secret(self) -> bool {
         matches!(self, Self::ClientSecretBasic | Self::ClientSecretPost | Self::ClientSecretJwt)
     }
 
-    /// Whether it uses keys that are registered for the client.
+    /// Whether the method uses keys that are registered for the client.
     #[must_use]
     pub const fn needs_keys(self) -> bool {
         matches!(self, Self::PrivateKeyJwt | Self::SelfSignedTlsClientAuth)
@@ -181,23 +181,23 @@ impl AuthMethod {
 }
 
 kinds!(
-    /// What signs a client's ID tokens (RFC 7518 §3.1).
+    /// The algorithm that signs a client's ID tokens (RFC 7518 §3.1).
     IdTokenAlg, "ID token algorithm",
     /// ECDSA on P-256.
     Es256 = 1, "ES256";
-    /// RSA as of PKCS #1 v1.5, with SHA-256. OpenID Connect's default.
+    /// RSA PKCS #1 v1.5 with SHA-256, the default of OpenID Connect.
     Rs256 = 2, "RS256";
-    /// The same with SHA-384.
+    /// RSA PKCS #1 v1.5 with SHA-384.
     Rs384 = 3, "RS384";
-    /// The same with SHA-512.
+    /// RSA PKCS #1 v1.5 with SHA-512.
     Rs512 = 4, "RS512";
     /// RSASSA-PSS with SHA-256.
     Ps256 = 5, "PS256";
-    /// The same with SHA-384.
+    /// RSASSA-PSS with SHA-384.
     Ps384 = 6, "PS384";
-    /// The same with SHA-512.
+    /// RSASSA-PSS with SHA-512.
     Ps512 = 7, "PS512";
-    /// HMAC with SHA-256, by the client's secret.
+    /// HMAC with SHA-256, keyed with the client's secret.
     Hs256 = 8, "HS256";
     /// HMAC with SHA-384.
     Hs384 = 9, "HS384";
@@ -208,25 +208,25 @@ kinds!(
 );
 
 kinds!(
-    /// What signs a client's assertion (RFC 7518 §3.1).
+    /// The algorithm that signs a client's assertion (RFC 7518 §3.1).
     AssertionAlg, "assertion algorithm",
-    /// HMAC with SHA-256, by the client's secret.
+    /// HMAC with SHA-256, keyed with the client's secret.
     Hs256 = 1, "HS256";
     /// HMAC with SHA-384.
     Hs384 = 2, "HS384";
     /// HMAC with SHA-512.
     Hs512 = 3, "HS512";
-    /// RSA as of PKCS #1 v1.5, with SHA-256.
+    /// RSA PKCS #1 v1.5 with SHA-256.
     Rs256 = 4, "RS256";
-    /// The same with SHA-384.
+    /// RSA PKCS #1 v1.5 with SHA-384.
     Rs384 = 5, "RS384";
-    /// The same with SHA-512.
+    /// RSA PKCS #1 v1.5 with SHA-512.
     Rs512 = 6, "RS512";
     /// RSASSA-PSS with SHA-256.
     Ps256 = 7, "PS256";
-    /// The same with SHA-384.
+    /// RSASSA-PSS with SHA-384.
     Ps384 = 8, "PS384";
-    /// The same with SHA-512.
+    /// RSASSA-PSS with SHA-512.
     Ps512 = 9, "PS512";
     /// ECDSA on P-256.
     Es256 = 10, "ES256";
@@ -234,14 +234,14 @@ kinds!(
     Es384 = 11, "ES384";
     /// ECDSA on P-521.
     Es512 = 12, "ES512";
-    /// Ed25519, by its older name (RFC 8037).
+    /// Ed25519, under its older name (RFC 8037).
     EdDsa = 13, "EdDSA";
-    /// Ed25519, by its own name (RFC 9864).
+    /// Ed25519, under its fully specified name (RFC 9864).
     Ed25519 = 14, "Ed25519";
 );
 
 impl AssertionAlg {
-    /// The method of a client that signs so.
+    /// The authentication method that uses this algorithm.
     #[must_use]
     pub const fn method(self) -> AuthMethod {
         match self {
@@ -252,41 +252,41 @@ impl AssertionAlg {
 }
 
 kinds!(
-    /// By which name of its certificate a client is known (RFC 8705 §2.1.2).
+    /// The kind of certificate name that identifies a client (RFC 8705 §2.1.2).
     CertificateName, "name in a client's certificate",
-    /// The distinguished name of its subject.
+    /// The subject's distinguished name.
     Subject = 1, "tls_client_auth_subject_dn";
-    /// An alternative name: a host.
+    /// A DNS name among the subject alternative names.
     Dns = 2, "tls_client_auth_san_dns";
-    /// An alternative name: a URI.
+    /// A URI among the subject alternative names.
     Uri = 3, "tls_client_auth_san_uri";
-    /// An alternative name: an address.
+    /// An IP address among the subject alternative names.
     Ip = 4, "tls_client_auth_san_ip";
-    /// An alternative name: an e-mail address.
+    /// An email address among the subject alternative names.
     Email = 5, "tls_client_auth_san_email";
 );
 
 kinds!(
-    /// What the authorization endpoint answers.
+    /// A response type of the authorization endpoint.
     ResponseType, "response type",
-    /// A code.
+    /// An authorization code.
     Code = 1, "code";
-    /// A token.
+    /// An access token.
     Token = 2, "token";
-    /// An id token.
+    /// An ID token.
     IdToken = 3, "id_token";
-    /// Both tokens.
+    /// An ID token and an access token.
     IdTokenToken = 4, "id_token token";
-    /// A code and an id token.
+    /// A code and an ID token.
     CodeIdToken = 5, "code id_token";
-    /// A code and a token.
+    /// A code and an access token.
     CodeToken = 6, "code token";
-    /// All three.
+    /// A code, an ID token and an access token.
     CodeIdTokenToken = 7, "code id_token token";
 );
 
 kinds!(
-    /// Which PKCE method a client must use (RFC 7636).
+    /// The PKCE method that a client must use (RFC 7636).
     CodeChallengeMethod, "code challenge method",
     /// No requirement.
     None = 1, "none";

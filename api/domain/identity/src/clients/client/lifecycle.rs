@@ -1,4 +1,4 @@
-//! Changing, disabling and deleting a client, and giving it a new secret.
+//! Updating, disabling and deleting a client, and rotating its secret.
 
 use raft_store_core::{Abort, Read, Stored, Table as _, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ use crate::references::Target;
 use crate::references::cascade::cascade;
 use crate::{Decided, policy_set, refuse};
 
-/// There is no such client.
+/// The client does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such client")]
 pub struct NoSuchClient;
@@ -29,13 +29,13 @@ impl Refusal for NoSuchClient {
     }
 }
 
-/// There is no such client, or something else is wrong.
+/// An error from an operation on a client: either the client does not exist, or the operation failed with `E`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoSuchClientOr<E> {
-    /// There is no such client.
+    /// The client does not exist.
     #[error("no such client")]
     NoSuchClient,
-    /// Another error.
+    /// An error that is specific to the operation.
     #[error(transparent)]
     Other(E),
 }
@@ -53,7 +53,7 @@ impl<E: Refusal> Refusal for NoSuchClientOr<E> {
     }
 }
 
-/// There is no new secret: the client's authentication method uses none.
+/// The secret cannot be rotated because the client's authentication method uses none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the client's authentication method uses no secret")]
 pub struct NoSecretUsed;
@@ -64,20 +64,20 @@ impl Refusal for NoSecretUsed {
     }
 }
 
-/// Whether a new secret also ends the client's tokens.
+/// The credentials that rotating a secret revokes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SecretEnds {
-    /// The old secret alone.
+    /// Only the old secret.
     Secret,
     /// The old secret, and every token issued so far.
     SecretAndTokens,
 }
 
-/// Sets fields. If the client's new authentication method needs a secret and the old one did not, the client has none
-/// until [`rotate_secret`] makes one. If the new method needs none, the old secret is deleted.
+/// Updates a client's fields. If the new authentication method needs a secret and the old one did not, the client has
+/// none until [`rotate_secret`] sets one. If the new method needs none, the old secret is deleted.
 ///
 /// # Errors
-/// Inner: no such client, or the first field at fault; nothing is written then.
+/// Inner: the client does not exist, or the first invalid field; nothing is written then.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -101,7 +101,8 @@ pub fn update(
     }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
-        // Not for owners: assertions for another application's entity id would open that one.
+        // Owners may not do this: assertions for another service provider's entity id would give access to that
+        // provider.
         let _ = access::may(tx, &realm.key, caller, access::Right::ManageClients)?;
     }
     if let Err(invalid) = super::saml::follow(tx, (&realm.key, id), [Some(&stored.row), Some(&row)])? {
@@ -112,12 +113,12 @@ pub fn update(
     Ok(TxDecision::Commit(Ok(row)))
 }
 
-/// Enables or disables a client. Disabling ends every access token issued so far, on every replica once this is
-/// committed; enabling does not revive them. Grants by users do become valid again, so users who are signed in at the
-/// client stay so.
+/// Enables or disables a client. Disabling revokes every access token issued so far, on every replica once this is
+/// committed, and enabling does not restore them. Users' grants do become valid again, so users who are signed in at
+/// the client stay signed in.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn set_active(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -140,10 +141,10 @@ pub fn set_active(
     Ok(TxDecision::Commit(Ok(row)))
 }
 
-/// Deletes a client and kills every token issued to it.
+/// Deletes a client and revokes every token issued to it.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
     let allowed = access::may_manage(tx, realm, caller, id)?;
     access::may_delete_dependants_of(tx, realm, caller, id)?;
@@ -154,10 +155,10 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) 
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Whether this is a client's secret, for whoever may replace it.
+/// Whether `secret` is the client's current secret. Only for callers who may replace it.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller may not manage the client, or storage fails.
 pub fn has_secret(
     read: &impl Read,
     realm: &RealmId,
@@ -170,10 +171,10 @@ pub fn has_secret(
     Ok(secret::SecretKey::load(read, realm)?.proves(id.as_str(), secret.reveal(), &kept))
 }
 
-/// Replaces the client's secret by `secret`, which must be fresh. The old one ceases to work at once.
+/// Replaces the client's secret with `secret`, which must be fresh. The old secret stops working immediately.
 ///
 /// # Errors
-/// Inner: no such client, or one that uses no secret.
+/// Inner: the client does not exist or uses no secret.
 pub fn rotate_secret(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -199,16 +200,17 @@ pub fn rotate_secret(
     Ok(TxDecision::Commit(Ok(row)))
 }
 
-/// Removes a client with its owners, and kills every token issued to it. Returns whether there was one.
+/// Deletes a client and its owners without an access check, and revokes every token issued to it. Returns whether the
+/// client existed.
 pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<bool, Abort> {
     let at = (realm.clone(), id.clone());
     let Some(old) = tx.get::<Clients>(&at)? else { return Ok(false) };
     tx.delete::<Clients>(&at)?;
-    // Nothing can be taken by a client that goes.
+    // Cannot fail: deleting a client claims no entity id.
     let _ = super::saml::follow(tx, (realm, id), [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&at);
     registration::forget(tx, realm, id)?;
-    // A later client of this id must inherit neither roles nor policies.
+    // A later client with this id must inherit neither roles nor policies.
     cascade(tx, realm, &Target::Client(id.to_string()), caller)?;
     policy_set::forget(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;
@@ -219,7 +221,7 @@ pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, calle
     Ok(true)
 }
 
-/// The fields that differ, with their new values (null: unset). The object holds no secret.
+/// Returns the fields that differ, with their new values (null if unset). The object contains no secret.
 pub(super) fn difference(id: &ClientId, old: &Client, new: &Client) -> Result<Value, Abort> {
     let fields = |row: &Client| match serde_json::to_value(object(id, row)?) {
         Ok(Value::Object(fields)) => Ok(fields),

@@ -1,14 +1,14 @@
-//! The limits that `woad_settings::client_fields!` names for each field. They get its value and the realm, and say what it should be
-//! if it is something else.
+//! The validators that `woad_settings::client_fields!` specifies for each field. Each takes the value and the realm,
+//! and describes the expected value if it is invalid.
 
 use super::uris;
 use crate::ids::ClientId;
 use crate::realm::{HostName, Realm};
 use crate::text;
 
-/// Entries of a list field.
+/// Maximum number of entries in a list field.
 pub(super) const MAX_LIST: usize = 100;
-/// Characters of a description.
+/// Maximum length of a description, in characters.
 const MAX_DESCRIPTION: usize = 1024;
 
 type Verdict = Result<(), &'static str>;
@@ -17,8 +17,8 @@ const fn must(holds: bool, be: &'static str) -> Verdict {
     if holds { Ok(()) } else { Err(be) }
 }
 
-/// Whatever its type can hold.
-#[expect(clippy::unnecessary_wraps, reason = "the shape of all limits")]
+/// Accepts any value.
+#[expect(clippy::unnecessary_wraps, reason = "all validators share this signature")]
 pub(super) const fn any<T>(_: &T, _: &Realm) -> Verdict {
     Ok(())
 }
@@ -33,19 +33,19 @@ pub(super) fn page(uri: &str, _: &Realm) -> Verdict {
     must(uri.is_empty() || uris::is_page(uri), "a URL of at most 2048 bytes")
 }
 
-/// One spelling, since each other would give people other ids.
+/// Accepts only the canonical spelling of a host, since any other would give users different pairwise subjects.
 pub(super) fn sector(host: &str, _: &Realm) -> Verdict {
     let is_host = HostName::parse(host).is_ok_and(|read| read.as_str() == host);
-    must(host.is_empty() || is_host, "a host name in small letters")
+    must(host.is_empty() || is_host, "a lower-case host name")
 }
 
-/// An address that nodes send requests to.
+/// Validates a URL that nodes send requests to.
 pub(super) fn server(uri: &str, _: &Realm) -> Verdict {
     must(uri.is_empty() || (uris::is_key_source(uri) && !uri.contains('#')), "an https URL without fragment")
 }
 
 pub(super) fn redirects(all: &[String], _: &Realm) -> Verdict {
-    let be = "at most 100: https, http on loopback, or a scheme of the program's own; without fragment";
+    let be = "at most 100 URIs without a fragment: https, http on loopback, or a private-use scheme";
     must(all.len() <= MAX_LIST && all.iter().all(|uri| uris::is_redirect(uri)), be)
 }
 
@@ -58,7 +58,7 @@ pub(super) fn client_ids(ids: &[String], _: &Realm) -> Verdict {
     must(ids.len() <= MAX_LIST && ids.iter().all(|id| ClientId::parse(id).is_ok()), "at most 100 client ids, or *")
 }
 
-/// A lifetime up to what the realm, or everybody, allows.
+/// Returns a validator for a lifetime, up to a realm-specific or global maximum.
 pub(super) fn at_most(longest: fn(&Realm) -> u32) -> impl Fn(&u32, &Realm) -> Verdict {
     move |seconds, realm| must(*seconds <= longest(realm), "longer than allowed")
 }

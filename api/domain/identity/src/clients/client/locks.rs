@@ -10,7 +10,8 @@ pub(super) const SCOPE: &str = "scope";
 /// As [`SCOPE`].
 pub(crate) const GRANT_TYPES: &str = "grant_types";
 
-/// Calls a macro with the other fields that can be locked. They have these names in the record, the patch and the metadata.
+/// Calls a macro with the other fields that can be locked. They have the same names in the record, the patch and the
+/// metadata.
 macro_rules! with_lockable_fields {
     ($callback:ident) => {
         $callback! {
@@ -38,14 +39,15 @@ macro_rules! declare {
 }
 with_lockable_fields!(declare);
 
-/// Whether owners cannot change this field.
+/// Whether this field is locked against changes by owners.
 pub(super) fn is_locked(client: &Client, name: &str) -> bool {
     client.locked_fields.iter().any(|locked| locked == name)
         || (!client.dynamically_registered && is_hardened(client, name))
 }
 
-/// Whether a security setting is stricter than its default. In a client that an administrator created, such a setting is
-/// taken to be theirs: no lock is stored when the client is created, or while it has no owners.
+/// Whether a security setting is stricter than its default. In a client that an administrator created, such a setting
+/// is assumed to be the administrator's, because no lock is stored when the client is created or while it has no
+/// owners.
 fn is_hardened(client: &Client, name: &str) -> bool {
     let is_strong = |method: AuthMethod| method.needs_keys() || method.needs_certificate();
     match name {
@@ -75,7 +77,7 @@ pub(super) fn lock_changes(old: &Client, new: &mut Client) {
     new.locked_fields.extend(changed.into_iter().map(str::to_owned));
 }
 
-/// The first locked field that differs.
+/// Returns the first locked field that differs.
 pub(crate) fn first_violation(old: &Client, new: &Client) -> Option<&'static str> {
     changed_fields(old, new).into_iter().find(|name| is_locked(old, name))
 }

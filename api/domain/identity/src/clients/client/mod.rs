@@ -1,4 +1,4 @@
-//! Clients: programs that ask for tokens. A record holds INDIGO's whole client object.
+//! OAuth clients. A client record holds INDIGO IAM's whole client object.
 
 mod assertion;
 mod authenticate;
@@ -73,10 +73,10 @@ pub(crate) use lifecycle::drop_client;
 use crate::ids::{ClientId, RealmId};
 use crate::realm;
 
-/// Clients that one page of a listing holds at most.
+/// Maximum number of clients in one page of a listing.
 pub const MAX_PAGE: usize = 100;
 
-/// One client.
+/// Returns the client with this id.
 ///
 /// # Errors
 /// When storage fails.
@@ -84,7 +84,7 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Op
     read.get::<Clients>(&(realm.clone(), id.clone()))
 }
 
-/// Writes a client's record, and sees to it that the key set names a key for each algorithm that the client asks for.
+/// Writes a client's record, and ensures that the key set includes a key for each algorithm that the client uses.
 fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<(), Abort> {
     for alg in row.chosen_algs()? {
         realm::note_id_token_alg(tx, realm, alg)?;
@@ -94,8 +94,8 @@ fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<
     Ok(())
 }
 
-/// The client's name, which is shown to users whom the client sends here; may be empty. `None`: there is no such
-/// client.
+/// Returns the client's name, which is shown to users whom the client redirects here. It may be empty. `None` if the
+/// client does not exist.
 ///
 /// # Errors
 /// When storage fails.
@@ -103,7 +103,7 @@ pub fn name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<S
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
 }
 
-/// At most `limit` clients of a realm by id, after `after`; never more than [`MAX_PAGE`].
+/// Lists at most `limit` clients of a realm after `after`, ordered by id, and never more than [`MAX_PAGE`].
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! A client as INDIGO IAM's API shows it, without its secret.
+//! A client in the format of INDIGO IAM's API, without its secret.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::Abort;
@@ -12,10 +12,10 @@ use super::saml::SamlSettings;
 use crate::ids::ClientId;
 use crate::text::hex;
 
-/// INDIGO's client object. Null and empty values are left out; booleans are always there.
+/// INDIGO IAM's client object. Null and empty values are omitted; booleans are always present.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[expect(missing_docs, reason = "the fields of `Client`, which documents them")]
-#[expect(clippy::struct_excessive_bools, reason = "INDIGO's object has them")]
+#[expect(missing_docs, reason = "the fields are documented on `Client`")]
+#[expect(clippy::struct_excessive_bools, reason = "mirrors INDIGO IAM's client object")]
 pub struct ClientObject {
     pub client_id: String,
     pub client_name: String,
@@ -58,13 +58,13 @@ pub struct ClientObject {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code_challenge_method: Option<&'static str>,
     pub dynamically_registered: bool,
-    /// ms.
+    /// The creation time, in milliseconds since the Unix epoch.
     pub created_at: u64,
-    /// The day on which it was last given a token, `YYYY-MM-DD`.
+    /// The day on which the client was last issued a token, as `YYYY-MM-DD`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_used: Option<String>,
     pub active: bool,
-    /// ms.
+    /// The time at which `active` last changed, in milliseconds since the Unix epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_changed_on: Option<u64>,
     #[serde(skip_serializing_if = "String::is_empty")]
@@ -122,16 +122,16 @@ pub struct ClientObject {
     saml: Option<SamlObject>,
 }
 
-/// What is shown of a client that speaks SAML.
+/// The additional fields of a SAML client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-#[expect(clippy::struct_field_names, reason = "they stand among the fields of the client")]
+#[expect(clippy::struct_field_names, reason = "the fields are flattened into the client object")]
 struct SamlObject {
     saml_entity_id: String,
     saml_name_id: String,
     saml_attributes: Vec<String>,
     saml_encrypt: bool,
     saml_logout_uri: String,
-    /// The SHA-256 of each of its certificates.
+    /// The SHA-256 fingerprint of each of the client's certificates.
     saml_certificates: Vec<String>,
 }
 
@@ -155,13 +155,13 @@ fn non_zero(value: u32) -> Option<u32> {
     Some(value).filter(|value| *value != 0)
 }
 
-/// The date of a moment.
+/// Formats a time in milliseconds as `YYYY-MM-DD`.
 fn day(ms: u64) -> Option<String> {
     let moment = OffsetDateTime::from_unix_timestamp(i64::try_from(ms / 1000).ok()?).ok()?;
     Some(format!("{:04}-{:02}-{:02}", moment.year(), u8::from(moment.month()), moment.day()))
 }
 
-/// Converts a client's record.
+/// Converts a client's record to INDIGO IAM's client object.
 ///
 /// # Errors
 /// When the record holds a value this version does not know.

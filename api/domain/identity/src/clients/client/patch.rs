@@ -1,4 +1,4 @@
-//! The fields that can be set when a client is created or changed, and their checks.
+//! The fields that can be set when a client is created or updated, and their validation.
 
 use raft_store_core::{Abort, Level};
 use schemars::JsonSchema;
@@ -14,17 +14,19 @@ use crate::realm::Realm;
 use crate::scope::{ScopeList, canonical};
 use crate::text;
 
-/// From which level on ID tokens can be signed by more than RS256 and ES256: older nodes can't read such a client.
+/// The cluster level from which ID tokens can be signed with algorithms other than RS256 and ES256. Older nodes cannot
+/// read such a client.
 pub(crate) const ID_TOKEN_ALGS_SINCE: Level = Level(2);
-/// From which level on userinfo can be signed: clients that want it refuse the plain answer of an older node.
+/// The cluster level from which userinfo responses can be signed. Clients that expect a signature reject an older
+/// node's plain response.
 pub(crate) const SIGNED_USERINFO_SINCE: Level = Level::PEOPLE;
-/// Characters of a name.
+/// Maximum length of a client's name.
 const MAX_NAME: usize = 256;
-/// Bytes of an inline key set.
+/// Maximum size of an inline key set.
 const MAX_JWK: usize = 8 * 1024;
-/// Characters of a way to reach somebody: as many as an e-mail address may have (RFC 5321).
+/// Maximum length of a contact, which is that of an email address (RFC 5321).
 const MAX_CONTACT: usize = 254;
-/// Bytes of all scopes together: they are read with every token request.
+/// Maximum total size of a client's scopes, which are read on every token request.
 const MAX_SCOPE_BYTES: usize = 64 * 1024;
 const ID_TOKEN_ALG: &str = "id_token_signed_response_alg";
 const USERINFO_ALG: &str = "userinfo_signed_response_alg";
@@ -34,9 +36,9 @@ const FINALISE_FIRST: &str = "it can be set once the cluster's upgrade is finali
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid {field}: {why}")]
 pub struct InvalidClient {
-    /// INDIGO's name of the field.
+    /// INDIGO IAM's name for the field.
     pub field: &'static str,
-    /// What the value should be.
+    /// A description of the expected value.
     pub why: &'static str,
 }
 
@@ -69,11 +71,11 @@ macro_rules! declare {
         #[stored($_kind:ident $($_repeated:ident)?, tag = $_tag:tt, since = $since:tt, limits = $limits:expr)]
         $name:ident: $type:ty,
     )*) => {
-        /// The fields to set, by INDIGO's names; those that are `None` stay. An empty string or list, or zero, unsets; null is
-        /// refused, since it may mean either.
+        /// The client fields to set, under INDIGO IAM's names. Omitted fields are unchanged. An empty string, an empty
+        /// list or zero unsets a field; null is rejected because it could mean either.
         #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
-        #[expect(missing_docs, reason = "the fields of `Client`, which documents them")]
+        #[expect(missing_docs, reason = "the fields are documented on `Client`")]
         pub struct ClientPatch {
             #[serde(deserialize_with = "given")]
             pub client_name: Option<String>,
@@ -138,7 +140,7 @@ macro_rules! declare {
         fn check_declared(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
             $(
                 $limits(&row.$name, realm).or_else(|why| invalid(stringify!($name), why))?;
-                // Older nodes would answer the client as if it had not set the field.
+                // Older nodes would treat the client as if the field were not set.
                 if level < Level($since) && row.$name != <$type>::default() {
                     return invalid(stringify!($name), FINALISE_FIRST);
                 }
@@ -160,10 +162,10 @@ fn set<T: Clone>(to: &mut T, from: Option<&T>) {
 }
 
 impl ClientPatch {
-    /// Sets the fields and checks the whole record; after an error `row` must not be used.
+    /// Applies the patch and validates the whole record. After an error, `row` must not be used.
     ///
     /// # Errors
-    /// Inner: the first field at fault. Outer: when the record is corrupt.
+    /// Inner: the first invalid field. Outer: when the record is corrupt.
     pub(super) fn apply(
         &self,
         row: &mut Client,
@@ -172,7 +174,8 @@ impl ClientPatch {
     ) -> Result<Result<(), InvalidClient>, Abort> {
         let known_source = row.jwks_uri.clone();
         self.copy_plain(row);
-        // Earlier releases took addresses from which no node fetches; whoever has one can still change the rest.
+        // Earlier releases accepted URIs that no node fetches from. A client that has one can still change its other
+        // fields.
         if row.jwks_uri != known_source && !row.jwks_uri.is_empty() && !uris::is_key_source(&row.jwks_uri) {
             return Ok(Err(InvalidClient { field: "jwks_uri", why: "an https URL of at most 2048 bytes" }));
         }
@@ -249,7 +252,8 @@ impl ClientPatch {
         Ok(())
     }
 
-    /// Puts a new list of role audiences into force. Sending back the list that a legacy client shows changes nothing.
+    /// Applies a new list of role audiences. Sending back the list that is displayed for a legacy client changes
+    /// nothing.
     fn end_legacy_role_access(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
         match self.role_audiences.as_deref().filter(|_| row.has_legacy_role_access()) {
             None => {}
@@ -276,15 +280,15 @@ impl ClientPatch {
     }
 }
 
-/// An algorithm by its name; `None`: the name is empty.
+/// Parses an algorithm name. Returns `None` if the name is empty.
 fn alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClient> {
     match IdTokenAlg::by_name(name) {
-        None if !name.is_empty() => invalid(field, "RS256, ES256, PS256 or HS256, the latter also with 384 or 512"),
+        None if !name.is_empty() => invalid(field, "one of RS256, RS384, RS512, PS256, PS384, PS512, HS256, HS384, HS512 or ES256"),
         alg => Ok(alg),
     }
 }
 
-/// Whether the realm can sign by this algorithm for the client.
+/// Checks that the realm can sign with this algorithm for the client.
 fn check_alg(
     field: &'static str,
     alg: IdTokenAlg,
@@ -297,15 +301,15 @@ fn check_alg(
     } else if level < ID_TOKEN_ALGS_SINCE {
         invalid(field, "RS256 or ES256 until the cluster's upgrade is finalised")
     } else if alg.needs_secret() && !row.auth_method()?.needs_secret() {
-        invalid(field, "signed by a key: this client has no secret")
+        invalid(field, "an asymmetric algorithm, because this client has no secret")
     } else if alg == IdTokenAlg::EdDsa && !realm.id_token_algs()?.contains(&alg) {
-        invalid(field, "another one: an operator has to allow EdDSA in this realm first")
+        invalid(field, "an operator has to allow EdDSA in this realm first")
     } else {
         Ok(())
     })
 }
 
-/// The scopes of a client's `scope` field, each in its canonical form. `own` names the realm's own scopes that a path follows.
+/// Parses a client's `scope` field into scopes in canonical form. `own` lists the realm's own scopes that take a path.
 pub(super) fn scope_list(scope: &str, own: &[String]) -> Result<ScopeList, InvalidClient> {
     if scope.len() > MAX_SCOPE_BYTES {
         return invalid("scope", "at most 64 KiB");
@@ -327,18 +331,18 @@ fn check(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient>
     }
     check_declared(row, realm, level)?;
     check_key(row)?;
-    // Most are e-mail addresses, but any way to reach people will do (RFC 7591 §2).
+    // Most contacts are email addresses, but any way to reach someone is allowed (RFC 7591 §2).
     if row.contacts.len() > MAX_LIST || !row.contacts.iter().all(|way| text::check(way, 1, MAX_CONTACT).is_ok()) {
         return invalid("contacts", "at most 100, each of at most 254 visible characters");
     }
     if row.grant_types.is_empty() {
         return invalid("grant_types", "at least one");
     }
-    // Whoever registered it can still change where people are sent.
+    // The registrant can still change where users are redirected.
     if row.approved_for_everybody && row.dynamically_registered {
         return invalid(
             "approved_for_everybody",
-            "false for a client that was registered: make one for the organisation",
+            "must be false for a dynamically registered client: create the client as an administrator instead",
         );
     }
     let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
@@ -348,13 +352,13 @@ fn check(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient>
     Ok(())
 }
 
-/// An inline key set is a JWKS, or a single JWK, of public keys.
+/// Checks that an inline key set is a JWKS, or a single JWK, of public keys.
 fn check_key(row: &Client) -> Result<(), InvalidClient> {
     if row.jwk.is_empty() {
         return Ok(());
     }
     if !row.jwks_uri.is_empty() {
-        return invalid("jwk", "not together with jwks_uri");
+        return invalid("jwk", "cannot be combined with jwks_uri");
     }
     if row.jwk.len() > MAX_JWK {
         return invalid("jwk", "at most 8 KiB");

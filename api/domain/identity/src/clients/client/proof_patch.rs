@@ -1,4 +1,4 @@
-//! The fields that say how a client proves who it is, and whether they fit together.
+//! Applies and validates the fields that determine how a client authenticates.
 
 use raft_store_core::{Abort, Level};
 
@@ -9,7 +9,8 @@ use super::patch::{ClientPatch, InvalidClient};
 use super::record::Client;
 use crate::realm::Realm;
 
-/// From which level on clients can have the methods that need a certificate: nodes of the release before can't read them.
+/// The cluster level from which clients can use certificate-based methods. Nodes of the previous release cannot read
+/// such clients.
 const CERTIFICATES_SINCE: Level = Level(2);
 
 const METHOD: &str = "token_endpoint_auth_method";
@@ -26,7 +27,7 @@ impl ClientPatch {
         ]
     }
 
-    /// A client's keys are either registered or fetched: who names one place gives up the other.
+    /// A client's keys are either inline or fetched: setting one source clears the other.
     pub(super) fn replace_keys(&self, row: &mut Client) {
         let given = |field: &Option<String>| field.as_ref().is_some_and(|value| !value.is_empty());
         match (given(&self.jwk), given(&self.jwks_uri)) {
@@ -36,8 +37,9 @@ impl ClientPatch {
         }
     }
 
-    /// Sets what only this file knows, and checks that the client can prove itself by its method. A record that was made
-    /// before this was checked can still be changed elsewhere.
+    /// Sets the authentication fields, and checks that the client has the credentials for its method. The check runs
+    /// only if the patch touches those fields, so that a record from before the check existed can still be updated
+    /// otherwise.
     pub(super) fn set_proof(
         &self,
         row: &mut Client,
@@ -52,7 +54,7 @@ impl ClientPatch {
             match AssertionAlg::by_name(name) {
                 Some(alg) if alg.method() == method => row.token_endpoint_auth_signing_alg = alg.stored(),
                 Some(_) => return Ok(invalid(ALG, "an algorithm of the client's authentication method")),
-                None => return Ok(invalid(ALG, "HS256, RS256, PS256 or ES256, the same with 384 or 512, or EdDSA")),
+                None => return Ok(invalid(ALG, "HS256, RS256, PS256 or ES256, their 384 and 512 variants, or EdDSA")),
             }
         } else if self.token_endpoint_auth_signing_alg.is_some()
             || row.assertion_alg()?.is_some_and(|alg| alg.method() != method)
@@ -71,7 +73,7 @@ impl ClientPatch {
         let mut set = given.clone().filter(|(_, name)| !name.is_empty());
         match (set.next(), set.next()) {
             (Some(_), Some((second, _))) => {
-                return Ok(invalid(second.name(), "left out: a client is known by one name of its certificate"));
+                return Ok(invalid(second.name(), "must be omitted: a client is identified by only one name in its certificate"));
             }
             (Some((kind, name)), None) => match certificate::name(kind, name) {
                 Ok(name) => {
@@ -96,13 +98,13 @@ const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, Invalid
     Err(InvalidClient { field, why })
 }
 
-/// Whether the client has what its method needs.
+/// Checks that the client has the credentials that its method needs.
 fn has_proof(row: &Client, method: AuthMethod, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
     if method.needs_keys() && row.jwks_uri.is_empty() {
         if row.jwk.is_empty() {
             return invalid(
                 METHOD,
-                "one for which the client has what it takes: this one needs keys in jwk or jwks_uri",
+                "this method needs keys in jwk or jwks_uri",
             );
         }
         if let Err(fault) = KeySet::parse(&row.jwk) {
@@ -112,17 +114,18 @@ fn has_proof(row: &Client, method: AuthMethod, realm: &Realm, level: Level) -> R
     if method == AuthMethod::TlsClientAuth && row.certificate_name_kind == 0 {
         return invalid(
             METHOD,
-            "given together with a name in the client's certificate, such as tls_client_auth_subject_dn",
+            "this method needs a name from the client's certificate, such as tls_client_auth_subject_dn",
         );
     }
     if method.needs_certificate() {
         if level < CERTIFICATES_SINCE {
-            return invalid(METHOD, "another one until the cluster's upgrade is finalised");
+            return invalid(METHOD, "this method is not available until the cluster's upgrade is finalised");
         }
         if realm.certificate_host.is_empty() {
             return invalid(
                 METHOD,
-                "another one until the realm has a certificate_host, where clients present certificates",
+                "this method is not available until the realm has a certificate_host, where clients present \
+                 certificates",
             );
         }
     }

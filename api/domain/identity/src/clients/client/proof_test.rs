@@ -1,4 +1,4 @@
-//! Clients that prove who they are by assertions, and what their metadata needs for that.
+//! Tests of client authentication by assertion, and of the metadata that it needs.
 
 use std::sync::{Arc, OnceLock};
 
@@ -20,7 +20,7 @@ use crate::testing::{SECRET, START, World, id, root, vo};
 
 const ISSUER: &str = "https://vo.example.org/";
 
-/// A key of each kind, made once.
+/// One key of each type, generated once.
 struct Keys {
     rsa: RsaKeyPair,
     p256: EcdsaKeyPair,
@@ -44,7 +44,7 @@ fn text(bytes: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// The public half of each key.
+/// Returns the public JWK of each key.
 fn jwks() -> Vec<Value> {
     let keys = keys();
     let rsa = keys.rsa.public_key();
@@ -93,7 +93,7 @@ fn signed(alg: AssertionAlg, message: &[u8]) -> Vec<u8> {
     }
 }
 
-/// What a client says about itself, with these members changed; null leaves one out.
+/// Returns valid assertion claims with these members changed. Null removes a member.
 fn claims(changes: &Value) -> String {
     let now = START.seconds();
     let mut claims = json!({
@@ -124,7 +124,7 @@ fn es256(changes: &Value) -> String {
 }
 
 impl World {
-    /// What becomes of an assertion.
+    /// Authenticates with an assertion and returns the method that was used.
     fn asserts(&self, text: &str) -> Result<AuthMethod, ClientAuthError> {
         let assertion = Assertion::parse(text)?;
         let presented = Presented { client_id: assertion.client_id(), proof: Proof::Assertion(&assertion, None) };
@@ -136,7 +136,7 @@ impl World {
         client.map(|client| client.method())
     }
 
-    /// A client `robot` with a key of each kind.
+    /// Creates a fixture with a client `robot` that has a key of each type.
     pub(super) fn with_keys(fields: &Value) -> Self {
         let world = Self::new();
         let mut patch = json!({"token_endpoint_auth_method": "private_key_jwt", "jwk": set()});
@@ -166,7 +166,7 @@ fn each_algorithm_proves_a_client_once() {
         assert_eq!(world.asserts(&text), Err(AssertionFault::Used.into()), "{alg:?}");
         assert_eq!(world.asserts(&assertion(*alg, &json!({"jti": "two"}))), Ok(alg.method()), "{alg:?}");
         assert!(world.login("robot").is_err(), "a secret is no assertion");
-        // Another algorithm than the one that is registered.
+        // An algorithm other than the registered one.
         let other = AssertionAlg::ALL.iter().find(|other| *other != alg && other.method() == alg.method()).unwrap();
         world.change(json!({"token_endpoint_auth_signing_alg": other.name()})).unwrap();
         let third = assertion(*alg, &json!({"jti": "three"}));
@@ -273,7 +273,7 @@ fn what_the_clients_key_has_not_signed_proves_nothing() {
     for (name, text, error) in table {
         assert_eq!(world.asserts(&text), Err(error), "{name}");
     }
-    // Names of keys elsewhere are not followed.
+    // References to external keys are not followed.
     let header = r#"{"alg":"ES256","jku":"https://a.example/","jwk":{"kty":"oct"},"x5u":"x","typ":"JWT"}"#;
     let text = jwt(AssertionAlg::Es256, header, &claims(&json!({})));
     assert_eq!(world.asserts(&text), Ok(AuthMethod::PrivateKeyJwt));
@@ -332,7 +332,7 @@ fn of_two_replicas_one_takes_an_assertion() {
     assert_eq!(seen, Err(ClientAuthError::NotOnce), "nobody would note it");
 }
 
-/// The record goes when the assertion is of no use any more, not earlier.
+/// The record is deleted when the assertion expires, and not earlier.
 #[test]
 fn an_assertion_is_remembered_until_it_ends() {
     let world = World::with_keys(&json!({}));
@@ -388,7 +388,7 @@ fn keys_are_given_as_people_have_them() {
     }
 }
 
-/// Keys that are weak, huge or missing.
+/// Covers keys that are weak, oversized or missing.
 #[test]
 fn keys_that_prove_nothing_are_refused() {
     let rsa = |bytes: usize, e: &[u8]| json!({"kty": "RSA", "n": text(&vec![0xff; bytes]), "e": text(e)});
@@ -436,7 +436,7 @@ fn a_method_comes_with_what_it_needs() {
     for name in ["none", "HS256", "es256"] {
         assert_eq!(refused(json!({alg: name})), alg, "{name}");
     }
-    // Each place of keys, and each name, replaces the one before.
+    // Each key source, and each certificate name, replaces the previous one.
     let row = world.change(json!({alg: "ES256", "jwks_uri": "https://a.example/jwks"})).unwrap();
     assert_eq!((row.jwk.as_str(), row.assertion_alg().unwrap()), ("", Some(AssertionAlg::Es256)));
     let row = world.change(json!({method: "tls_client_auth", "tls_client_auth_san_dns": "A.example"})).unwrap();

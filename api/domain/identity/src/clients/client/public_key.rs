@@ -1,4 +1,4 @@
-//! Public keys that clients register, and the signatures that they verify.
+//! Public keys that clients register, and signature verification with them.
 
 use aws_lc_rs::signature::{
     ECDSA_P256_SHA256_FIXED, ECDSA_P384_SHA384_FIXED, ECDSA_P521_SHA512_FIXED, ED25519, ParsedPublicKey,
@@ -14,13 +14,14 @@ use x509_parser::public_key::PublicKey as Parsed;
 
 use super::kinds::AssertionAlg;
 
-/// Bytes of an RSA modulus: 2048 to 8192 bits. Others are too weak, or made to cost time.
+/// Accepted size of an RSA modulus: 2048 to 8192 bits. Smaller keys are too weak, and larger ones could be used to
+/// waste CPU time.
 const MODULUS: std::ops::RangeInclusive<usize> = 256..=1024;
-/// Bytes of an RSA exponent: 65537 has three.
+/// Maximum size of an RSA exponent. 65537 takes three bytes.
 const MAX_EXPONENT: usize = 4;
 /// The object id of Ed25519 keys (RFC 8410).
 const ED25519_KEY: &str = "1.3.101.112";
-/// What an uncompressed point begins with (SEC 1, §2.3.3).
+/// The first byte of an uncompressed point (SEC 1, §2.3.3).
 const UNCOMPRESSED: u8 = 4;
 
 /// An elliptic curve.
@@ -32,7 +33,7 @@ pub(super) enum Curve {
 }
 
 impl Curve {
-    /// Name in a JWK, object id in a certificate, and bytes of a coordinate.
+    /// Each curve with its JWK name, its object id in a certificate, and the size of a coordinate in bytes.
     const ALL: [(Self, &'static str, &'static str, usize); 3] = [
         (Self::P256, "P-256", "1.2.840.10045.3.1.7", 32),
         (Self::P384, "P-384", "1.3.132.0.34", 48),
@@ -60,14 +61,14 @@ pub(super) enum PublicKey {
     Ed25519(Vec<u8>),
 }
 
-/// Why a key can't be used.
+/// An error from parsing a public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum KeyFault {
     #[error("a key is neither RSA nor on P-256, P-384, P-521 or Ed25519")]
     Kind,
-    #[error("an RSA key has not 2048 to 8192 bits")]
+    #[error("an RSA key must have 2048 to 8192 bits")]
     Size,
-    #[error("a key's numbers can't be read")]
+    #[error("a key's parameters are malformed")]
     Malformed,
 }
 
@@ -76,13 +77,13 @@ fn decode(key: &Map<String, Value>, member: &str) -> Result<Vec<u8>, KeyFault> {
     BASE64_URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).map_err(|_| KeyFault::Malformed)
 }
 
-/// A number without zeros in front, which some programs write.
+/// Removes the leading zero bytes that some implementations add.
 fn number(bytes: &[u8]) -> Vec<u8> {
     bytes.iter().copied().skip_while(|byte| *byte == 0).collect()
 }
 
 impl PublicKey {
-    /// Reads a JSON Web Key (RFC 7518 §6).
+    /// Parses a JSON Web Key (RFC 7518 §6).
     pub(super) fn of_jwk(key: &Map<String, Value>) -> Result<Self, KeyFault> {
         let text = |member| key.get(member).and_then(Value::as_str);
         let read = match (text("kty"), text("crv")) {
@@ -103,7 +104,7 @@ impl PublicKey {
         read.checked()
     }
 
-    /// Reads the key of a certificate.
+    /// Extracts the key from a certificate's `SubjectPublicKeyInfo`.
     pub(super) fn of_info(info: &SubjectPublicKeyInfo<'_>) -> Result<Self, KeyFault> {
         let algorithm = info.algorithm.algorithm.to_id_string();
         let read = match info.parsed() {
@@ -120,7 +121,7 @@ impl PublicKey {
         read.checked()
     }
 
-    /// Reads a `SubjectPublicKeyInfo` in DER, as `openssl pkey -pubout` writes it.
+    /// Parses a `SubjectPublicKeyInfo` in DER, as `openssl pkey -pubout` writes it.
     pub(super) fn of_der(der: &[u8]) -> Result<Self, KeyFault> {
         match SubjectPublicKeyInfo::from_der(der) {
             Ok(([], info)) => Self::of_info(&info),
@@ -149,7 +150,7 @@ impl PublicKey {
         Ok(self)
     }
 
-    /// The members of its JSON Web Key.
+    /// Converts the key to a JSON Web Key.
     pub(super) fn jwk(&self) -> Value {
         let text = |bytes: &[u8]| BASE64_URL_SAFE_NO_PAD.encode(bytes);
         match self {
@@ -163,7 +164,7 @@ impl PublicKey {
         }
     }
 
-    /// Whether keys of this kind sign by the algorithm.
+    /// Whether keys of this type can be used with the algorithm.
     pub(super) fn signs_by(&self, alg: AssertionAlg) -> bool {
         match self {
             Self::Rsa { .. } => rsa(alg).is_some(),
@@ -177,7 +178,7 @@ impl PublicKey {
         }
     }
 
-    /// Whether this key has signed the message by the algorithm.
+    /// Whether `signature` is this key's signature of the message with the algorithm.
     pub(super) fn has_signed(&self, alg: AssertionAlg, message: &[u8], signature: &[u8]) -> bool {
         if !self.signs_by(alg) {
             return false;

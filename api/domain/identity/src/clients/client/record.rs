@@ -12,17 +12,17 @@ use crate::realm::Realm;
 use crate::scope::ScopeList;
 use crate::tables;
 
-/// A secret as it is kept: never the secret itself.
+/// The stored hash of a client secret.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct SecretHash {
     /// HMAC-SHA-256 under the realm's sealed key.
     #[prost(bytes = "vec", tag = "1")]
     pub hash: Vec<u8>,
-    /// When it was made, cluster time in ms.
+    /// The creation time, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
-    /// Whether what was hashed is the secret's SHA-256: the server that it was imported from knew no more.
+    /// Whether the input was the secret's SHA-256, because the server that it was imported from stored only that.
     #[prost(bool, tag = "3")]
     pub of_digest: bool,
 }
@@ -33,19 +33,19 @@ impl std::fmt::Debug for SecretHash {
     }
 }
 
-/// What is kept of a client's trust chain (OpenID Federation).
+/// The stored summary of a client's trust chain (OpenID Federation).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Trust {
-    /// The entity id of its anchor.
+    /// The entity id of the trust anchor.
     #[prost(string, tag = "1")]
     pub anchor: String,
-    /// When it ends, cluster time in ms.
+    /// The expiry of the chain, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
-    /// When it was resolved, cluster time in ms.
+    /// The time at which the chain was resolved, in milliseconds of cluster time.
     #[prost(uint64, tag = "3")]
     pub resolved_ms: u64,
-    /// Whether the client has asked to be registered. Then it has to ask again, too.
+    /// Whether the client used explicit registration. It must then also renew the registration itself.
     #[prost(bool, tag = "4")]
     pub explicit: bool,
 }
@@ -58,94 +58,96 @@ macro_rules! declare {
         #[stored($kind:ident $($repeated:ident)?, tag = $tag:tt, $($_limits:tt)+)]
         $name:ident: $type:ty,
     )*) => {
-        /// A client's record: INDIGO's client object, secrets as hashes. Empty and zero mean "not set" unless said otherwise.
+        /// A client's record: INDIGO IAM's client object, with secrets as hashes. Empty and zero mean "not set" unless
+        /// stated otherwise.
         #[derive(Clone, PartialEq, Eq, prost::Message)]
         #[prost(skip_debug)]
         pub struct Client {
-            /// For people.
+            /// The display name.
             #[prost(string, tag = "1")]
             pub client_name: String,
-            /// Where its key set is.
+            /// The URL of the client's key set.
             #[prost(string, tag = "7")]
             pub jwks_uri: String,
-            /// Its key set, as JSON text.
+            /// The inline key set, as JSON text.
             #[prost(string, tag = "8")]
             pub jwk: String,
-            /// E-mail addresses.
+            /// Contact email addresses.
             #[prost(string, repeated, tag = "9")]
             pub contacts: Vec<String>,
-            /// [`GrantType`]s it may use.
+            /// The [`GrantType`]s that the client may use.
             #[prost(int32, repeated, tag = "10")]
             pub grant_types: Vec<i32>,
-            /// [`super::ResponseType`]s it may use.
+            /// The [`super::ResponseType`]s that the client may use.
             #[prost(int32, repeated, tag = "11")]
             pub response_types: Vec<i32>,
-            /// An [`AuthMethod`].
+            /// The client's [`AuthMethod`].
             #[prost(int32, tag = "12")]
             pub token_endpoint_auth_method: i32,
-            /// Scopes it may have, in order, separated by spaces.
+            /// The scopes that the client may request, in order, separated by spaces.
             #[prost(string, tag = "13")]
             pub scope: String,
-            /// A [`super::CodeChallengeMethod`]; zero: the empty string of INDIGO.
+            /// The required [`super::CodeChallengeMethod`]. Zero corresponds to INDIGO IAM's empty string.
             #[prost(int32, tag = "23")]
             pub code_challenge_method: i32,
-            /// Whether it registered itself, or a user registered it.
+            /// Whether the client registered itself or was registered by a user.
             #[prost(bool, tag = "24")]
             pub dynamically_registered: bool,
-            /// When it was made, cluster time in ms.
+            /// The creation time, in milliseconds of cluster time.
             #[prost(uint64, tag = "25")]
             pub created_ms: u64,
-            /// When it was last given a token, cluster time in ms, to the day.
+            /// The time at which the client was last issued a token, in milliseconds of cluster time, accurate to a
+            /// day.
             #[prost(uint64, tag = "26")]
             pub last_used_ms: u64,
-            /// When its secret ceases to work, cluster time in ms; zero: never.
+            /// The expiry of the secret, in milliseconds of cluster time; zero means never.
             #[prost(uint64, tag = "27")]
             pub client_secret_expires_ms: u64,
-            /// Whether it may do anything at all.
+            /// Whether the client is enabled.
             #[prost(bool, tag = "28")]
             pub active: bool,
-            /// When `active` last changed, cluster time in ms.
+            /// The time at which `active` last changed, in milliseconds of cluster time.
             #[prost(uint64, tag = "29")]
             pub status_changed_ms: u64,
-            /// Who changed it.
+            /// The name or id of the caller who last changed `active`.
             #[prost(string, tag = "30")]
             pub status_changed_by: String,
-            /// SHA-256 of its registration access token.
+            /// The SHA-256 of the registration access token.
             #[prost(bytes = "vec", tag = "33")]
             pub registration_access_token_hash: Vec<u8>,
-            /// Ours: hashes of the secrets that work.
+            /// Woad extension: the hashes of the valid secrets.
             #[prost(message, repeated, tag = "51")]
             pub secrets: Vec<SecretHash>,
-            /// Ours: the secret, sealed, for methods that compute with it; empty for all others.
+            /// Woad extension: the sealed secret, for methods that use it as a key; empty for all others.
             #[prost(bytes = "vec", tag = "52")]
             pub sealed_secret: Vec<u8>,
-            /// An [`IdTokenAlg`]: what signs its ID tokens; zero, as in records from before there was a choice: what signs the
-            /// realm's access tokens.
+            /// The [`IdTokenAlg`] that signs the client's ID tokens. Zero, as in records from before this setting
+            /// existed, means the algorithm of the realm's access tokens.
             #[prost(int32, tag = "53")]
             pub id_token_signed_response_alg: i32,
-            /// Ours: the state from which `active` last changed, or the access tokens were last ended. Those issued from it or an
-            /// earlier one are dead.
+            /// Woad extension: the revision at which `active` last changed or the access tokens were last revoked.
+            /// Access tokens issued at or before it are invalid.
             #[prost(uint64, tag = "54")]
             pub status_changed_revision: u64,
-            /// An [`AssertionAlg`]: the only one that its assertions may be signed by; zero: any that fits its keys.
+            /// The only [`AssertionAlg`] that the client's assertions may use. Zero allows any that suits its keys.
             #[prost(int32, tag = "70")]
             pub token_endpoint_auth_signing_alg: i32,
-            /// A [`CertificateName`]: which name of its certificate tells who it is; zero: none.
+            /// The [`CertificateName`] that identifies the client in its certificate; zero if none.
             #[prost(int32, tag = "71")]
             pub certificate_name_kind: i32,
-            /// That name.
+            /// The value that this name must have in the certificate.
             #[prost(string, tag = "72")]
             pub certificate_name: String,
-            /// An [`IdTokenAlg`]: what signs the answers of userinfo to it; zero: nothing, they are plain JSON.
+            /// The [`IdTokenAlg`] that signs userinfo responses for the client. Zero means plain JSON.
             #[prost(int32, tag = "75")]
             pub userinfo_signed_response_alg: i32,
-            /// What it has as a client that speaks SAML, and nothing else.
+            /// The settings of a client that uses SAML and no other protocol.
             #[prost(message, optional, boxed, tag = "84")]
             pub saml: Option<Box<SamlSettings>>,
-            /// The trust chain on which it rests, if a federation has brought it.
+            /// The trust chain on which the client depends, if it was registered through a federation.
             #[prost(message, optional, boxed, tag = "85")]
             pub trust: Option<Box<Trust>>,
-            /// SHA-256 of the registration access token that the present one replaced.
+            /// The SHA-256 of the registration access token that the current one replaced.
             #[prost(bytes = "vec", tag = "60")]
             pub previous_registration_token_hash: Vec<u8>,
             /// False in records from before `role_audiences` existed: see [`Self::has_legacy_role_access`].
@@ -171,7 +173,7 @@ impl std::fmt::Debug for Client {
 }
 
 impl Client {
-    /// How it authenticates.
+    /// Returns the client's authentication method.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -179,7 +181,7 @@ impl Client {
         AuthMethod::from_stored(self.token_endpoint_auth_method)
     }
 
-    /// The only algorithm that may sign its assertions, if one is registered.
+    /// Returns the only algorithm that the client's assertions may use, if one is registered.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -190,7 +192,7 @@ impl Client {
         }
     }
 
-    /// The name in its certificate that tells who it is.
+    /// Returns the certificate name that identifies the client.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -201,7 +203,7 @@ impl Client {
         }
     }
 
-    /// What signs its ID tokens.
+    /// Returns the algorithm that signs the client's ID tokens.
     ///
     /// # Errors
     /// When a record holds a value this version does not know.
@@ -213,7 +215,7 @@ impl Client {
         }
     }
 
-    /// What signs the answers of userinfo to it; `None`: they are plain JSON.
+    /// Returns the algorithm that signs userinfo responses for the client, or `None` for plain JSON.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -221,37 +223,38 @@ impl Client {
         known_alg(self.userinfo_signed_response_alg)
     }
 
-    /// The algorithms by which something is signed for it, as far as it was asked.
+    /// Returns the algorithms that are configured for the client's ID tokens and userinfo responses.
     pub(super) fn chosen_algs(&self) -> Result<impl Iterator<Item = IdTokenAlg>, Abort> {
         Ok([known_alg(self.id_token_signed_response_alg)?, self.userinfo_alg()?].into_iter().flatten())
     }
 
-    /// Whether the server computes with the client's secret, so that a hash of it is not enough.
+    /// Whether the server uses the client's secret as a key, so that a hash of it is not enough.
     pub(super) fn computes_with_secret(&self) -> Result<bool, Abort> {
         Ok(self.chosen_algs()?.any(IdTokenAlg::needs_secret) || self.auth_method()? == AuthMethod::ClientSecretJwt)
     }
 
-    /// Whether it may do anything at this time: it is not suspended, and has not ended with its trust chain.
+    /// Whether the client is usable at this time: it is not suspended, and its trust chain has not expired.
     #[must_use]
     pub fn is_active_at(&self, now: Timestamp) -> bool {
         self.active && self.trust.as_ref().is_none_or(|trust| now.0 < trust.ends_ms)
     }
 
-    /// Whether it may use a grant.
+    /// Whether the client may use a grant type.
     #[must_use]
     pub fn may_use(&self, grant: GrantType) -> bool {
         self.grant_types.contains(&grant.stored())
     }
 
-    /// The scopes it holds.
+    /// Returns the client's scopes.
     ///
     /// # Errors
-    /// When the record holds what is no list of scopes.
+    /// When the record holds no valid list of scopes.
     pub fn scopes(&self) -> Result<ScopeList, Abort> {
         ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("client scope"))
     }
 
-    /// The scopes that its owners chose, and then the others, which their policies and status don't limit.
+    /// Returns the scopes that the client's owners chose, and the remaining scopes, which the owners' policies and
+    /// status do not limit.
     ///
     /// # Errors
     /// When the record holds no valid list of scopes.
@@ -261,7 +264,7 @@ impl Client {
         Ok((chosen, exempt))
     }
 
-    /// Whether it can get tokens for itself. A public client cannot (RFC 6749 §4.4).
+    /// Whether the client can get tokens for itself. A public client cannot (RFC 6749 §4.4).
     #[must_use]
     pub fn acts_for_itself(&self) -> bool {
         self.may_use(GrantType::ClientCredentials) && self.token_endpoint_auth_method != AuthMethod::None.stored()
@@ -285,8 +288,8 @@ impl Table for Clients {
     const NAME: &'static str = "clients";
 }
 
-/// A marker: access tokens, codes and refresh families that the client got before it are invalid. It stays when the
-/// client is deleted, so that a later client of the same id does not revive them.
+/// A marker that invalidates the access tokens, codes and refresh families issued to the client before it. It outlives
+/// the client, so that a later client with the same id does not revive them.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientNotBefore;
 

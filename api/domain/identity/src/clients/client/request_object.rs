@@ -1,4 +1,4 @@
-//! Authorization requests that their client has signed (RFC 9101).
+//! Request objects: authorization requests signed by their client (RFC 9101).
 
 use raft_store_core::Timestamp;
 use serde::Deserialize;
@@ -13,36 +13,36 @@ use super::kinds::AuthMethod;
 use super::record::Client;
 use crate::token::OneOrMany;
 
-/// Bytes of a request object.
+/// Maximum size of a request object.
 const MAX_BYTES: usize = 16 * 1024;
-/// What `typ` may say.
+/// Accepted `typ` values.
 const TYPES: [&str; 3] = ["", "jwt", "oauth-authz-req+jwt"];
 
-/// Why a request object counts for nothing.
+/// An error from parsing or verifying a request object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestObjectFault {
-    /// It is too long.
+    /// The request object is too large.
     #[error("request is larger than 16 KiB")]
     TooLarge,
-    /// It has not three parts, as an encrypted one has not.
+    /// The request object does not have three parts, for example because it is encrypted.
     #[error("request is not a signed JWT")]
     Malformed,
-    /// It is not signed, or with a secret.
-    #[error("request must be signed with a key of the client, by an algorithm that the discovery document lists")]
+    /// The request object is unsigned, or signed with a secret.
+    #[error("request must be signed with a key of the client, using an algorithm that the discovery document lists")]
     Algorithm,
-    /// A claim is missing, or of the wrong type.
+    /// A claim is missing or has the wrong type.
     #[error("request needs iss, aud and exp, and times as numbers")]
     Claims,
-    /// It names another client than the one that sends it.
+    /// The request object names a client other than its sender.
     #[error("request: iss and client_id must be the client's id")]
     OtherClient,
-    /// It is for somebody else.
+    /// The audience does not include this server.
     #[error("request: aud must be this server's issuer")]
     Audience,
-    /// It has ended, has not begun, or ends too late.
-    #[error("request has expired, is not valid yet, or ends more than an hour ahead")]
+    /// The request object has expired, is not valid yet, or expires too late.
+    #[error("request has expired, is not valid yet, or expires more than an hour ahead")]
     Time,
-    /// None of the client's keys has signed it.
+    /// None of the client's keys signed the request object.
     #[error("request is not signed with a key of the client")]
     Signature,
 }
@@ -60,7 +60,7 @@ struct Claims {
     parameters: Map<String, Value>,
 }
 
-/// A request object that can be read. It proves nothing yet.
+/// A parsed request object that has not been verified yet.
 #[derive(Clone)]
 pub struct RequestObject {
     jws: Jws,
@@ -68,7 +68,7 @@ pub struct RequestObject {
 }
 
 impl RequestObject {
-    /// Reads the one that a client is said to have sent.
+    /// Parses a request object that is claimed to come from `client_id`.
     pub(crate) fn parse(text: &str, client_id: &str) -> Result<Self, RequestObjectFault> {
         if text.len() > MAX_BYTES {
             return Err(RequestObjectFault::TooLarge);
@@ -88,19 +88,20 @@ impl RequestObject {
         Ok(Self { jws, claims })
     }
 
-    /// The client that it names.
+    /// The id of the client that issued the request object.
     #[must_use]
     pub fn client_id(&self) -> &str {
         &self.claims.iss
     }
 
-    /// Whether one of these keys has signed it.
+    /// Whether the request object is signed by one of these keys.
     #[must_use]
     pub fn is_signed_by(&self, keys: &KeySet) -> bool {
         self.jws.is_signed_by(keys)
     }
 
-    /// The request's parameters as a form would have them, if the client has signed them for this issuer and this time.
+    /// Verifies the audience, the validity period and the client's signature, and returns the request's parameters as
+    /// form fields.
     pub(crate) fn parameters(
         &self,
         client: &Client,
@@ -123,7 +124,8 @@ impl RequestObject {
     }
 }
 
-/// A list stands for a repeated parameter, and a number or an object, as of `max_age` and `claims`, for its JSON.
+/// Converts a claim to form values. An array becomes a repeated parameter; a number or an object, as for `max_age` and
+/// `claims`, becomes its JSON text.
 fn texts(value: &Value) -> impl Iterator<Item = String> {
     let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
     all.iter().filter(|one| !one.is_null()).map(|one| one.as_str().map_or_else(|| one.to_string(), str::to_owned))

@@ -16,30 +16,32 @@ pub(super) const FIELD: &str = "role_audiences";
 pub(super) const ANY: &str = "*";
 
 impl Client {
-    /// Whether an administrator created it before release 0.4, and has set no list since. It keeps the roles of every audience.
+    /// Whether an administrator created the client before release 0.4 and has set no list since. Such a client keeps
+    /// the roles of every audience.
     #[must_use]
     pub const fn has_legacy_role_access(&self) -> bool {
         !self.has_role_audiences && !self.dynamically_registered
     }
 
-    /// Whether an administrator has allowed it the roles of this other client.
+    /// Whether an administrator has allowed the client to carry the roles of this other client.
     pub(crate) fn has_role_audience(&self, audience: &str) -> bool {
         self.has_legacy_role_access() || self.role_audiences.iter().any(|allowed| allowed == ANY || allowed == audience)
     }
 
-    /// Whether it is allowed the roles of every client.
+    /// Whether the client may carry the roles of every client.
     #[must_use]
     pub fn has_all_role_audiences(&self) -> bool {
         self.has_role_audience(ANY)
     }
 
-    /// The list as administrators see it.
+    /// Returns the list as it is shown to administrators.
     pub(super) fn effective_role_audiences(&self) -> Vec<String> {
         if self.has_legacy_role_access() { vec![ANY.to_owned()] } else { self.role_audiences.clone() }
     }
 }
 
-/// Clients by the entries of their list. No record from before the index has an entry, so it needs no filling.
+/// Index of clients by the entries of their `role_audiences`. Records from before the index have no entries, so it
+/// needs no filling.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsByRoleAudience;
 
@@ -69,7 +71,7 @@ impl Set for ClientsWithRoleAudience {
     }
 }
 
-/// Whether a list has an entry that is no client of the realm.
+/// Whether a list has an entry that is not a client of the realm.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Clients that speak SAML: what their records have beside that of any client, and how one is found by its entity id.
+//! SAML clients: their additional settings, and lookup by entity id.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx};
@@ -10,7 +10,7 @@ use super::record::{Client, Clients};
 use crate::ids::{ClientId, RealmId};
 use crate::{tables, text};
 
-/// The kinds of names by which an application may know people, with their formats.
+/// The kinds of `NameID` by which a service provider may identify users, with their format URIs.
 pub(crate) const NAME_IDS: [(&str, &str); 4] = [
     ("persistent", NameId::PERSISTENT),
     ("transient", NameId::TRANSIENT),
@@ -20,31 +20,31 @@ pub(crate) const NAME_IDS: [(&str, &str); 4] = [
 const METADATA: &str = "saml_metadata";
 const MAX_ATTRIBUTES: usize = 32;
 
-/// See the module.
+/// The settings of a client that uses SAML.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SamlSettings {
-    /// What its metadata say.
+    /// The service provider's parsed metadata.
     #[prost(message, required, tag = "1")]
     pub application: Application,
-    /// The kind of name by which it knows people; empty: the one that it asks for.
+    /// The kind of `NameID` that identifies users; empty for the kind that the service provider requests.
     #[prost(string, tag = "2")]
     pub name_id: String,
-    /// Its attributes, each as `ATTRIBUTE=claim`; none: the usual ones.
+    /// The attribute mappings, each as `ATTRIBUTE=claim`; empty for the default ones.
     #[prost(string, repeated, tag = "3")]
     pub attributes: Vec<String>,
-    /// Whether its assertions are encrypted.
+    /// Whether assertions for this client are encrypted.
     #[prost(bool, tag = "4")]
     pub encrypt: bool,
 }
 
-/// Whose an entity id is.
+/// The client that an entity id belongs to.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct SamlEntity {
     #[prost(string, tag = "1")]
     pub(crate) client: String,
 }
 
-/// These by realm and the SHA-256 of the entity id.
+/// Entity ids by realm and the SHA-256 of the entity id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SamlEntities;
 
@@ -62,7 +62,7 @@ fn key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
     (realm.clone(), digest(&SHA256, entity_id.as_bytes()).as_ref().try_into().unwrap_or_default())
 }
 
-/// The client with this entity id.
+/// Returns the client with this entity id.
 pub(crate) fn by_entity_id(
     read: &impl Read,
     realm: &RealmId,
@@ -75,7 +75,8 @@ pub(crate) fn by_entity_id(
     super::get(read, realm, &ClientId::parse(&entity.row.client).map_err(|_| Abort::corrupt("client of an entity id"))?)
 }
 
-/// Follows a change of a client's record; `None`: there was none, or is none any more. After an error nothing was written.
+/// Updates the entity id table after a change to a client. `rows` holds the old and the new record, or `None` for a
+/// creation or a deletion. Writes nothing on error.
 pub(super) fn follow(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, &ClientId),
@@ -87,7 +88,7 @@ pub(super) fn follow(
     }
     if let Some(new) = new {
         if tx.get::<SamlEntities>(&new)?.is_some() {
-            return Ok(Err(InvalidClient { field: METADATA, why: "with an entityID that no other client has" }));
+            return Ok(Err(InvalidClient { field: METADATA, why: "another client already has this entityID" }));
         }
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<SamlEntities>(new, SamlEntity { client: id.to_string() })?;
@@ -111,7 +112,7 @@ impl SamlSettings {
         } else if self.attributes.len() > MAX_ATTRIBUTES || !self.attributes.iter().all(|line| is_mapping(line)) {
             invalid("saml_attributes", "at most 32, each as ATTRIBUTE=claim")
         } else if self.encrypt && self.application.encryption_certificate.is_empty() {
-            invalid("saml_encrypt", "false: its metadata have no RSA key of at least 2048 bits for encryption")
+            invalid("saml_encrypt", "must be false: the metadata has no RSA encryption key of at least 2048 bits")
         } else {
             Ok(())
         }
@@ -119,12 +120,12 @@ impl SamlSettings {
 }
 
 impl ClientPatch {
-    /// Sets the fields for SAML, and those that follow from them.
+    /// Sets the SAML fields, and the fields that derive from them.
     pub(super) fn set_saml(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
         let invalid = |why| InvalidClient { field: METADATA, why };
         if let Some(metadata) = &self.saml_metadata {
             if level < SamlEntities::SINCE || row.dynamically_registered {
-                return Err(invalid("for a client of the organisation's, in a cluster whose upgrade is finalised"));
+                return Err(invalid("not available for a dynamically registered client, or until the cluster's upgrade is finalised"));
             }
             let application = Application::parse(metadata).map_err(invalid)?;
             row.redirect_uris =
@@ -132,7 +133,7 @@ impl ClientPatch {
             row.redirect_uris.sort();
             row.redirect_uris.dedup();
             if !row.redirect_uris.iter().all(|uri| uri.starts_with("http") && super::is_redirect_uri(uri)) {
-                return Err(invalid("with https addresses for AssertionConsumerService"));
+                return Err(invalid("every AssertionConsumerService must have an https URL"));
             }
             if self.backchannel_logout_uri.is_none() {
                 row.backchannel_logout_uri.clone_from(&application.soap_logout_url);
@@ -141,14 +142,15 @@ impl ClientPatch {
         }
         let Some(saml) = &mut row.saml else {
             let is_meant = self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
-            return if is_meant { Err(invalid("needed for the other settings of SAML")) } else { Ok(()) };
+            return if is_meant { Err(invalid("required by the other SAML settings")) } else { Ok(()) };
         };
         saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
         if let Some(lines) = &self.saml_attributes {
             saml.attributes = lines.iter().filter(|line| !line.is_empty()).cloned().collect();
         }
         saml.encrypt = self.saml_encrypt.unwrap_or(saml.encrypt);
-        // Its requests become those of a client with a secret. It has none, so it gets no token.
+        // The client's requests are handled like those of a client with a secret. It has none, so it cannot get a
+        // token.
         row.grant_types = vec![GrantType::AuthorizationCode.stored()];
         row.token_endpoint_auth_method = AuthMethod::ClientSecretBasic.stored();
         row.code_challenge_method = 0;

@@ -1,4 +1,4 @@
-//! Finding clients by a text, in an order that people ask for.
+//! Text search and sorting of clients.
 
 use std::cmp::Reverse;
 
@@ -8,58 +8,58 @@ use super::kinds::GrantType;
 use super::record::{Client, Clients};
 use crate::ids::ClientId;
 
-/// Where a text is looked for.
+/// The fields in which to search for a text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SearchField {
-    /// In the name and the id.
+    /// The name and the id.
     #[default]
     Name,
-    /// In these, and in each redirect URI.
+    /// The name, the id and each redirect URI.
     NameOrAddress,
-    /// In each contact.
+    /// Each contact.
     Contacts,
-    /// In each scope.
+    /// Each scope.
     Scope,
-    /// In the name of each grant that the client may use.
+    /// The name of each grant type that the client may use.
     GrantType,
-    /// In each redirect URI.
+    /// Each redirect URI.
     RedirectUri,
 }
 
-/// What clients are ordered by. Those that are equal in it are in the order of their ids.
+/// The sort key of a client search. Ties are ordered by id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ClientOrder {
     /// The id.
     #[default]
     Id,
-    /// The name, in any case.
+    /// The name, ignoring case.
     Name,
-    /// The description, in any case.
+    /// The description, ignoring case.
     Description,
-    /// When they were made.
+    /// The creation time.
     Created,
-    /// The day on which they were last given a token.
+    /// The day on which the client was last issued a token.
     LastUsed,
 }
 
-/// Which clients are looked for, and their order. The default finds all.
+/// The filter and sort order of a client search. The default matches all clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClientSearch {
-    /// What the field must hold, in any case; empty: anything.
+    /// The text that the field must contain, ignoring case. An empty text matches everything.
     pub text: String,
-    /// Where the text is looked for.
+    /// The fields to search.
     pub field: SearchField,
-    /// Only those that registered themselves, or that people registered.
+    /// Whether to match only dynamically registered clients.
     pub registered: bool,
-    /// Only these; `None`: any.
+    /// If set, only these clients can match.
     pub among: Option<Vec<ClientId>>,
-    /// Their order.
+    /// The sort key.
     pub order: ClientOrder,
-    /// From last to first.
+    /// Whether to sort in descending order.
     pub descending: bool,
 }
 
-/// A client that was found, with its place among the others.
+/// A matching client, with its sort key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FoundClient {
     number: u64,
@@ -68,7 +68,7 @@ pub struct FoundClient {
 }
 
 impl ClientSearch {
-    /// The client, if the search finds it.
+    /// Returns a match if the client satisfies the search.
     #[must_use]
     pub fn find(&self, client: &Stored<Clients>) -> Option<FoundClient> {
         let (id, row) = (&client.key.1, &client.row);
@@ -100,7 +100,7 @@ impl ClientSearch {
         }
     }
 
-    /// The ids of all that were found, in the search's order.
+    /// Sorts the matches in the search's order and returns their ids.
     #[must_use]
     pub fn in_order(&self, mut found: Vec<FoundClient>) -> Vec<ClientId> {
         if self.descending {

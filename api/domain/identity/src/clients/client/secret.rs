@@ -1,4 +1,4 @@
-//! Client secrets: shown once, kept as HMAC-SHA-256 under a sealed key of the realm, compared in constant time.
+//! Client secrets: shown once, stored as HMAC-SHA-256 under a sealed key of the realm, and compared in constant time.
 
 use aws_lc_rs::{digest, hmac};
 use base64::Engine;
@@ -11,26 +11,26 @@ use super::record::{Client, Clients, SecretHash};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::secrets::client_secret_key;
 
-/// Longest secret that is looked at: INDIGO's longest.
+/// Maximum length of a secret, the same as in INDIGO IAM.
 pub(super) const MAX_SECRET: usize = 512;
-/// Characters of a secret that is not made here: with fewer there can't be 128 random bits in it (RFC 6749 §10.10).
+/// Minimum length of a secret that is not generated here. A shorter one cannot hold 128 random bits (RFC 6749 §10.10).
 pub const FEWEST_CHOSEN: usize = 22;
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad client secret v1";
 
-/// A new secret. Shown once to whoever asked for it.
+/// A new client secret, which is shown once to the caller who requested it.
 #[derive(Clone)]
 pub struct ClientSecret(Zeroizing<String>);
 
 impl ClientSecret {
-    /// From 64 fresh random bytes.
+    /// Creates a secret from 64 fresh random bytes.
     #[must_use]
     pub fn from_random(bytes: &[u8; 64]) -> Self {
         Self(Zeroizing::new(BASE64_URL_SAFE_NO_PAD.encode(bytes)))
     }
 
-    /// One that a program has already. `None`: it has fewer than [`FEWEST_CHOSEN`] characters, too many, or others than
-    /// those of a secret (RFC 6749 appendix A.2).
+    /// Wraps a secret that a client already uses. Returns `None` if it has fewer than [`FEWEST_CHOSEN`] characters, too
+    /// many, or characters that a secret may not contain (RFC 6749 appendix A.2).
     #[must_use]
     pub fn chosen(text: &str) -> Option<Self> {
         let fits =
@@ -38,12 +38,12 @@ impl ClientSecret {
         fits.then(|| Self(Zeroizing::new(text.to_owned())))
     }
 
-    /// One that another server made, however short.
+    /// Wraps a secret imported from another server, however short.
     pub(super) fn former(text: &str) -> Self {
         Self(Zeroizing::new(text.to_owned()))
     }
 
-    /// The secret, to show it.
+    /// Returns the secret in plain text, for display.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
@@ -56,7 +56,7 @@ impl std::fmt::Debug for ClientSecret {
     }
 }
 
-/// The realm's key, ready to hash with.
+/// The realm's HMAC key for client secrets.
 pub(super) struct SecretKey(hmac::Key);
 
 impl SecretKey {
@@ -64,7 +64,7 @@ impl SecretKey {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?)))
     }
 
-    /// Binds the hash to the client, so that one record's hash is of no use in another's.
+    /// Hashes a secret together with the client id, so that one record's hash is useless in another.
     fn hash(&self, client: &str, secret: &[u8]) -> hmac::Tag {
         let mut context = hmac::Context::with_key(&self.0);
         context.update(PURPOSE);
@@ -75,7 +75,7 @@ impl SecretKey {
         context.sign()
     }
 
-    /// Whether the secret is one of the client's.
+    /// Whether the secret matches one of the client's stored hashes.
     pub(super) fn proves(&self, client: &str, secret: &str, kept: &[SecretHash]) -> bool {
         let plain = self.hash(client, secret.as_bytes());
         let mut proven = Choice::from(0);
@@ -88,7 +88,7 @@ impl SecretKey {
     }
 }
 
-/// Gives the client this secret and no other.
+/// Makes this the client's only secret.
 pub(super) fn set(
     tx: &Tx<'_>,
     realm: &RealmId,
@@ -107,7 +107,8 @@ pub(super) fn set(
     Ok(())
 }
 
-/// The same for a secret of which only the SHA-256 is known. Under the realm's key that is kept as well as any other.
+/// Sets a secret of which only the SHA-256 is known. Hashed under the realm's key, it is as well protected as any
+/// other.
 pub(super) fn set_digest(
     tx: &Tx<'_>,
     realm: &RealmId,
@@ -120,7 +121,7 @@ pub(super) fn set_digest(
     Ok(())
 }
 
-/// Takes away what the client's method does not use.
+/// Removes the secret material that the client's authentication method does not use.
 pub(super) fn drop_unused(row: &mut Client) -> Result<(), Abort> {
     if !row.auth_method()?.needs_secret() {
         row.secrets.clear();

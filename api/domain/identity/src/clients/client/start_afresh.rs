@@ -1,4 +1,4 @@
-//! Starting a client afresh, as after a secret became known: nothing that it was given before works any more.
+//! Resets all credentials of a client, for example after its secret has leaked.
 
 use raft_store_core::Tx;
 
@@ -11,11 +11,11 @@ use crate::domain_error::DomainError;
 use crate::ids::{ClientId, RealmId};
 use crate::step::{self, Step, Stop};
 
-/// Ends a client's secret, its registration access token and all its tokens, gives it `secret`, which must be fresh, and enables
-/// it. Returns whether it has that secret: a client whose authentication method uses none gets none.
+/// Revokes a client's secret, registration access token and all its tokens, sets `secret`, which must be fresh, and
+/// enables the client. Returns whether the secret was set: a client whose authentication method uses none gets none.
 ///
 /// # Errors
-/// Inner: no such client; nothing is written then.
+/// Inner: the client does not exist; nothing is written then.
 pub fn start_afresh(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -266,7 +266,7 @@ fn ids_are_unique_and_clients_are_listed_by_pages() {
     assert_eq!(page(Some("b")), ["c"]);
 }
 
-/// OpenID Connect Dynamic Client Registration §2. A record from before clients had a choice keeps the realm's
+/// OpenID Connect Dynamic Client Registration §2. A record from before this setting existed keeps the realm's
 /// algorithm.
 #[test]
 fn id_tokens_are_signed_by_rs256_unless_the_client_says_otherwise() {
@@ -308,7 +308,7 @@ fn a_key_set_is_stored_as_it_was_checked() {
     assert_eq!(row.jwk, r#"{"keys":[{"kty":"RSA","n":"AQ","e":"AQ"}]}"#);
 }
 
-/// Tokens that were ended stay dead, however the client is enabled, created again or given a new secret afterwards.
+/// Revoked tokens stay invalid even if the client is later enabled, recreated or given a new secret.
 #[test]
 fn what_was_issued_before_an_end_never_comes_back() {
     let world = World::new();

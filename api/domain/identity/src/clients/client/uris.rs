@@ -1,11 +1,10 @@
-//! URIs in a client's record.
+//! Validation of the URIs in a client's record.
 
 use url::{Host, Url};
 
-/// Longest URI, in bytes.
 pub(super) const MAX_URI: usize = 2048;
-/// Schemes that no program can have for itself: what browsers run or show themselves, what opens a connection, and what
-/// the system hands to a program with a command in it.
+/// Schemes that no native app can claim: those that browsers run or display themselves, those that open a connection,
+/// and those that the operating system passes to a program as a command.
 const TAKEN: [&str; 36] = [
     "about",
     "android-app",
@@ -44,14 +43,14 @@ const TAKEN: [&str; 36] = [
     "ws",
     "wss",
 ];
-/// Schemes that begin like this belong to Windows and macOS.
+/// Schemes with these prefixes belong to Windows and macOS.
 const TAKEN_STARTS: [&str; 2] = ["ms-", "x-apple"];
 
 fn is_visible(text: &str) -> bool {
     text.len() <= MAX_URI && text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'\\')
 }
 
-/// `https`, or `http` on loopback, of printable ASCII.
+/// Whether the text is an `https` URL, or an `http` URL on loopback, in printable ASCII.
 fn web(text: &str) -> bool {
     let Ok(url) = Url::parse(text) else { return false };
     let loopback = match url.host() {
@@ -66,12 +65,12 @@ fn web(text: &str) -> bool {
     is_visible(text) && scheme && !credentials && !wildcard
 }
 
-/// An address with a scheme that a program has registered with its system, such as `cursor://app/cb` or
-/// `org.example.app:/cb` (RFC 8252 §7.1). Many have no dot in their scheme.
+/// Whether the text is a URI with a private-use scheme that a native app has registered, such as `cursor://app/cb` or
+/// `org.example.app:/cb` (RFC 8252 §7.1). Many such schemes contain no dot.
 fn own(text: &str) -> bool {
     let Some((scheme, rest)) = text.split_once(':') else { return false };
     let scheme = scheme.to_ascii_lowercase();
-    // A single letter is a drive.
+    // A single letter is a Windows drive.
     let form = scheme.len() > 1
         && scheme.starts_with(|first: char| first.is_ascii_lowercase())
         && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'-' | b'.'));
@@ -79,19 +78,19 @@ fn own(text: &str) -> bool {
     form && !taken && !rest.is_empty() && is_visible(text) && Url::parse(text).is_ok()
 }
 
-/// Whether a redirect may go there.
+/// Whether the text is an acceptable redirect URI.
 #[must_use]
 pub fn is_redirect(text: &str) -> bool {
     (web(text) || own(text)) && !text.contains('#')
 }
 
-/// Whether it is a page for people: `http` and `https` anywhere.
+/// Whether the text is the URL of a web page: `http` or `https` on any host.
 pub(super) fn is_page(text: &str) -> bool {
     is_visible(text)
         && Url::parse(text).is_ok_and(|url| matches!(url.scheme(), "http" | "https") && url.host().is_some())
 }
 
-/// Whether a key set may be fetched from there: nodes fetch by https alone, from themselves, too.
+/// Whether a key set may be fetched from this URL. Nodes fetch only over https, even from themselves.
 pub(super) fn is_key_source(text: &str) -> bool {
     text.starts_with("https://") && web(text)
 }

@@ -1,4 +1,4 @@
-//! Assertions and proofs of possession that were used. Each counts once, at whichever replica.
+//! Replay protection for assertions and proofs of possession. Each is accepted only once across all replicas.
 
 use aws_lc_rs::digest::{Context, SHA256};
 use raft_store_core::{Abort, Level, Table, TableId, Timestamp, Tx};
@@ -9,7 +9,7 @@ use crate::tables;
 /// The record of a used assertion, kept until the assertion expires.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct UsedAssertion {
-    /// When the record may go, cluster time in ms.
+    /// The time from which the record may be deleted, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub(crate) expires_ms: u64,
 }
@@ -31,11 +31,11 @@ impl Table for UsedAssertions {
     }
 }
 
-/// Notes that what a client or a key has signed under this id was used; `false`: it was before.
+/// Records the use of a JWT that a client or key signed with this `jti`. Returns `false` if it was already used.
 pub(crate) fn note(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, jti: &str, ends: Timestamp) -> Result<bool, Abort> {
     let mut name = Context::new(&SHA256);
     name.update(signer.as_bytes());
-    // No signer's name has this byte.
+    // A separator: no signer's name contains this byte.
     name.update(&[0]);
     name.update(jti.as_bytes());
     let name = name.finish().as_ref().try_into().map_err(|_| Abort::corrupt("digest"))?;

@@ -1,4 +1,4 @@
-//! Binds the group names in policy files to ids, and writes the files with the groups' current names (ADR 0062).
+//! Binds the group names in policy files to ids, and renders the files with the groups' current names (ADR 0062).
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use super::record::{FileBindings, PolicyFiles, PolicySets, PolicyVersions};
 use crate::ids::{GroupId, RealmId};
 use crate::{group, tables};
 
-/// Nodes of 0.3 take every group in a policy or an identity source's settings for a name.
+/// Nodes of 0.3 interpret every group in a policy or in an identity source's settings as a name.
 pub const BINDINGS_SINCE: Level = Level::RELEASE_0_4;
 
 /// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can guard.
@@ -40,7 +40,7 @@ pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(
     Ok(())
 }
 
-/// The version in force of each client that has policies, under one guard.
+/// Returns the current version of each client's policies, under one guard.
 pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<PolicyVersions>>, Abort> {
     if read.level() < PolicySets::SINCE {
         return Ok(Vec::new());
@@ -51,7 +51,7 @@ pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<
     sets.filter_map(|set| view.get::<PolicyVersions>(&(set.key.0, set.key.1, set.row.version)).transpose()).collect()
 }
 
-/// The group with exactly this full name. Cedar compares names byte by byte.
+/// Returns the group with exactly this full name. Cedar compares names byte by byte.
 ///
 /// # Errors
 /// When storage fails.
@@ -60,7 +60,7 @@ pub fn exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Optio
     Ok(group::full_name(view, realm, id)?.is_some_and(|own| own == name).then_some(id))
 }
 
-/// The bindings of each file of a version. Those of a version that is not migrated yet have no ids.
+/// Returns the bindings of each file of a version. Those of a version that is not migrated yet have no ids.
 ///
 /// # Errors
 /// When storage fails.
@@ -75,7 +75,7 @@ pub fn bindings(read: &impl Read, version: &Stored<PolicyVersions>) -> Result<BT
 }
 
 impl FileBindings {
-    /// The names in a file, without ids.
+    /// Collects the names in a file, without ids.
     #[must_use]
     pub fn unbound(file: &str, text: &str) -> Self {
         let mut bindings = Self::default();
@@ -91,7 +91,7 @@ impl FileBindings {
         bindings
     }
 
-    /// The group that a name in the stored text is bound to.
+    /// Returns the group that a name in the stored text is bound to.
     pub(crate) fn group(&self, name: &str) -> Option<GroupId> {
         self.groups.get(name)?.as_slice().try_into().ok().map(GroupId)
     }
@@ -107,7 +107,7 @@ impl FileBindings {
         Ok(())
     }
 
-    /// The stored text with current names. A deleted group gets a name that no group can have.
+    /// Renders the stored text with the groups' current names. A deleted group gets a name that no group can have.
     ///
     /// # Errors
     /// When storage fails.

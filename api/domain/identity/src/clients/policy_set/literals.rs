@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-/// The extension of files with policies.
+/// The extension of Cedar policy files.
 pub const POLICIES: &str = ".cedar";
 const JSON: &str = ".json";
 
@@ -45,7 +45,7 @@ fn tokens(text: &str) -> impl Iterator<Item = (usize, &str)> {
     })
 }
 
-/// The value of a quoted Cedar string, which has Rust's escape sequences.
+/// Returns the value of a quoted Cedar string, which has Rust's escape sequences.
 fn unescape(token: &str) -> Option<String> {
     let (mut chars, mut value) = (token.strip_prefix('"')?.strip_suffix('"')?.chars(), String::new());
     let from_hex = |digits: String| char::from_u32(u32::from_str_radix(&digits, 16).ok()?);
@@ -66,7 +66,8 @@ fn unescape(token: &str) -> Option<String> {
     Some(value)
 }
 
-/// The entity literals of a policy file, the `groups` of the users in test cases, or the groups that a schema enumerates.
+/// Returns the entity literals of a policy file, the `groups` of the users in test cases, or the groups that a schema
+/// enumerates.
 #[must_use]
 pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> {
     let (mut previous, mut is_in_list, mut literals) = ([""; 3], false, Vec::new());

@@ -1,4 +1,4 @@
-//! A client's Cedar policies, and the groups and roles that they name. They are evaluated in `woad-authorization`.
+//! A client's Cedar policies, and the groups and roles that they refer to. They are evaluated in `woad-authorization`.
 
 mod bindings;
 mod literals;

@@ -7,13 +7,13 @@ use raft_store_core::{Abort, Level, Read as _, Table, TableId, Tx};
 use crate::ids::{ClientId, RealmId};
 use crate::tables;
 
-/// Versions that are kept, the present one among them.
+/// Number of versions that are kept, including the current one.
 pub const KEPT_VERSIONS: u64 = 20;
 
-/// Which version of its policies is in force for an application. Every decision reads it, so it is small.
+/// The pointer to the current version of a client's policies. Every decision reads it, so it is kept small.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PolicySet {
-    /// From 1.
+    /// The current version, counted from 1.
     #[prost(uint64, tag = "1")]
     pub version: u64,
 }
@@ -35,16 +35,16 @@ impl Table for PolicySets {
 /// A version of a policy set.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PolicyVersion {
-    /// Its files by name, each with the version that wrote it.
+    /// The version's files by name, each with the version that wrote it.
     #[prost(btree_map = "string, uint64", tag = "1")]
     pub files: BTreeMap<String, u64>,
-    /// When it was saved, cluster time in ms.
+    /// The time at which the version was saved, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub at_ms: u64,
-    /// How many policies it has.
+    /// The number of policies.
     #[prost(uint64, tag = "3")]
     pub policies: u64,
-    /// How many test cases.
+    /// The number of test cases.
     #[prost(uint64, tag = "4")]
     pub tests: u64,
     /// The groups and roles in each file. Empty for a version from before level 4, until it is migrated.
@@ -80,12 +80,12 @@ impl Table for PolicyVersions {
 /// A file of policies, a schema, or test cases.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PolicyFile {
-    /// As it was given.
+    /// The file's text, as it was submitted.
     #[prost(string, tag = "1")]
     pub text: String,
 }
 
-/// Files by realm, client, name, and the version that wrote them. A job removes those that no version names.
+/// Files by realm, client, name, and the version that wrote them. A job removes those that no version refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PolicyFiles;
 
@@ -99,7 +99,7 @@ impl Table for PolicyFiles {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// Removes a client's policy set with all its versions; says whether it had one.
+/// Removes a client's policy set with all its versions. Returns whether it had one.
 pub(crate) fn forget(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<bool, Abort> {
     if tx.level() < PolicySets::SINCE {
         return Ok(false);

@@ -1,4 +1,4 @@
-//! Checkpoints: signed heads of audit chains, and the removal of old events behind them.
+//! Checkpoints: signed heads of audit chains, and pruning of the old events behind them.
 
 use data_encoding::HEXLOWER;
 use raft_store_core::audit::{Head, MAX_PRUNED};
@@ -10,49 +10,49 @@ use super::remains;
 use crate::ids::Kid;
 use crate::keys::{GeneratedKey, KeyError, SignError, Signer, SigningAlg, generate};
 
-/// New events after which a chain's head is signed at once.
+/// Number of new events after which a chain's head is signed immediately.
 pub const AFTER_EVENTS: u64 = 1_000;
 /// Milliseconds of cluster time after which a chain's head is signed if there are new events.
 pub const AFTER_MS: u64 = 60_000;
 const DAY_MS: u64 = 24 * 3_600_000;
 
-/// The next thing to do for a chain.
+/// A maintenance action on a chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Sign its head.
+    /// Sign the chain's head.
     Checkpoint,
-    /// Remove its oldest events, from this one on.
+    /// Remove the chain's oldest events.
     Prune {
         /// The number of the first event to remove.
         from: u64,
     },
 }
 
-/// A step, and the head that is signed with it.
+/// An action that is due for a chain, with the head to sign for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Due {
-    /// Which chain.
+    /// The chain to act on.
     pub chain: Chain,
-    /// What is to be done.
+    /// The action to perform.
     pub step: Step,
-    /// The head to sign: the chain's, or the one after the last event to remove.
+    /// The head to sign: the chain's current head, or the head after the last event to remove.
     pub head: Head,
-    /// When this was found to be due.
+    /// The time at which the task was found to be due.
     pub at: Timestamp,
 }
 
-/// What a chain is verified with, and how long its events are kept.
+/// The data needed to verify a chain, and the chain's retention.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Signed {
     /// The newest checkpoint.
     pub checkpoint: Option<String>,
-    /// Public keys as JWKs.
+    /// The verification keys, as JWKs.
     pub keys: Vec<String>,
-    /// Days for which events are kept; `None`: for ever.
+    /// The retention in days; `None` keeps events forever.
     pub keep_days: Option<u32>,
 }
 
-/// The newest checkpoint of a chain, the keys that verify it, and how long events are kept.
+/// Loads the newest checkpoint of a chain, the keys that verify it, and the retention.
 ///
 /// # Errors
 /// When storage fails.
@@ -65,7 +65,7 @@ pub fn signed(read: &impl Read, chain: &Chain) -> Result<Signed, Abort> {
     })
 }
 
-/// The next thing to do for a chain, if anything.
+/// Returns the next task that is due for a chain, if any.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +89,7 @@ pub fn due(view: &View<'_>, chain: &Chain) -> Result<Option<Due>, Abort> {
 /// Generates the key that signs checkpoints, for a cluster that has none.
 ///
 /// # Errors
-/// When the generator fails.
+/// When key generation fails.
 pub fn new_key(random: &[u8; 8]) -> Result<GeneratedKey, KeyError> {
     let kid = Kid::parse(&format!("audit-{:016x}", u64::from_be_bytes(*random))).map_err(|_| KeyError)?;
     generate(SigningAlg::Es256, kid)
@@ -98,7 +98,7 @@ pub fn new_key(random: &[u8; 8]) -> Result<GeneratedKey, KeyError> {
 /// Stores the key, if there is none yet.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller should propagate.
 pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, Abort> {
     if tx.get::<AuditKeys>(&())?.is_some() {
         return Ok(TxDecision::NoWrite(()));
@@ -110,10 +110,10 @@ pub fn store_key(tx: &mut Tx<'_>, key: &GeneratedKey) -> Result<TxDecision<()>, 
     Ok(TxDecision::Commit(()))
 }
 
-/// Signs the head that is due. `None`: the cluster has no key yet.
+/// Signs the head of a task. Returns `None` if the cluster has no key yet.
 ///
 /// # Errors
-/// Inner: when the machine's cryptography fails. Outer: when storage fails, or the node is sealed.
+/// Inner: when signing fails. Outer: when storage fails, or the node is sealed.
 pub fn sign(read: &impl Read, due: &Due) -> Result<Option<Result<String, SignError>>, Abort> {
     let Some(stored) = read.get::<AuditKeys>(&())? else { return Ok(None) };
     let private = read.open::<AuditKeys>(&(), &Sealed(stored.row.private_key))?;
@@ -133,7 +133,7 @@ pub fn sign(read: &impl Read, due: &Due) -> Result<Option<Result<String, SignErr
 /// Stores a signed checkpoint, or removes the events before it.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller should propagate.
 pub fn write(tx: &mut Tx<'_>, due: &Due, jws: &str) -> Result<TxDecision<()>, Abort> {
     let name = due.chain.name().to_owned();
     match due.step {
@@ -145,7 +145,7 @@ pub fn write(tx: &mut Tx<'_>, due: &Due, jws: &str) -> Result<TxDecision<()>, Ab
             let _ = tx.put::<Checkpoints>(name, row)?;
         }
         Step::Prune { from } => {
-            // An operator may have decided in the meantime to keep the events for ever.
+            // An operator may have removed the retention in the meantime.
             if tx.get::<Retentions>(&name)?.is_none() {
                 return Ok(TxDecision::NoWrite(()));
             }

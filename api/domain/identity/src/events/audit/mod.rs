@@ -1,9 +1,8 @@
-//! Audit chains: searching them, their events as lines of the log, their checkpoints, and how long their tails are kept
-//! (store.md 24).
+//! Audit chains: search, log lines, checkpoints and retention (store.md 24).
 //!
-//! Every thousand events, or a minute after one, the leader signs the head of a chain with a key that does nothing else.
-//! Whoever has such a checkpoint can tell whether what was before it has been rewritten. What is older than a chain's
-//! retention is pruned behind a checkpoint of its own.
+//! Every thousand events, or a minute after a new event, the leader signs the head of a chain with a dedicated key. The
+//! holder of such a checkpoint can detect whether earlier events have been rewritten. Events older than a chain's
+//! retention are pruned behind a checkpoint of their own.
 
 mod checkpoint;
 mod line;

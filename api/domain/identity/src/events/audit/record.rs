@@ -1,18 +1,18 @@
-//! Records beside the audit chains.
+//! The records that are stored alongside the audit chains.
 
 use prost::Message;
 use raft_store_core::{Table, TableId};
 
 use crate::tables;
 
-/// The key that signs checkpoints, at the empty key: the cluster's, and used for nothing else.
+/// The cluster's key for signing checkpoints, which is used for nothing else. It is stored under the empty key.
 pub struct AuditKeys;
 
-/// A key's record.
+/// The record of the checkpoint signing key.
 #[derive(Clone, PartialEq, Eq, Message)]
 #[prost(skip_debug)]
 pub struct AuditKey {
-    /// Its id.
+    /// The key id.
     #[prost(string, tag = "1")]
     pub kid: String,
     /// The public key as a JWK.
@@ -38,19 +38,19 @@ impl Table for AuditKeys {
     const NAME: &'static str = "audit keys";
 }
 
-/// The newest checkpoint of each chain, by its name.
+/// The newest checkpoint of each chain, by chain name.
 pub struct Checkpoints;
 
-/// A signed head.
+/// A signed head of a chain.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct Checkpoint {
-    /// Events up to it.
+    /// The number of events that it covers.
     #[prost(uint64, tag = "1")]
     pub count: u64,
-    /// Cluster time, ms.
+    /// The time of the checkpoint, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub at_ms: u64,
-    /// A compact JWS.
+    /// The signed head, as a compact JWS.
     #[prost(string, tag = "3")]
     pub jws: String,
 }
@@ -64,13 +64,13 @@ impl Table for Checkpoints {
     const NAME: &'static str = "audit checkpoints";
 }
 
-/// How long each chain is kept, by its name; without a record: for ever.
+/// The retention of each chain, by chain name. A chain without a record is kept forever.
 pub struct Retentions;
 
-/// A setting.
+/// The retention of a chain.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct Retention {
-    /// Days.
+    /// The number of days for which events are kept.
     #[prost(uint32, tag = "1")]
     pub keep_days: u32,
 }

@@ -1,20 +1,21 @@
-//! What is left of audit events from which people were erased.
+//! Redacted copies of the audit events from which users were erased.
 //!
-//! Their bodies are erased in the chain, which can still be verified, and what they say of everybody else lies beside it.
+//! The original bodies are erased from the chain, which can still be verified. The parts that concern other users are
+//! stored beside it.
 
 use raft_store_core::audit::StoredEvent;
 use raft_store_core::{Abort, Chain, Level, Read, Table, TableId, Tx};
 
 use crate::tables;
 
-/// What is left, by the chain's name and the event's number.
+/// Redacted bodies, by chain name and event number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventRemains;
 
-/// A body without the people who were erased.
+/// An event's body without the users who were erased.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct EventRemain {
-    /// JSON, as other bodies.
+    /// JSON, in the same format as other bodies.
     #[prost(bytes = "vec", tag = "1")]
     pub body: Vec<u8>,
 }
@@ -29,7 +30,7 @@ impl Table for EventRemains {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// Gives events whose bodies were erased together with a person what is left of these. It has another digest than
+/// Fills in the redacted body of each event whose original was erased with a user. Its digest differs from
 /// [`StoredEvent::body_digest`].
 ///
 /// # Errors
@@ -46,7 +47,7 @@ pub fn complete(read: &impl Read, chain: &Chain, events: &mut [StoredEvent]) -> 
     Ok(())
 }
 
-/// Erases what an event says, and leaves this of it.
+/// Erases an event's body and stores this redacted body in its place.
 pub(crate) fn replace(tx: &mut Tx<'_>, chain: &Chain, number: u64, body: Vec<u8>) -> Result<(), Abort> {
     tx.erase_audit(chain, number);
     // Cannot fail with `Taken`: the table has no unique index.
@@ -54,13 +55,13 @@ pub(crate) fn replace(tx: &mut Tx<'_>, chain: &Chain, number: u64, body: Vec<u8>
     Ok(())
 }
 
-/// Erases what an event says, and what is left of it.
+/// Erases an event's body and any redacted copy of it.
 pub(crate) fn erase_all(tx: &mut Tx<'_>, chain: &Chain, number: u64) -> Result<(), Abort> {
     tx.erase_audit(chain, number);
     remove(tx, chain, number)
 }
 
-/// Removes what is left of an event that goes itself.
+/// Removes the redacted copy of an event that is itself being removed.
 pub(super) fn remove(tx: &mut Tx<'_>, chain: &Chain, number: u64) -> Result<(), Abort> {
     if tx.level() >= EventRemains::SINCE {
         tx.delete::<EventRemains>(&(chain.name().to_owned(), number))?;

@@ -1,4 +1,4 @@
-//! How long a chain's events are kept, and which are erased. Operators decide this; the chain itself records it.
+//! Retention and erasure of audit events. Operators decide both, and the chain itself records their decisions.
 
 use raft_store_core::{Abort, Chain, Read, Tx, TxDecision};
 use serde_json::json;
@@ -8,13 +8,13 @@ use super::remains;
 use crate::access::Caller;
 use crate::event;
 
-/// The longest retention that can be set: a century. Longer values are cut to it; only `None` means for ever.
+/// The longest retention that can be set: a century. Larger values are clamped; only `None` means forever.
 pub const MAX_KEEP_DAYS: u32 = 36_500;
 
-/// Sets for how many days a chain's events are kept; `None`: for ever.
+/// Sets the number of days for which a chain's events are kept; `None` keeps them forever.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller should propagate.
 pub fn retain(tx: &mut Tx<'_>, chain: &Chain, days: Option<u32>, caller: &Caller) -> Result<TxDecision<()>, Abort> {
     caller.may_operate()?;
     let name = chain.name().to_owned();
@@ -31,10 +31,10 @@ pub fn retain(tx: &mut Tx<'_>, chain: &Chain, days: Option<u32>, caller: &Caller
     Ok(TxDecision::Commit(()))
 }
 
-/// Erases the body of an event. Its place in the chain, its time and its digest stay.
+/// Erases the body of an event. Its position in the chain, its time and its digest remain.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller should propagate.
 pub fn erase(tx: &mut Tx<'_>, chain: &Chain, number: u64, caller: &Caller) -> Result<TxDecision<()>, Abort> {
     caller.may_operate()?;
     remains::erase_all(tx, chain, number)?;

@@ -1,4 +1,4 @@
-//! Searching a chain: who did what, to whom, when, and from where.
+//! Searches an audit chain by actor, event, user, time and IP address.
 
 use std::net::IpAddr;
 
@@ -13,28 +13,28 @@ use crate::access::Caller;
 use crate::event::Said;
 use crate::ids::UserId;
 
-/// Events that one call looks at.
+/// Maximum number of events that one call examines.
 pub const MAX_LOOKED_AT: u64 = 5_000;
-/// Events that are read at once.
+/// Number of events read per batch.
 const STEP: u64 = 250;
 
-/// The name of an event, such as `user.suspend`, or the beginning that several share, such as `user.`.
+/// The name of an event, such as `user.suspend`, or a prefix that several share, such as `user.`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventName(String);
 
 /// No event has this name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "no event is called {0:?}: give a whole name, such as user.suspend, or its beginning with the dot, such as user. \
-    (docs/audit.md lists them)"
+    "no event is called {0:?}: specify a full name, such as user.suspend, or a prefix with its dot, such as \
+     user. (docs/audit.md lists them)"
 )]
 pub struct UnknownEvent(String);
 
 impl EventName {
-    /// Takes a name that events have, or the beginning of one that ends with a dot.
+    /// Parses the name of a known event, or a prefix of one that ends with a dot.
     ///
     /// # Errors
-    /// When no event has it.
+    /// When no event matches.
     pub fn parse(text: &str) -> Result<Self, UnknownEvent> {
         if is_known(text) { Ok(Self(text.to_owned())) } else { Err(UnknownEvent(text.to_owned())) }
     }
@@ -44,49 +44,49 @@ impl EventName {
     }
 }
 
-/// What is searched for: events that fit all that is given. An event that was erased fits only a search by time; one from which
-/// a person was erased fits by what is left of it.
+/// The criteria of an audit search; an event must match all that are set. An erased event matches only a search by
+/// time. An event from which a user was erased is matched by its redacted body.
 #[derive(Default)]
 pub struct Search<'a> {
-    /// Events that name this person: as the one to whom it happened, as who acted, or in their details.
+    /// Matches events that mention this user: as the object, as the actor, or in their details.
     pub person: Option<UserId>,
-    /// Who acted: the id of a person or a client, the name of an operator or a job, `system` (which all jobs are) or `anonymous`;
-    /// in a realm also a user name.
+    /// The actor: the id of a user or a client, the name of an operator or a job, `system` (which matches all jobs) or
+    /// `anonymous`. In a realm, a user name also works.
     pub actor: Option<String>,
-    /// What happened.
+    /// The event name or prefix.
     pub event: Option<EventName>,
-    /// The earliest time, included.
+    /// The start of the time range, inclusive.
     pub since: Option<Timestamp>,
-    /// The end of the time, not included.
+    /// The end of the time range, exclusive.
     pub until: Option<Timestamp>,
-    /// Whether the request may have come from this address. Refusals are counted by network: an IPv4 address, or an IPv6
-    /// /56, whose first address is asked for.
+    /// A predicate on the IP address that the request came from. Rejected attempts are counted by network (an IPv4
+    /// address or an IPv6 /56), so the predicate gets the network's first address.
     pub address: Option<&'a (dyn Fn(IpAddr) -> bool + Sync)>,
-    /// Only events with lower numbers: what [`Found::next`] said.
+    /// Matches only events with lower numbers. Pass [`Found::next`] here to continue a search.
     pub before: Option<u64>,
-    /// Events to find at most.
+    /// Maximum number of events to return.
     pub limit: usize,
 }
 
-/// Events that were found, the newest first.
+/// One page of matching events, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// Perhaps none, although there are some: a call looks at [`MAX_LOOKED_AT`] events at most.
+    /// The events. May be empty even if matches exist, because a call examines at most [`MAX_LOOKED_AT`] events.
     pub events: Vec<StoredEvent>,
-    /// Where the search goes on, as [`Search::before`]; `None`: it has seen all.
+    /// The value for [`Search::before`] that continues the search; `None` if it is complete.
     pub next: Option<u64>,
 }
 
 /// Searches the cluster's own chain, for an operator.
 ///
 /// # Errors
-/// When the caller is none, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn in_cluster(view: &View<'_>, search: &Search<'_>, caller: &Caller) -> Result<Found, Abort> {
     caller.may_operate()?;
     of_chain(view, &Chain::Cluster, search, None)
 }
 
-/// Searches a chain, for whoever may see it. `named` is the person whose user name the actor's is.
+/// Searches a chain without an access check. `named` is the user whose user name equals the requested actor.
 pub(crate) fn of_chain(
     view: &View<'_>,
     of: &Chain,
@@ -122,7 +122,7 @@ pub(crate) fn of_chain(
     Ok(Found { events, next: (next > since).then_some(next) })
 }
 
-/// The revision of a chain's last event before a time; zero: none is kept.
+/// Returns the revision of a chain's last event before a time, or zero if no such event is retained.
 pub(crate) fn revision_before(view: &View<'_>, chain: &str, at: Timestamp) -> Result<raft_store_core::Revision, Abort> {
     let all = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
     let last = first_at(view, chain, all.clone(), at)? - 1;
@@ -131,7 +131,7 @@ pub(crate) fn revision_before(view: &View<'_>, chain: &str, at: Timestamp) -> Re
     Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
 }
 
-/// The number of the first of these events that happened at a time or after it. They are ordered by time.
+/// Returns the number of the first event in a range that happened at or after a time. Events are ordered by time.
 fn first_at(view: &View<'_>, chain: &str, among: std::ops::Range<u64>, at: Timestamp) -> Result<u64, Abort> {
     let (mut low, mut high) = (among.start, among.end);
     while low < high {
@@ -145,9 +145,10 @@ fn first_at(view: &View<'_>, chain: &str, among: std::ops::Range<u64>, at: Times
 }
 
 impl Search<'_> {
-    /// `person` is how the person's id stands in a body, `actors` what the wanted actor may be called there.
+    /// `person` is the user's id as it appears in a body, and `actors` are the names that the requested actor may have
+    /// there.
     fn fits(&self, person: Option<&str>, actors: &[String], event: &StoredEvent) -> bool {
-        // Ids have nothing that JSON would write in another way.
+        // Ids contain nothing that JSON would escape.
         if person.is_some_and(|id| memmem::find(&event.body, id.as_bytes()).is_none()) {
             return false;
         }
@@ -162,7 +163,7 @@ impl Search<'_> {
     }
 }
 
-/// The addresses from which came what an event tells of.
+/// Returns the IP addresses that an event's requests came from.
 fn addresses<'a>(said: &'a Said<'_>) -> impl Iterator<Item = IpAddr> + use<'a> {
     let counted = said.changes.get("refused").and_then(Value::as_array).into_iter().flatten();
     said.address.into_iter().chain(counted.filter_map(|count| count.get("network")?.as_str()?.parse().ok()))

@@ -16,7 +16,7 @@ fn admin() -> Caller {
     Caller::operator("ann", Some("10.0.0.7".parse().unwrap()), "r2")
 }
 
-/// Second 0: the realm is made. 1: alice and bob are made. 2: ann puts alice into a group. 3: ann suspends bob.
+/// Second 0: the realm is created. 1: alice and bob are created. 2: ann adds alice to a group. 3: ann suspends bob.
 fn world() -> World {
     let world = World::new();
     let realm = world.realm();
@@ -40,7 +40,7 @@ fn search(world: &World, search: &Search<'_>) -> Found {
     world.store.look(|view| access::see(view, &vo(), &caller, Right::ReadRealm)?.events(search)).unwrap()
 }
 
-/// The names of what is found, the newest first; `-`: erased.
+/// Returns the names of the matching events, newest first, with `-` for an erased one.
 fn names(world: &World, wanted: Search<'_>) -> Vec<String> {
     let found = search(world, &Search { limit: 100, ..wanted });
     assert_eq!(found.next, None);

@@ -1,4 +1,4 @@
-//! Tokens by client. There may be thousands of clients, so a node writes these numbers once an hour.
+//! Token counts per client. There may be thousands of clients, so a node writes these counts only once an hour.
 
 use std::collections::BTreeMap;
 
@@ -9,18 +9,18 @@ use super::record::KEPT_MS;
 use crate::ids::RealmId;
 use crate::tables;
 
-/// What all nodes counted for a client on a day.
+/// The total that all nodes counted for a client on one day.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct ClientFigure {
-    /// Access tokens that were issued.
+    /// The number of access tokens issued.
     #[prost(uint64, tag = "1")]
     pub tokens: u64,
-    /// When the record goes, cluster time in ms.
+    /// The expiry of the record, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub kept_until_ms: u64,
 }
 
-/// Figures by realm, [day](super::day) and client.
+/// Token counts by realm, [day](super::day) and client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientFigures;
 
@@ -38,15 +38,15 @@ impl Table for ClientFigures {
     }
 }
 
-/// Tokens of a realm's client.
+/// A realm, a client id, and the number of tokens issued to that client.
 pub type ClientCount = (RealmId, String, u64);
 
-/// Counts at this node, since the last [`take`](Self::take).
+/// This node's token counts since the last [`take`](Self::take).
 #[derive(Debug, Default)]
 pub struct ByClient(Mutex<BTreeMap<RealmId, BTreeMap<String, u64>>>);
 
 impl ByClient {
-    /// Counts tokens of a client. Allocates only for its first.
+    /// Counts tokens of a client. Allocates only for the client's first token.
     pub fn add(&self, realm: &RealmId, client: &str, tokens: u64) {
         let mut all = self.0.lock();
         match all.get_mut(realm).and_then(|clients| clients.get_mut(client)) {
@@ -55,7 +55,7 @@ impl ByClient {
         }
     }
 
-    /// What was counted since the last call.
+    /// Returns and resets the counts.
     pub fn take(&self) -> Vec<ClientCount> {
         let all = std::mem::take(&mut *self.0.lock());
         all.into_iter()
@@ -66,7 +66,8 @@ impl ByClient {
     }
 }
 
-/// Adds what a node counted to the records of a day. Before the cluster can keep them, the numbers are dropped.
+/// Adds a node's counts to the records of a day. The counts are dropped while the cluster level is too low to store
+/// them.
 ///
 /// # Errors
 /// When storage fails.

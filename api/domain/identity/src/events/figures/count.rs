@@ -1,4 +1,4 @@
-//! What a node has counted and not written down yet.
+//! Usage counts that a node has not stored yet.
 
 use std::collections::BTreeMap;
 
@@ -9,17 +9,18 @@ use super::{DAYS, day};
 use crate::ids::RealmId;
 use crate::signin::SignedIn;
 
-/// Numbers of one realm.
+/// The usage counts of one realm.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Counted {
-    /// Sign-ins.
+    /// The number of sign-ins.
     pub sign_ins: u64,
-    /// People who signed in for the first time that day. The first number is of those who did so on the day before as well, the second
-    /// of those for whom it was two days, and so on; the last is of those who had not signed in for longer, or never.
+    /// The users who signed in for the first time that day, bucketed by the days since their previous sign-in. The
+    /// first bucket is for one day, the second for two, and so on; the last is for users who had not signed in for
+    /// longer, or ever.
     ///
-    /// So it can be told how many different people signed in within some days, and nobody needs to remember who.
+    /// This yields the number of distinct users over several days without recording who they were.
     pub people: [u64; DAYS],
-    /// Access tokens that were issued.
+    /// The number of access tokens issued.
     pub tokens: u64,
 }
 
@@ -33,7 +34,7 @@ impl Counted {
     }
 }
 
-/// Counts at this node, since the last [`take`](Self::take).
+/// This node's usage counts since the last [`take`](Self::take).
 #[derive(Debug, Default)]
 pub struct Figures(Mutex<BTreeMap<RealmId, Counted>>);
 
@@ -58,19 +59,19 @@ impl Figures {
         let since = since.map_or(DAYS, |days| usize::try_from(days).unwrap_or(DAYS).min(DAYS));
         self.note(realm, |counted| {
             counted.sign_ins += 1;
-            // Who has signed in today is counted already.
+            // A user who has already signed in today is not counted again.
             if let Some(of) = since.checked_sub(1).and_then(|place| counted.people.get_mut(place)) {
                 *of += 1;
             }
         });
     }
 
-    /// What was counted since the last call.
+    /// Returns and resets the counts.
     pub fn take(&self) -> Vec<(RealmId, Counted)> {
         std::mem::take(&mut *self.0.lock()).into_iter().collect()
     }
 
-    /// Adds what could not be written down, so that it is tried again.
+    /// Returns counts that could not be stored to the counter, so that they are retried.
     pub fn put_back(&self, counted: &[(RealmId, Counted)]) {
         for (realm, more) in counted {
             self.note(realm, |counted| counted.add(more));

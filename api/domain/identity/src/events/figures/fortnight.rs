@@ -1,4 +1,4 @@
-//! The last two weeks, and how they compare with the two before.
+//! Usage in the last two weeks, compared with the two weeks before.
 
 use raft_store_core::{Abort, Read as _, View};
 
@@ -8,35 +8,35 @@ use super::{DAYS, day};
 use crate::access::{self, Caller, Right};
 use crate::ids::RealmId;
 
-/// Records that are read at most: one a day and node.
+/// Maximum number of records to read. There is one per day and node.
 const MOST: usize = 4096;
 
-/// How a number went on the last [`DAYS`] days. Today is left out, since it is not over.
+/// The values of one statistic over the last [`DAYS`] days. Today is excluded because it is incomplete.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Course {
-    /// The number of each day, the oldest first.
+    /// The value for each day, oldest first.
     pub days: Vec<u64>,
-    /// That of all days together. Somebody who signed in on several is counted once.
+    /// The total over all days. A user who signed in on several of them is counted once.
     pub total: u64,
-    /// That of as many days before them; `None`: the cluster did not count on all of these.
+    /// The total of the preceding window; `None` if the cluster has no counts for all of it.
     pub before: Option<u64>,
 }
 
-/// How much a realm was used. `None`: the caller may not see whom or what it is about.
+/// The usage of a realm. A series is `None` if the caller may not read the users or clients that it concerns.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fortnight {
     /// Sign-ins.
     pub sign_ins: Option<Course>,
-    /// People who signed in.
+    /// Distinct users who signed in.
     pub people: Option<Course>,
-    /// Access tokens that were issued.
+    /// Access tokens issued.
     pub tokens: Option<Course>,
 }
 
-/// The figures of the last days, as far as the caller may see them.
+/// Loads the usage statistics of the last days, as far as the caller may see them.
 ///
 /// # Errors
-/// When storage fails, or what the caller presented does not count any more.
+/// When storage fails, or the caller's credential is no longer valid.
 pub fn fortnight(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<Fortnight, Abort> {
     let rights = access::which(view, realm, caller, &[Right::ReadPeople, Right::ReadClients])?;
     let (people, clients) = (rights.first() == Some(&true), rights.get(1) == Some(&true));
@@ -65,7 +65,8 @@ pub fn fortnight(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Result<Fo
     })
 }
 
-/// How many different people signed in on some days: on each, those who had not since the first of them.
+/// Counts the distinct users who signed in on these days. Each day contributes the users who had not signed in since
+/// the first day.
 fn different(days: &[Counted]) -> u64 {
     days.iter().enumerate().map(|(place, day)| day.people.iter().skip(place).sum::<u64>()).sum()
 }

@@ -1,7 +1,8 @@
-//! How much a realm is used, day by day: sign-ins, people who signed in, tokens.
+//! Daily usage statistics of a realm: sign-ins, distinct users and tokens.
 //!
-//! Each node counts in memory ([`Figures`]), and adds that to its own record of the day every few minutes. So no token writes anything,
-//! and no node waits for another. What was counted since is lost when a node ends. The records hold numbers alone, nothing of people.
+//! Each node counts in memory ([`Figures`]) and adds the counts to its own record of the day every few minutes. Issuing
+//! a token therefore writes nothing, and no node waits for another. Unwritten counts are lost when a node exits. The
+//! records hold only numbers and no personal data.
 
 mod by_client;
 mod count;
@@ -15,11 +16,11 @@ pub use record::{DailyFigure, DailyFigures, pause, write};
 
 use raft_store_core::Timestamp;
 
-/// Days that are looked at together.
+/// Number of days in a reporting window.
 pub const DAYS: usize = 14;
 const DAY_MS: u64 = 24 * 3600 * 1000;
 
-/// The number of a day (UTC), counted from 1970.
+/// Returns the number of the UTC day, counted from the Unix epoch.
 #[must_use]
 pub fn day(at: Timestamp) -> u32 {
     u32::try_from(at.0 / DAY_MS).unwrap_or(u32::MAX)

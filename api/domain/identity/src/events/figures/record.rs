@@ -1,4 +1,4 @@
-//! What is stored of each day.
+//! The stored daily statistics.
 
 use std::time::Duration;
 
@@ -9,29 +9,29 @@ use super::{DAY_MS, DAYS};
 use crate::ids::RealmId;
 use crate::tables;
 
-/// How long figures are kept: a year, and the days with which it is compared.
+/// Retention of statistics: a year, plus the days that it is compared with.
 pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
-/// How long a node counts before it writes: what a crash loses.
+/// Interval at which a node writes its counts. A crash loses at most this much.
 const EVERY: Duration = Duration::from_secs(5 * 60);
 
-/// What one node counted on a day.
+/// One node's counts for one day.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct DailyFigure {
-    /// Sign-ins.
+    /// The number of sign-ins.
     #[prost(uint64, tag = "1")]
     pub sign_ins: u64,
     /// See [`Counted::people`].
     #[prost(uint64, repeated, tag = "2")]
     pub people: Vec<u64>,
-    /// Access tokens that were issued.
+    /// The number of access tokens issued.
     #[prost(uint64, tag = "3")]
     pub tokens: u64,
-    /// When the record goes, cluster time in ms.
+    /// The expiry of the record, in milliseconds of cluster time.
     #[prost(uint64, tag = "4")]
     pub kept_until_ms: u64,
 }
 
-/// Figures by realm, [day](super::day) and node.
+/// Statistics by realm, [day](super::day) and node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DailyFigures;
 
@@ -49,7 +49,7 @@ impl Table for DailyFigures {
 }
 
 impl DailyFigure {
-    /// The numbers in it.
+    /// Returns the counts that the record holds.
     #[must_use]
     pub fn counted(&self) -> Counted {
         let mut people = [0; DAYS];
@@ -58,14 +58,15 @@ impl DailyFigure {
     }
 }
 
-/// How long a node counts from now on until it writes. What it counted belongs to the day on which it began, so it never counts beyond
-/// the end of that.
+/// Returns the time until a node next writes its counts. Counts belong to the day on which the interval began, so an
+/// interval never crosses midnight.
 #[must_use]
 pub fn pause(now: Timestamp) -> Duration {
     EVERY.min(Duration::from_millis(DAY_MS - now.0 % DAY_MS))
 }
 
-/// Adds what a node counted to its records of a [day](super::day). Before the cluster can keep them, the numbers are dropped.
+/// Adds a node's counts to its records of a [day](super::day). The counts are dropped while the cluster level is too
+/// low to store them.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Attempts to send a message, from their beginning to what became of them.
+//! Delivery attempts, from claiming a message to recording the outcome.
 
 use raft_store_core::{Abort, Read as _, Timestamp, Tx, TxDecision};
 
@@ -7,58 +7,57 @@ use super::record::{
 };
 use crate::{Decided, refuse, restore};
 
-/// Characters of an answer that are kept.
+/// Maximum number of characters of a response that are stored.
 const MAX_ANSWER: usize = 500;
-/// After the first attempt that failed.
+/// Delay after the first failed attempt.
 const FIRST_PAUSE_MS: u64 = 1_000;
-/// Each pause is so many times as long as the one before.
+/// Factor by which each delay exceeds the previous one.
 const GROWTH: u64 = 4;
-/// The longest pause.
 const LONGEST_PAUSE_MS: u64 = 3 * 3_600_000;
-/// Why somebody has to decide about a message that waits, or was being sent, in a backup. What was done after that backup is
-/// not known.
+/// The reason why an operator must decide about a message that was waiting or being sent in a backup: nothing is known
+/// about events after that backup.
 const RESTORED: &str =
     "the cluster was restored from a backup in which this message waits; it may have been sent since";
 
 /// A process that sends messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sender {
-    /// Its node.
+    /// The id of the node.
     pub node: u64,
-    /// A number by which it differs from the node's other processes.
+    /// A number that distinguishes this process from the node's other processes.
     pub process: u64,
 }
 
-/// What became of an attempt.
+/// The outcome of a delivery attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The receiver took the message, and said this.
+    /// The recipient accepted the message, with this response.
     Sent(String),
-    /// The receiver does not take this message now.
+    /// The recipient temporarily rejected this message.
     Later(String),
-    /// The receiver can't be reached now, whatever the message. Whoever sends must leave it in peace for a while.
+    /// The recipient is unreachable for all messages. The sender must back off for a while.
     Unreachable(String),
-    /// The receiver will never take it.
+    /// The recipient permanently rejected the message.
     Refused(String),
-    /// It was sent, but there was no answer.
+    /// The message was sent, but no response arrived.
     Unknown(String),
-    /// It was not tried after all.
+    /// No attempt was made after all.
     NotTried,
 }
 
-/// The message is not to be sent now: somebody else sends it, or it was dropped.
+/// The message must not be sent now: another process is sending it, or it was dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the message is not to be sent now")]
 pub struct NotDue;
 
-/// Marks a message as under way. To be committed before anything is sent that can't be taken back.
+/// Marks a message as under way. Commit this before sending anything irrevocable.
 ///
 /// # Errors
-/// Inner: [`NotDue`]; it must not be sent then.
+/// Inner: [`NotDue`]; the message must not be sent then.
 pub fn claim(tx: &mut Tx<'_>, at: &MessageKey, by: &Sender) -> Decided<(), NotDue> {
     let now = tx.now();
     let Some(mut stored) = tx.get::<Outbox>(at)? else { return refuse(NotDue) };
-    // Its end may have come while a slow mail server was asked whether it takes it.
+    // The message may have expired while a slow SMTP server was being asked whether it accepts it.
     if !stored.row.is(State::Waiting) || stored.row.next_ms > now.0 || stored.row.ends_ms <= now.0 {
         return refuse(NotDue);
     }
@@ -73,8 +72,8 @@ pub fn claim(tx: &mut Tx<'_>, at: &MessageKey, by: &Sender) -> Decided<(), NotDu
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Writes down what became of an attempt. `claimed`: whether the message was marked as under way. Does nothing if somebody
-/// else decided meanwhile.
+/// Records the outcome of an attempt. `claimed` is whether the message was marked as under way. Does nothing if the
+/// message was settled elsewhere in the meantime.
 ///
 /// # Errors
 /// When storage fails.
@@ -87,7 +86,7 @@ pub fn end(
 ) -> Result<TxDecision<()>, Abort> {
     let Some(mut stored) = tx.get::<Outbox>(at)? else { return Ok(TxDecision::NoWrite(())) };
     let is_own = (stored.row.node, stored.row.process) == (by.node, by.process);
-    // A sender that was taken for ended, because it hung or was cut off, still knows what became of the message.
+    // A sender that was presumed dead, because it hung or was cut off, still knows the outcome.
     let is_unsettled = stored.row.is(State::UnderWay) || stored.row.is(State::InDoubt);
     let is_open = if claimed { is_unsettled && is_own } else { stored.row.is(State::Waiting) };
     if !is_open || (!claimed && *outcome == Outcome::NotTried) {
@@ -101,14 +100,14 @@ pub fn end(
     Ok(TxDecision::Commit(()))
 }
 
-/// Whether the process that sends a message has ended without a word.
+/// Whether the process that is sending a message has exited without recording an outcome.
 pub(super) fn is_interrupted(row: &Message, own: &Sender, now: Timestamp) -> Result<bool, Abort> {
     let was_before = row.node == own.node && row.process != own.process;
     let is_silent = now.0 >= row.since_ms.saturating_add(row.kind()?.patience_ms());
     Ok(row.is(State::UnderWay) && (was_before || is_silent))
 }
 
-/// Settles a message whose attempt was [interrupted](super::interrupted), as its kind says.
+/// Settles a message whose attempt was [interrupted](super::interrupted), according to its kind.
 ///
 /// # Errors
 /// When storage fails.
@@ -122,7 +121,7 @@ pub fn resolve(tx: &mut Tx<'_>, at: &MessageKey, own: &Sender) -> Result<TxDecis
     Ok(TxDecision::Commit(()))
 }
 
-/// Gives up a message whose time is over.
+/// Marks a message as failed because its delivery deadline has passed.
 ///
 /// # Errors
 /// When storage fails.
@@ -157,16 +156,16 @@ fn settle(tx: &mut Tx<'_>, mut stored: StoredMessage, outcome: Outcome) -> Resul
     }
 }
 
-/// Leaves a message to an operator.
+/// Holds a message for an operator's decision.
 fn doubt(tx: &mut Tx<'_>, mut stored: StoredMessage, why: String) -> Result<(), Abort> {
     (stored.row.state, stored.row.since_ms) = (State::InDoubt.stored().into(), tx.now().0);
     stored.row.answer = short(why);
     write(tx, &stored.key, stored.row)
 }
 
-/// Lets a message wait for its next attempt, unless a newer one about the same does already.
+/// Queues a message for its next attempt, unless a newer one with the same topic is already waiting.
 fn wait(tx: &mut Tx<'_>, mut stored: StoredMessage, next: Timestamp) -> Result<(), Abort> {
-    // Written anew it would count as a message of today, and be sent.
+    // Rewriting the record would make it look newer than the restore, and it would be sent.
     if restore::is_of_past_life(tx, stored.revision)? {
         return doubt(tx, stored, RESTORED.to_owned());
     }
@@ -175,13 +174,13 @@ fn wait(tx: &mut Tx<'_>, mut stored: StoredMessage, next: Timestamp) -> Result<(
         return finish(tx, stored, State::Replaced, None);
     }
     stored.row.state = State::Waiting.stored().into();
-    // At its end at the latest somebody looks at it again.
+    // The message is examined again at its deadline at the latest.
     stored.row.next_ms = next.0.min(stored.row.ends_ms);
     stored.row.since_ms = tx.now().0;
     write(tx, &stored.key, stored.row)
 }
 
-/// Ends a message. What it says stays only if somebody may still want to send it.
+/// Moves a message to a final state. Its content is kept only if an operator may still want to retry it.
 pub(super) fn finish(
     tx: &mut Tx<'_>,
     mut stored: StoredMessage,
@@ -207,7 +206,7 @@ pub(super) fn finish(
 }
 
 pub(super) fn write(tx: &mut Tx<'_>, at: &MessageKey, row: Message) -> Result<(), Abort> {
-    // Cannot fail with `Taken`: whoever lets a message wait has looked for another one with its topic.
+    // Cannot fail with `Taken`: callers that queue a message have checked for another one with its topic.
     let _ = tx.put::<Outbox>(at.clone(), row)?;
     Ok(())
 }
@@ -216,7 +215,7 @@ fn short(answer: String) -> String {
     if answer.chars().count() <= MAX_ANSWER { answer } else { answer.chars().take(MAX_ANSWER).collect() }
 }
 
-/// How long a message waits that was put off so often.
+/// Returns the delay for a message that has been deferred this many times.
 fn pause_ms(put_off: u32) -> u64 {
     let grown = GROWTH.saturating_pow(put_off.saturating_sub(1)).saturating_mul(FIRST_PAUSE_MS);
     grown.min(LONGEST_PAUSE_MS)

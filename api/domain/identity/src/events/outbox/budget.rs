@@ -1,8 +1,9 @@
-//! How many messages a [`Queue`] accepts, by priority.
+//! Limits the number of messages that a [`Queue`] accepts, by priority.
 //!
-//! Counting a queue in each transaction would make all its writers conflict. So the leader counts every few seconds, and stores a
-//! limit for each queue that has passed a budget; writers read only that limit. A queue can therefore exceed a budget by what is
-//! written between two counts. Jobs, which write fastest, also ask [`has_room_for_email`] before each step.
+//! Counting a queue in each transaction would make all its writers conflict. So the leader counts every few seconds,
+//! and stores a limit for each queue that has exceeded a budget; writers read only that limit. A queue can therefore
+//! exceed a budget by the messages written between two counts. Jobs, which write fastest, also check
+//! [`has_room_for_email`] before each step.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +15,14 @@ use super::shared_limit;
 use crate::ids::RealmId;
 use crate::tables;
 
-/// The length at which a queue rejects urgent messages. A mail server that is down must not fill the disks.
+/// The length at which a queue rejects urgent messages. An SMTP server that is down must not cause the disks to fill
+/// up.
 pub const MAX_WAITING: usize = 10_000;
 
 impl Priority {
-    /// The queue length at which messages of this priority are rejected, so that each leaves a reserve for the more urgent ones.
-    /// Logouts have no budget: each replaces a stored entry of
-    /// about its own size, and is given up after some hours.
+    /// The queue length at which messages of this priority are rejected, so that each priority leaves a reserve for the
+    /// more urgent ones. Logouts have no budget: each replaces a stored entry of about its own size, and is abandoned
+    /// after a few hours.
     #[must_use]
     pub const fn budget(self) -> Option<usize> {
         match self {
@@ -33,10 +35,10 @@ impl Priority {
     }
 }
 
-/// The most urgent priority that a queue has no room for.
+/// Returns the most urgent priority that a queue has no room for.
 ///
-/// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave only when an operator decides, and after
-/// a restore there may be thousands, which must not hold back the jobs for good.
+/// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave the queue only when an
+/// operator decides, and after a restore there may be thousands, which must not block the jobs indefinitely.
 fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, Abort> {
     let all = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
     if all >= MAX_WAITING {
@@ -46,7 +48,7 @@ fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, Ab
     Ok(Priority::ALL.iter().copied().find(|priority| priority.budget().is_some_and(|budget| waiting >= budget)))
 }
 
-/// The limit of a queue that has passed a budget.
+/// The limit of a queue that has exceeded a budget.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct QueueLimit {
     /// A [`Priority`]: the queue rejects it and all less urgent ones.
@@ -83,7 +85,7 @@ pub fn rejects(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bo
     Ok(priority >= Priority::from_stored(limit.row.rejects)?)
 }
 
-/// Whether a job may write emails of this priority for a realm, by the present length of its queue.
+/// Whether a job may write emails of this priority for a realm, given the current length of its queue.
 ///
 /// # Errors
 /// When storage fails.
@@ -99,12 +101,12 @@ pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) 
     Ok(view.count_index::<MessagesByTurn>(&(Kind::Mail.stored(),), budget)? < budget)
 }
 
-/// A queue whose stored limit no longer fits its length.
+/// A queue whose stored limit no longer matches its length.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LimitChange {
     /// The queue.
     pub queue: Queue,
-    /// The most urgent priority that it is to reject; `None`: it accepts everything again.
+    /// The most urgent priority that the queue must reject; `None` if it accepts everything again.
     pub rejects: Option<Priority>,
 }
 

@@ -1,4 +1,4 @@
-//! Budgets and turns of queues.
+//! Tests of queue budgets and delivery order.
 
 use raft_store_core::{Level, Read as _, TxDecision};
 
@@ -41,7 +41,7 @@ fn copy(world: &World, original: &MessageKey, numbers: std::ops::Range<usize>) {
     }
 }
 
-/// Does what the leader does every few seconds.
+/// Updates the queue limits, as the leader does every few seconds.
 fn update_limits(world: &World) {
     for change in world.store.look(limit_changes).unwrap() {
         world.store.run(|tx| change_limit(tx, &change)).unwrap();

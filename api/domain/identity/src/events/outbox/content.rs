@@ -1,4 +1,4 @@
-//! What messages say.
+//! The content of outbox messages.
 
 use std::fmt;
 
@@ -11,25 +11,25 @@ use super::record::{Contents, Kind, MessageKey, SealedContent};
 use crate::text;
 use crate::user::fields::is_email;
 
-/// Characters of a subject: more is cut by the programs that show it.
+/// Maximum length of a subject. Email clients truncate longer ones.
 const MAX_SUBJECT: usize = 200;
-/// Bytes of a webhook's address.
+/// Maximum length of a webhook's URL.
 const MAX_URL: usize = 2_048;
 
-/// A mail to one person.
+/// An email to one recipient.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Mail {
-    /// The address.
+    /// The recipient's email address.
     #[prost(string, tag = "1")]
     pub to: String,
     /// The subject.
     #[prost(string, tag = "2")]
     pub subject: String,
-    /// The text.
+    /// The plain-text body.
     #[prost(string, tag = "3")]
     pub text: String,
-    /// The same as HTML; empty: there is none.
+    /// The HTML body; empty if there is none.
     #[prost(string, tag = "4")]
     pub html: String,
 }
@@ -38,46 +38,47 @@ pub struct Mail {
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Webhook {
-    /// An https address.
+    /// The https URL to post to.
     #[prost(string, tag = "1")]
     pub url: String,
-    /// The body: JSON.
+    /// The JSON body.
     #[prost(string, tag = "2")]
     pub body: String,
-    /// The key that it is signed with; empty: it is not signed.
+    /// The signing key; empty if the request is not signed.
     #[prost(bytes = "vec", tag = "3")]
     pub key: Vec<u8>,
 }
 
-/// A POST request that tells a client of [the end of a session](crate::backchannel). Its token is made anew for each attempt.
+/// A POST request that notifies a client of [the end of a session](crate::backchannel). Its token is regenerated for
+/// each attempt.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Logout {
-    /// The client's address for it.
+    /// The client's back-channel logout URL.
     #[prost(string, tag = "1")]
     pub url: String,
-    /// The client.
+    /// The client id.
     #[prost(string, tag = "2")]
     pub client: String,
-    /// The person's id.
+    /// The user id.
     #[prost(string, tag = "3")]
     pub user: String,
-    /// The session.
+    /// The session id.
     #[prost(string, tag = "4")]
     pub sid: String,
-    /// What a SAML application calls the person.
+    /// The `NameID` by which a SAML service provider knows the user.
     #[prost(message, optional, tag = "5")]
     pub name_id: Option<woad_saml::NameId>,
 }
 
-/// What a message says.
+/// The content of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// See [`Mail`].
+    /// An email.
     Mail(Mail),
-    /// See [`Webhook`].
+    /// A webhook request.
     Webhook(Webhook),
-    /// See [`Logout`]. It is sent and listed as a webhook.
+    /// A back-channel logout, which is sent and listed as a webhook.
     Logout(Logout),
 }
 
@@ -104,7 +105,7 @@ struct Encoded {
 }
 
 impl Content {
-    /// What kind of message it makes.
+    /// Returns the kind of message that carries this content.
     #[must_use]
     pub const fn kind(&self) -> Kind {
         match self {
@@ -113,7 +114,7 @@ impl Content {
         }
     }
 
-    /// Checks it, and answers for whom it is.
+    /// Validates the content and returns its recipient.
     pub(super) fn receiver(&self) -> Result<String, OutboxError> {
         let (length, receiver) = match self {
             Self::Mail(mail) => {
@@ -144,7 +145,7 @@ impl Content {
     }
 }
 
-/// What a message says; `None`: it is deleted.
+/// Loads a message's content. Returns `None` if it has been deleted.
 pub(super) fn read(read: &impl Read, at: &MessageKey) -> Result<Option<Content>, Abort> {
     let Some(stored) = read.get::<Contents>(at)? else { return Ok(None) };
     let plain = read.open::<Contents>(at, &Sealed(stored.row.sealed))?;
@@ -156,7 +157,7 @@ pub(super) fn read(read: &impl Read, at: &MessageKey) -> Result<Option<Content>,
         .or(encoded.logout.map(Content::Logout)))
 }
 
-/// Scheme, host and port of an https address without credentials.
+/// Validates an https URL without credentials, and returns its scheme, host and port.
 fn server(url: &str) -> Result<String, OutboxError> {
     let parsed = Url::parse(url).map_err(|_| OutboxError::Url)?;
     let is_bare = parsed.username().is_empty() && parsed.password().is_none() && parsed.fragment().is_none();

@@ -1,4 +1,4 @@
-//! What operators decide about messages.
+//! Operator actions on outbox messages: test, retry and discard.
 
 use raft_store_core::{Abort, Chain, Read as _, Tx, TxDecision};
 use serde_json::json;
@@ -12,17 +12,17 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::MessageId;
 use crate::{Decided, event, refuse};
 
-/// Why nothing was decided.
+/// An error from retrying or discarding a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DecideError {
-    /// There is no such message, or no longer.
+    /// The message does not exist, or no longer exists.
     #[error("no such message")]
     NoSuchMessage,
-    /// It is under way, or has come to its end.
+    /// The message is being sent, or has reached a final state.
     #[error("that is not possible: the message is {}", .0.name())]
     Settled(State),
-    /// What it says is not true any more.
-    #[error("a link in this message has ended: have a new one sent")]
+    /// The message's content is no longer valid.
+    #[error("a link in this message has expired: request a new one")]
     Ended,
 }
 
@@ -36,7 +36,7 @@ impl Refusal for DecideError {
     }
 }
 
-/// Writes a message of the cluster's own by which an operator tries whether messages arrive.
+/// Queues a cluster-level message with which an operator tests delivery.
 ///
 /// # Errors
 /// Inner: see [`OutboxError`]; nothing is written then.
@@ -52,7 +52,8 @@ pub fn test(tx: &mut Tx<'_>, content: &Content, random: [u8; 10], caller: &Calle
     Ok(TxDecision::Commit(Ok(id)))
 }
 
-/// Has a message sent now that waits, that failed, or that may have been delivered: then its receiver may get it twice.
+/// Queues a waiting, failed or in-doubt message for immediate delivery. The recipient of an in-doubt message may get it
+/// twice.
 ///
 /// # Errors
 /// Inner: see [`DecideError`]; nothing is written then.
@@ -71,18 +72,18 @@ pub fn retry(tx: &mut Tx<'_>, at: &MessageKey, caller: &Caller) -> Decided<(), D
         return refuse(DecideError::Settled(State::Replaced));
     }
     record(tx, &stored, "message.retry", caller)?;
-    // Neither can fail with `Taken`: no other message of the topic waits.
+    // Neither write can fail with `Taken`: no other message with this topic is waiting.
     let _ = tx.put::<Contents>(at.clone(), SealedContent { kept_until_ms: 0, ..content.row })?;
     stored.row.state = State::Waiting.stored().into();
     (stored.row.next_ms, stored.row.since_ms, stored.row.kept_until_ms) = (now.0, now.0, 0);
     stored.row.ends_ms = end_ms(now, stored.row.valid_until_ms);
-    // The pauses begin anew.
+    // The backoff starts again.
     (stored.row.attempts, stored.row.put_off) = (0, 0);
     write(tx, at, stored.row)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Drops a message: it is not sent any more, and what it says is deleted.
+/// Drops a message: it will not be sent, and its content is deleted.
 ///
 /// # Errors
 /// Inner: see [`DecideError`]; nothing is written then.
@@ -96,7 +97,7 @@ pub fn discard(tx: &mut Tx<'_>, at: &MessageKey, caller: &Caller) -> Decided<(),
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// A message about which something can be decided.
+/// Loads a message that an operator can retry or discard.
 fn open(tx: &Tx<'_>, at: &MessageKey, caller: &Caller) -> Result<Result<StoredMessage, DecideError>, Abort> {
     caller.may_operate()?;
     let Some(stored) = tx.get::<Outbox>(at)? else { return Ok(Err(DecideError::NoSuchMessage)) };

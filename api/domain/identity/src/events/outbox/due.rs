@@ -1,4 +1,4 @@
-//! Which messages are to be sent, and how many there are.
+//! Finds the messages that are due, and counts the outbox.
 
 use std::collections::BTreeMap;
 
@@ -12,21 +12,22 @@ use super::record::{
 };
 use crate::ids::MessageId;
 
-/// Messages of one queue and priority that are read together: more than may be sent to one destination at once.
+/// Number of messages read at once per queue and priority. It exceeds the number that may be sent to one destination
+/// concurrently.
 const PAGE: usize = 16;
-/// Interrupted attempts that are settled together.
+/// Maximum number of interrupted attempts that are settled together.
 const STEP: usize = 64;
-/// How long a mail may wait that no mail server has seen.
+/// Time after which an email that no SMTP server has seen is considered stuck.
 const PATIENCE_MS: u64 = 5 * 60_000;
-/// How long one may wait that the mail server has put off: some do so with every first mail.
+/// Time after which an email that the SMTP server deferred is considered stuck. Some servers defer every first attempt.
 const PATIENCE_PUT_OFF_MS: u64 = 3_600_000;
 
-/// Messages whose time has come.
+/// The messages whose next attempt is due.
 #[derive(Clone, Debug, Default)]
 pub struct Turns {
-    /// To be sent: the first ones of each queue and priority, each in the order of their turn.
+    /// The messages to send: the first few of each queue and priority, in the order in which they became due.
     pub due: Vec<StoredMessage>,
-    /// To be [given up](super::give_up).
+    /// The messages past their deadline, to be [marked as failed](super::give_up).
     pub over: Vec<MessageKey>,
 }
 
@@ -42,7 +43,7 @@ impl Turns {
     }
 }
 
-/// The messages whose time has come. A long queue hides no other, and no more urgent message of its own.
+/// Lists the messages that are due. A long queue hides neither another queue nor its own more urgent messages.
 ///
 /// # Errors
 /// When storage fails.
@@ -60,14 +61,15 @@ pub fn turns(view: &View<'_>) -> Result<Turns, Abort> {
     Ok(turns)
 }
 
-/// The same while there is no index of queues: realms and priorities share each destination's turns.
+/// Lists the due messages while the queue index is unavailable. All realms and priorities then share one order per
+/// destination.
 fn turns_by_destination(view: &View<'_>) -> Result<Turns, Abort> {
     let mut turns = Turns::default();
     if !is_there(view) {
         return Ok(turns);
     }
     let now = view.now().0;
-    // Behind the last message for a destination lies the first one for the next.
+    // Skipping past the last message for a destination yields the first one for the next.
     let mut behind: Option<(u8, String, u64)> = None;
     let last = (String::new(), MessageId([0xff; 16]));
     loop {
@@ -81,8 +83,8 @@ fn turns_by_destination(view: &View<'_>) -> Result<Turns, Abort> {
     }
 }
 
-/// Messages under way whose process has ended, as far as that is known: it was an earlier one of this node, or it has said
-/// nothing for longer than an attempt may take. To be [settled](super::resolve).
+/// Lists the messages under way whose process is presumed dead: it was an earlier process of this node, or it has been
+/// silent for longer than an attempt may take. They must be [settled](super::resolve).
 ///
 /// # Errors
 /// When storage fails.
@@ -99,16 +101,16 @@ pub fn interrupted(view: &View<'_>, own: &Sender) -> Result<Vec<MessageKey>, Abo
     Ok(found)
 }
 
-/// How many messages there are of a kind.
+/// The number of pending messages of one kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct InOutbox {
-    /// To be sent.
+    /// Messages waiting to be sent.
     pub waiting: usize,
-    /// To be decided by somebody.
+    /// Messages waiting for an operator's decision.
     pub in_doubt: usize,
 }
 
-/// Counts them.
+/// Counts the pending messages of each kind.
 ///
 /// # Errors
 /// When storage fails.
@@ -124,7 +126,8 @@ pub fn count(view: &View<'_>) -> Result<BTreeMap<Kind, InOutbox>, Abort> {
     Kind::ALL.iter().map(count).collect()
 }
 
-/// Whether no mail gets out, so that somebody should look: the first ones in turn have waited for longer than a mail server takes.
+/// Whether email delivery is stuck and needs attention: the emails at the head of the queue have waited longer than an
+/// SMTP server should take.
 ///
 /// # Errors
 /// When storage fails.

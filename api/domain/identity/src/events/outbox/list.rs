@@ -1,4 +1,4 @@
-//! Messages as operators see them.
+//! Outbox queries for operators.
 
 use std::cmp::Reverse;
 
@@ -11,22 +11,22 @@ use crate::access::Caller;
 use crate::ids::MessageId;
 use crate::realm;
 
-/// Messages that are read at once.
+/// Number of messages read per batch.
 const PIECE: usize = 1_000;
 
-/// A message, with what it says as long as that is kept.
+/// A message, with its content if that is still stored.
 #[derive(Clone, Debug)]
 pub struct Shown {
     /// The message.
     pub message: StoredMessage,
-    /// What it says; `None`: it is deleted.
+    /// The content; `None` if it has been deleted.
     pub content: Option<Content>,
 }
 
-/// The newest `limit` messages of a kind, in one of these states.
+/// Lists the newest `limit` messages of a kind that are in one of these states.
 ///
 /// # Errors
-/// When storage fails, or the caller is no operator.
+/// When storage fails, or the caller is not an operator.
 pub fn list(
     view: &View<'_>,
     kind: Kind,
@@ -46,13 +46,14 @@ pub fn list(
         let Some(last) = some.last() else { return Ok(found) };
         after = Some(last.key.clone());
         found.extend(some.into_iter().filter(|stored| is_wanted(&stored.row)));
-        // A large realm may have sent a million in the last days: only those that are asked for stay in memory.
+        // A large realm may have sent a million messages in the last days, so only the requested number is kept in
+        // memory.
         found.sort_unstable_by_key(|stored| Reverse(stored.key.1));
         found.truncate(limit);
     }
 }
 
-/// The key of a message, of whichever realm.
+/// Finds the key of a message in any realm.
 ///
 /// # Errors
 /// When storage fails.
@@ -67,10 +68,10 @@ pub fn find(read: &impl Read, id: MessageId) -> Result<Option<MessageKey>, Abort
     Ok(None)
 }
 
-/// A message with what it says.
+/// Loads a message with its content.
 ///
 /// # Errors
-/// When storage fails, or the caller is no operator.
+/// When storage fails, or the caller is not an operator.
 pub fn show(read: &impl Read, at: &MessageKey, caller: &Caller) -> Result<Option<Shown>, Abort> {
     caller.may_operate()?;
     let Some(message) = read.get::<Outbox>(at)? else { return Ok(None) };

@@ -1,18 +1,19 @@
-//! Messages to people and other servers, until they are delivered: mails and webhooks.
+//! The outbox: emails and webhooks awaiting delivery.
 //!
-//! A message is written by the transaction of the change that causes it ([`put`]), and sent by a job of the node that
-//! leads. It has one id for all attempts. What it says is sealed, since mails have links that are as good as passwords,
-//! and is deleted once it is delivered; for whom it was and what became of it stays for [`KEPT`].
+//! A message is written in the transaction of the change that causes it ([`put`]), and sent by a job on the leader. It
+//! keeps one id across all attempts. Its content is sealed, since emails contain links that are as sensitive as
+//! passwords, and is deleted after delivery. Its recipient and outcome are kept for [`KEPT`].
 //!
 //! Each realm has a [`Queue`] for each destination, with a [budget](Priority::budget) for each [`Priority`].
 //!
-//! # What a crash leaves unknown
+//! # Delivery after a crash
 //!
-//! Before anything is sent that can't be taken back, the message is marked as [under way](State::UnderWay), by which process
-//! of which node. If that process ends before it says what became of it, the message may have been delivered or not. The
-//! [kind](Kind) then decides: a webhook is sent again, with the same id, by which its receiver can tell that it knows it. A mail
-//! [waits](State::InDoubt) until somebody decides. So does every message that waits in a backup from which the cluster is
-//! restored: it may have been sent since, and a copy that is made for a trial must send nothing to anybody.
+//! Before anything irrevocable is sent, the message is marked as [under way](State::UnderWay), with the sending node
+//! and process. If that process exits before it records the outcome, the message may or may not have been delivered.
+//! The [kind](Kind) then decides. A webhook is sent again with the same id, by which its receiver can detect the
+//! duplicate. An email is [held](State::InDoubt) until an operator decides. So is every message that was waiting in a
+//! backup from which the cluster is restored: it may have been sent since, and a copy made for testing must not send
+//! anything.
 
 mod attempt;
 mod budget;

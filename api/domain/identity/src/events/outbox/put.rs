@@ -1,4 +1,4 @@
-//! Writing a message, in the transaction of what causes it.
+//! Queues a message in the transaction that causes it.
 
 use raft_store_core::{Read as _, Table as _, Timestamp, Tx, TxDecision};
 
@@ -11,44 +11,45 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{MessageId, RealmId};
 use crate::{Decided, refuse};
 
-/// Bytes that a message may say: a transaction has room for a few of them beside what causes them.
+/// Maximum size of a message's content. A transaction has room for a few such messages besides the change that causes
+/// them.
 pub const MAX_CONTENT_BYTES: usize = 64 * 1024;
 
 /// A message to be sent.
 #[derive(Clone, Copy, Debug)]
 pub struct NewMessage<'a> {
-    /// What it is for, in a word that programs know, such as `test`. Operators see it; it must hold no secret.
+    /// The message's purpose, as a machine-readable word such as `test`. Operators see it, so it must hold no secret.
     pub about: &'a str,
-    /// What it says.
+    /// The content to send.
     pub content: &'a Content,
-    /// How urgent it is.
+    /// The priority within the queue.
     pub priority: Priority,
-    /// Takes the place of a waiting message of the same realm and topic, as a newer reminder does; empty: of none.
+    /// If not empty, the message replaces a waiting one with the same realm and topic, as a newer reminder does.
     pub topic: &'a str,
-    /// When it may no longer be sent, because a link in it has ended; `None`: always.
+    /// The time from which the message must not be sent, because a link in it has expired; `None` for no limit.
     pub valid_until: Option<Timestamp>,
 }
 
-/// Why no message was written.
+/// An error from queueing a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OutboxError {
-    /// Its queue has reached the [budget](Priority::budget) for its priority.
-    #[error("too many messages wait to be sent; woadctl mail list shows why")]
+    /// The queue has reached the [budget](Priority::budget) for the message's priority.
+    #[error("too many messages are waiting to be sent; woadctl mail list shows why")]
     Full,
-    /// It says more than [`MAX_CONTENT_BYTES`].
-    #[error("a message has at most 64 KiB")]
+    /// The content is larger than [`MAX_CONTENT_BYTES`].
+    #[error("a message must be at most 64 KiB")]
     TooLarge,
-    /// Not a mail address.
-    #[error("to must be a mail address, such as ann@example.org")]
+    /// The recipient is not a valid email address.
+    #[error("to must be an email address, such as ann@example.org")]
     Address,
-    /// Not an address for webhooks.
-    #[error("to must be an https address without user and password, such as https://hooks.example.org/woad")]
+    /// The URL is not valid for a webhook.
+    #[error("to must be an https URL without a user name or password, such as https://hooks.example.org/woad")]
     Url,
-    /// Not a subject.
-    #[error("a subject has 1 to 200 characters, in one line")]
+    /// The subject is empty, too long, or not a single line.
+    #[error("a subject must be one line of 1 to 200 characters")]
     Subject,
-    /// Some nodes may still run a release that sends no mails.
-    #[error("mails are sent once the cluster's upgrade is finalised")]
+    /// Some nodes may still run a release that cannot send email.
+    #[error("emails can be sent once the cluster's upgrade is finalised")]
     NotYet,
 }
 
@@ -62,8 +63,8 @@ impl Refusal for OutboxError {
     }
 }
 
-/// Writes a message, of a realm or (`None`) of the cluster itself. The node that leads sends it soon after the commit. `random`
-/// makes its id.
+/// Queues a message of a realm or, with `None`, of the cluster itself. The leader sends it soon after the commit.
+/// `random` goes into its id.
 ///
 /// # Errors
 /// Inner: see [`OutboxError`]; nothing is written then.
@@ -103,12 +104,12 @@ pub fn put(
         finish(tx, older, State::Replaced, None)?;
     }
     new.content.write(tx, &at)?;
-    // Cannot fail with `Taken`: the older message of the topic waits no more.
+    // Cannot fail with `Taken`: the older message with this topic is no longer waiting.
     let _ = tx.put::<Outbox>(at.clone(), row)?;
     Ok(TxDecision::Commit(Ok(at.1)))
 }
 
-/// Until when a message is tried that begins to wait now.
+/// Returns the delivery deadline for a message that is queued now.
 pub(super) fn end_ms(now: Timestamp, valid_until_ms: u64) -> u64 {
     let life = now.plus_ms(u64::try_from(LIFE.as_millis()).unwrap_or(u64::MAX)).0;
     if valid_until_ms == 0 { life } else { life.min(valid_until_ms) }

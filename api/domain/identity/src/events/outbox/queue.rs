@@ -1,4 +1,5 @@
-//! Queues: the messages of one realm for one destination. A backlog in one queue takes neither space nor turns from another.
+//! Queues: the messages of one realm for one destination. A backlog in one queue takes neither space nor delivery
+//! attempts from another.
 
 use raft_store_core::fill::{self, Fillable};
 use raft_store_core::{Abort, Index, IndexId, Level, Read as _, View};
@@ -22,13 +23,13 @@ pub struct Queue {
 pub(super) type QueueKey = (String, u8, String);
 
 impl Queue {
-    /// The queue of a realm's emails.
+    /// Returns the queue of a realm's emails.
     #[must_use]
     pub fn emails(realm: &RealmId) -> Self {
         Self { realm: realm.to_string(), kind: Kind::Mail, destination: String::new() }
     }
 
-    /// The queue that a message belongs to.
+    /// Returns the queue that a message belongs to.
     ///
     /// # Errors
     /// When the message is of a kind that this version does not know.
@@ -45,10 +46,10 @@ impl Queue {
     }
 }
 
-/// The rank of messages that are in doubt, behind every priority. They take space in their queue, but are not sent.
+/// The rank of messages that are in doubt, after every priority. They take space in their queue, but are not sent.
 pub(super) const IN_DOUBT_RANK: u8 = u8::MAX;
 
-/// Messages that wait or are in doubt, by queue, rank and the time of their next attempt.
+/// Index of waiting and in-doubt messages, by queue, rank and the time of their next attempt.
 #[derive(Clone, Copy, Debug)]
 pub struct MessagesByQueue;
 
@@ -69,12 +70,14 @@ fn rank(row: &Message) -> Option<u8> {
     if row.is(State::Waiting) { Some(row.priority().stored()) } else { row.is(State::InDoubt).then_some(IN_DOUBT_RANK) }
 }
 
-/// Whether [`MessagesByQueue`] can be read. After an upgrade from 0.3 it can't until the upgrade is finalised and the index filled.
+/// Whether [`MessagesByQueue`] can be read. After an upgrade from 0.3, that requires the upgrade to be finalised and
+/// the index to be filled.
 pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, Abort> {
     Ok(view.level() >= MessagesByQueue::SINCE && fill::is_filled(view, &Fillable::of::<MessagesByQueue>())?)
 }
 
-/// The first message of each rank of each queue. Reads one message for each, however many wait behind it.
+/// Returns the first message of each rank of each queue. Reads one message for each, however many are waiting behind
+/// it.
 pub(super) fn heads(view: &View<'_>) -> Result<Vec<StoredMessage>, Abort> {
     let last_id = (String::new(), MessageId([0xff; 16]));
     let (mut heads, mut behind) = (Vec::new(), None);

@@ -10,9 +10,9 @@ use super::queue::MessagesByQueue;
 use crate::ids::MessageId;
 use crate::tables;
 
-/// How long a message is tried: a mail server that is down over a long weekend loses none.
+/// Period during which delivery is retried, so that no email is lost if the SMTP server is down over a long weekend.
 pub const LIFE: Duration = Duration::from_secs(4 * 86_400);
-/// How long a message is still listed after its end.
+/// Period for which a message is still listed after it reaches a final state.
 pub const KEPT: Duration = Duration::from_secs(7 * 86_400);
 
 /// Declares an enumeration whose values are stored as numbers, and named in APIs.
@@ -25,10 +25,10 @@ macro_rules! stored {
         }
 
         impl $name {
-            /// All of them.
+            /// All values.
             pub const ALL: &[Self] = &[$(Self::$value),+];
 
-            /// Its name in APIs, metrics and the audit log.
+            /// The name used in APIs, metrics and the audit log.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -36,7 +36,7 @@ macro_rules! stored {
                 }
             }
 
-            /// The one of that name.
+            /// Parses a name.
             #[must_use]
             pub fn by_name(name: &str) -> Option<Self> {
                 Self::ALL.iter().copied().find(|value| value.name() == name)
@@ -57,9 +57,9 @@ macro_rules! stored {
 }
 
 stored! {
-    /// What a message is.
+    /// The delivery channel of a message.
     Kind "kind of a message" {
-        /// A mail to a person.
+        /// An email.
         Mail 1 "mail",
         /// A POST request to a server.
         Webhook 2 "webhook",
@@ -67,36 +67,36 @@ stored! {
 }
 
 stored! {
-    /// What became of a message.
+    /// The delivery state of a message.
     State "state of a message" {
-        /// It is to be sent, now or later.
+        /// Waiting to be sent, now or later.
         Waiting 1 "waiting",
-        /// It is being sent.
+        /// Being sent.
         UnderWay 2 "under-way",
-        /// It may have been delivered or not; somebody has to decide.
+        /// The message may or may not have been delivered; an operator must decide.
         InDoubt 3 "in-doubt",
-        /// The receiver has it.
+        /// The recipient accepted the message.
         Sent 4 "sent",
-        /// The receiver refused it, or could not be reached in time.
+        /// The recipient rejected the message, or could not be reached in time.
         Failed 5 "failed",
-        /// An operator dropped it.
+        /// An operator dropped the message.
         Dropped 6 "dropped",
-        /// A newer one about the same took its place before it was sent.
+        /// A newer message with the same topic replaced it before it was sent.
         Replaced 7 "replaced",
     }
 }
 
 stored! {
-    /// How urgent a message is, the most urgent first. It decides the order of sending within its
+    /// The urgency of a message, most urgent first. It decides the order of sending within the message's
     /// [queue](super::Queue), and the share of the queue that the message may use.
     Priority "priority of a message" {
-        /// It takes access away, as a logout does. Never rejected.
+        /// A message that revokes access, such as a logout. Never rejected.
         Revocation 1 "revocation",
-        /// A request caused it and a user waits for it, as for a password link.
+        /// A message that a user requested and is waiting for, such as a password link.
         Urgent 2 "urgent",
-        /// A security notice about a change of an account or a client.
+        /// A security notice about a change to an account or a client.
         Notice 3 "notice",
-        /// It is about the suspension or removal of what has expired or is unused, which may be thousands at once.
+        /// A notice about the suspension or removal of something expired or unused. There may be thousands at once.
         Lifecycle 4 "lifecycle",
         /// A reminder, which may go to a whole realm.
         Bulk 5 "bulk",
@@ -104,7 +104,7 @@ stored! {
 }
 
 impl Kind {
-    /// How long after an attempt began the process that made it counts as ended: longer than an attempt may take.
+    /// Time after the start of an attempt at which its process is presumed dead. It is longer than an attempt may take.
     pub(super) const fn patience_ms(self) -> u64 {
         match self {
             Self::Mail => 180_000,
@@ -113,7 +113,7 @@ impl Kind {
     }
 }
 
-/// A message without what it says.
+/// An outbox message, without its content.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Message {
     /// A [`Kind`].
@@ -122,47 +122,48 @@ pub struct Message {
     /// A [`State`].
     #[prost(uint32, tag = "2")]
     pub state: u32,
-    /// The mail address, or the server of a webhook without the path, which may hold a secret.
+    /// The recipient's email address, or a webhook's origin. The path is omitted because it may hold a secret.
     #[prost(string, tag = "3")]
     pub to: String,
-    /// What it is for, in a word that programs know.
+    /// The message's purpose, as a machine-readable word.
     #[prost(string, tag = "4")]
     pub about: String,
-    /// Cluster time in ms, as all times here.
+    /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
-    /// When it is tried next, while it waits.
+    /// The time of the next attempt, while the message is waiting.
     #[prost(uint64, tag = "6")]
     pub next_ms: u64,
-    /// When it is given up.
+    /// The delivery deadline.
     #[prost(uint64, tag = "7")]
     pub ends_ms: u64,
-    /// When what it says ceases to be true, so that nobody may send it any more; zero: never.
+    /// The time at which the content becomes invalid and must no longer be sent; zero means never.
     #[prost(uint64, tag = "8")]
     pub valid_until_ms: u64,
-    /// How often it was tried.
+    /// The number of delivery attempts.
     #[prost(uint32, tag = "9")]
     pub attempts: u32,
-    /// What the receiver answered last, or why there was no answer.
+    /// The recipient's last response, or the reason why there was none.
     #[prost(string, tag = "10")]
     pub answer: String,
-    /// The node that sends it, or did so last.
+    /// The node that is sending the message, or last did.
     #[prost(uint64, tag = "11")]
     pub node: u64,
-    /// Tells that node's process from its earlier and later ones.
+    /// Distinguishes that node's process from its earlier and later ones.
     #[prost(uint64, tag = "12")]
     pub process: u64,
-    /// When it came to its state.
+    /// The time at which the message entered its current state.
     #[prost(uint64, tag = "13")]
     pub since_ms: u64,
-    /// When the record goes; zero: not before it has come to an end.
+    /// The expiry of the record; zero until the message reaches a final state.
     #[prost(uint64, tag = "14")]
     pub kept_until_ms: u64,
-    /// Of several waiting messages with one topic only the newest is sent. Empty: it has none.
+    /// Of several waiting messages with the same topic, only the newest is sent. Empty if the message has no topic.
     #[prost(string, tag = "15")]
     pub topic: String,
-    /// How often its receiver was reached and did not take it. Pauses grow with it, and not with the attempts: after an hour
-    /// without a mail server nobody should wait for hours because it then asks to come back in a minute.
+    /// The number of times that the recipient was reached and deferred the message. The backoff grows with this, not
+    /// with `attempts`: after an hour-long outage, an SMTP server that asks for a retry in a minute must not cause
+    /// hours of delay.
     #[prost(uint32, tag = "16")]
     pub put_off: u32,
     /// A [`Priority`]; zero if it was written below [`Level::RELEASE_0_4`].
@@ -171,7 +172,7 @@ pub struct Message {
 }
 
 impl Message {
-    /// What it is.
+    /// Returns the message's kind.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -179,7 +180,7 @@ impl Message {
         Kind::from_stored(self.kind)
     }
 
-    /// What became of it.
+    /// Returns the message's delivery state.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -187,7 +188,7 @@ impl Message {
         State::from_stored(self.state)
     }
 
-    /// How urgent it is. A message that was stored without a priority counts as a notice.
+    /// Returns the message's priority. A message that was stored without one is treated as a notice.
     #[must_use]
     pub fn priority(&self) -> Priority {
         Priority::from_stored(self.priority).unwrap_or(Priority::Notice)
@@ -197,7 +198,7 @@ impl Message {
         self.state == state.stored() as u32
     }
 
-    /// The receiver that a slow one must not hold up. All mails go to one server.
+    /// Returns the destination, by which slow recipients are isolated from others. All emails go to one server.
     #[must_use]
     pub fn host(&self) -> &str {
         if self.kind == u32::from(Kind::Mail.stored()) { "" } else { &self.to }
@@ -208,10 +209,10 @@ impl Message {
     }
 }
 
-/// The realm's id, empty for a message of the cluster itself, and the message's.
+/// The realm id, which is empty for a message of the cluster itself, and the message id.
 pub type MessageKey = (String, MessageId);
 
-/// Messages by realm and id, and so by age.
+/// Messages by realm and id, and therefore by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Outbox;
 
@@ -228,12 +229,12 @@ impl Table for Outbox {
     }
 }
 
-/// Whether the cluster's level lets the outbox be read and written.
+/// Whether the cluster level allows the outbox to be read and written.
 pub(super) fn is_there(read: &impl Read) -> bool {
     read.level() >= Outbox::SINCE
 }
 
-/// Waiting messages by kind, receiver and the time of their next attempt.
+/// Index of waiting messages by kind, destination and the time of their next attempt.
 #[derive(Clone, Copy, Debug)]
 pub struct MessagesByTurn;
 
@@ -249,7 +250,7 @@ impl Index for MessagesByTurn {
     }
 }
 
-/// Messages that are under way or in doubt, by state and kind.
+/// Index of messages that are under way or in doubt, by state and kind.
 #[derive(Clone, Copy, Debug)]
 pub struct UnsettledByState;
 
@@ -265,7 +266,7 @@ impl Index for UnsettledByState {
     }
 }
 
-/// The waiting message of a topic.
+/// Index of the waiting message of each topic.
 #[derive(Clone, Copy, Debug)]
 pub struct MessageByTopic;
 
@@ -283,7 +284,7 @@ impl Index for MessageByTopic {
 
 impl Unique for MessageByTopic {}
 
-/// The waiting messages of a kind, to be counted.
+/// The waiting messages of a kind, for counting.
 #[derive(Clone, Copy, Debug)]
 pub struct WaitingMessages;
 
@@ -297,7 +298,7 @@ impl Set for WaitingMessages {
     }
 }
 
-/// The messages of a kind that are under way, or in doubt, to be counted.
+/// The messages of a kind that are under way or in doubt, for counting.
 #[derive(Clone, Copy, Debug)]
 pub struct UnsettledMessages;
 
@@ -311,13 +312,13 @@ impl Set for UnsettledMessages {
     }
 }
 
-/// What a message says, sealed. Apart from the message, whose record each attempt writes anew.
+/// The sealed content of a message. It is stored apart from the message record, which every attempt rewrites.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SealedContent {
     /// An encoded [`Content`](super::Content).
     #[prost(bytes = "vec", tag = "1")]
     pub sealed: Vec<u8>,
-    /// When the record goes; zero: with the message's end.
+    /// The expiry of the record; zero until the message reaches a final state.
     #[prost(uint64, tag = "2")]
     pub kept_until_ms: u64,
 }

@@ -9,10 +9,10 @@ use super::due::InOutbox;
 use super::record::{Kind, Message, MessageKey, Outbox, is_there};
 use crate::ids::MessageId;
 
-/// How long the limit applies. The leader renews it for as long as the outbox is full.
+/// Time for which the limit applies. The leader renews it for as long as the outbox is full.
 const LIFETIME_MS: u64 = 30_000;
 
-/// The key of the placeholder in the outbox whose presence means that the limit is reached.
+/// Returns the key of the placeholder in the outbox whose presence means that the limit is reached.
 pub(super) fn key() -> MessageKey {
     (String::new(), MessageId([0; 16]))
 }
@@ -21,8 +21,8 @@ pub(super) fn is_reached(read: &impl Read) -> Result<bool, Abort> {
     Ok(is_there(read) && read.get::<Outbox>(&key())?.is_some())
 }
 
-/// Has new messages rejected for a while if [`MAX_WAITING`] emails are in the outbox; returns whether it did. To be called every few
-/// seconds. Does nothing once queues have their own limits.
+/// Blocks new messages for a while if the outbox holds [`MAX_WAITING`] emails, and returns whether it did. Call it
+/// every few seconds. Does nothing once queues have their own limits.
 ///
 /// # Errors
 /// When storage fails.

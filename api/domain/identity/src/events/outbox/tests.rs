@@ -1,4 +1,4 @@
-//! What becomes of messages.
+//! Tests of message delivery and its outcomes.
 
 use prost::Message as _;
 use raft_store_core::apply::Position;
@@ -13,7 +13,7 @@ use crate::testing::{START, World, root, vo};
 
 const FIRST: Sender = Sender { node: 1, process: 1 };
 const OTHER: Sender = Sender { node: 2, process: 7 };
-/// A link in a mail, which is as good as a password.
+/// A link in an email, which is as sensitive as a password.
 const LINK: &str = "https://vo.example.org/link/s3cret";
 
 fn mail(to: &str) -> Content {
@@ -72,7 +72,7 @@ fn a_message_is_sent_once_and_what_it_says_is_forgotten() {
     assert!(world.store.look(|view| show(view, &at, &root())).unwrap().is_none());
 }
 
-/// Ends an attempt as another node does that has lost patience.
+/// Settles an attempt the way another node does after the attempt has timed out.
 fn resolve_late(
     tx: &mut raft_store_core::Tx<'_>,
     at: &MessageKey,
@@ -90,7 +90,7 @@ fn where_a_crash_leaves_it_unknown_the_kind_decides() {
     }
     let found = |own: Sender| world.store.look(|view| interrupted(view, &own)).unwrap();
     assert_eq!((found(FIRST), found(OTHER)), (vec![], vec![]), "they may yet be at it");
-    // The node is there again, as another process.
+    // The node has restarted as a new process.
     let again = Sender { process: 2, ..FIRST };
     assert_eq!(found(again), [mail.clone(), webhook.clone()]);
     for at in found(again) {

@@ -1,25 +1,25 @@
-//! Kinds of refusals that are counted in the audit log.
+//! The kinds of rejected attempt that are counted in the audit log.
 
-/// A kind of refused operation. The names are on disk.
+/// A kind of rejected attempt. The names are stored on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RefusalKind {
-    /// Name and password did not sign anybody in.
+    /// A sign-in with a user name and password failed.
     SignIn,
-    /// Too many attempts to sign in: the password was not looked at.
+    /// A sign-in was throttled after too many attempts; the password was not checked.
     SignInDelayed,
-    /// A client did not prove who it is.
+    /// A client failed to authenticate.
     Client,
-    /// Somebody without an operator's power called the administration.
+    /// A caller without operator privileges called the admin API.
     Operator,
-    /// A node was refused by the peers' listener.
+    /// The peer listener rejected a node.
     Peer,
 }
 
 impl RefusalKind {
-    /// All.
+    /// All kinds.
     pub const ALL: [Self; 5] = [Self::SignIn, Self::SignInDelayed, Self::Client, Self::Operator, Self::Peer];
 
-    /// As it stands in events and metrics.
+    /// The name used in events and metrics.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

@@ -1,9 +1,10 @@
-//! Refused operations in the audit chains, counted rather than told one by one (store.md 24).
+//! Rejected attempts in the audit chains, which are counted rather than logged one by one (store.md 24).
 //!
-//! What is refused writes nothing of its own, or whoever is refused could fill the log. Each node counts, and every
-//! interval writes one event a chain: how often what was refused to whom from where. Batches of a chain carry the
-//! node, its run (one life of its process) and a number that rises by one, so a gap shows; the last of a run says that
-//! it is. A crash loses the batch that was being counted, one interval at most, and shows by a run without an end.
+//! A rejected attempt writes nothing of its own, or an attacker could fill the log. Each node counts, and in every
+//! interval writes one event per chain with the counts by kind, subject and network. A chain's batches carry the node,
+//! its run (one lifetime of its process) and a consecutive number, so that a gap is visible; the last batch of a run is
+//! marked as such. A crash loses the batch that was being counted, at most one interval, and shows as a run without a
+//! last batch.
 
 mod kind;
 mod tally;

@@ -1,4 +1,4 @@
-//! Counting, in memory that does not grow with what is refused.
+//! Counts rejected attempts in bounded memory.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr};
@@ -10,45 +10,45 @@ use raft_store_core::Chain;
 use super::kind::RefusalKind;
 use crate::ids::RealmId;
 
-/// Distinct subjects and networks that a batch tells apart; what is beyond is counted by kind alone.
+/// Maximum number of distinct subjects and networks in a batch. Further ones are counted only by kind.
 pub const MAX_COUNTED: usize = 64;
-/// Chains counted for at once; what is beyond is dropped, and counted as such.
+/// Maximum number of chains counted at once. Attempts for further chains are dropped, and counted as dropped.
 pub const MAX_CHAINS: usize = 256;
-/// Characters of a subject that are kept.
+/// Maximum number of characters of a subject that are kept.
 pub const MAX_SUBJECT: usize = 64;
-/// Bits of an IPv6 address that stand for a customer.
+/// Length of the IPv6 prefix that identifies one customer.
 const CUSTOMER: u32 = 56;
 
 /// Identifies a run of a node's process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The node.
+    /// The id of the node.
     pub node: u64,
-    /// Drawn at random when the process began.
+    /// A random id, generated when the process started.
     pub id: [u8; 8],
 }
 
-/// Who was refused, and from where.
+/// The kind, subject and source network of a rejected attempt.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Origin {
-    /// What was refused.
+    /// The kind of attempt.
     pub kind: RefusalKind,
-    /// A client's id, a person's id, or nothing: never what was typed by somebody unknown.
+    /// A client id, a user id, or empty. Never text that an unknown caller typed.
     pub subject: String,
-    /// The network; `None` for connections without an address.
+    /// The source network; `None` for connections without an IP address.
     pub network: Option<IpAddr>,
 }
 
-/// The refusals of one interval, as an audit event has them.
+/// The rejected attempts of one interval, as recorded in an audit event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Batch {
-    /// Rises by one from batch to batch of a run and chain, from 1.
+    /// The consecutive number of the batch within its run and chain, from 1.
     pub number: u64,
-    /// How often.
+    /// The number of attempts per origin.
     pub counted: BTreeMap<Origin, u64>,
-    /// How often beyond [`MAX_COUNTED`].
+    /// The number of attempts per kind, for origins beyond [`MAX_COUNTED`].
     pub others: BTreeMap<RefusalKind, u64>,
-    /// Whether it is the run's last.
+    /// Whether this is the last batch of the run.
     pub last: bool,
 }
 
@@ -61,7 +61,7 @@ impl Batch {
         }
     }
 
-    /// How many refusals it stands for.
+    /// Returns the total number of attempts in the batch.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.counted.values().chain(self.others.values()).sum()
@@ -70,23 +70,24 @@ impl Batch {
 
 #[derive(Default)]
 struct Counting {
-    /// Being counted.
+    /// The batch that is being counted.
     open: Batch,
-    /// Being written, until it is known to be.
+    /// The batch that is being written, until the write is confirmed.
     sealed: Option<Batch>,
     written: u64,
 }
 
-/// Refusals at this node that are not in the audit log yet.
+/// This node's rejected attempts that are not in the audit log yet.
 #[derive(Default)]
 pub struct Refusals {
-    /// By the chain's name.
+    /// The counters, by chain name.
     chains: Mutex<BTreeMap<String, Counting>>,
     noted: AtomicU64,
     dropped: AtomicU64,
 }
 
-/// The network that is counted as one source: an IPv4 address, or the IPv6 network that one customer usually has.
+/// Returns the network that is counted as one source: an IPv4 address, or the IPv6 network that one customer usually
+/// has.
 pub(crate) fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() & (u128::MAX << (128 - CUSTOMER)))),
@@ -95,12 +96,13 @@ pub(crate) fn network(address: IpAddr) -> IpAddr {
 }
 
 impl Refusals {
-    /// Counts a refusal, in a realm's chain or the cluster's. The one thing a protocol has to do; never waits.
+    /// Counts a rejected attempt in a realm's chain or the cluster's. This is all that a protocol has to do, and it
+    /// never blocks.
     pub fn note(&self, realm: Option<&RealmId>, kind: RefusalKind, subject: &str, address: Option<IpAddr>) {
         self.note_times(realm, kind, subject, address, 1);
     }
 
-    /// Counts refusals that somebody else has counted.
+    /// Adds rejected attempts that were counted elsewhere.
     pub fn note_times(
         &self,
         realm: Option<&RealmId>,
@@ -123,14 +125,15 @@ impl Refusals {
         self.noted.fetch_add(times, Ordering::Relaxed);
     }
 
-    /// How many were counted, and how many dropped for want of room, since the start.
+    /// Returns the number of attempts counted, and the number dropped for lack of room, since the start.
     #[must_use]
     pub fn totals(&self) -> (u64, u64) {
         (self.noted.load(Ordering::Relaxed), self.dropped.load(Ordering::Relaxed))
     }
 
-    /// The batches to write now, by chain. Returns the same batch again until [`Refusals::written`] confirms it.
-    /// `last`: the node stops; every chain that had a batch gets one more, which says so.
+    /// Returns the batches to write now, by chain. The same batch is returned again until [`Refusals::written`]
+    /// confirms it. Set `last` when the node is stopping: every chain that had a batch then gets a final one, marked as
+    /// such.
     pub fn take(&self, last: bool) -> Vec<(Chain, Batch)> {
         let mut chains = self.chains.lock();
         let mut out = Vec::new();
@@ -149,7 +152,7 @@ impl Refusals {
         out
     }
 
-    /// A batch is in its chain.
+    /// Confirms that a batch has been written to its chain.
     pub fn written(&self, chain: &Chain, number: u64) {
         if let Some(counting) = self.chains.lock().get_mut(chain.name())
             && counting.sealed.as_ref().is_some_and(|batch| batch.number == number)
@@ -159,7 +162,7 @@ impl Refusals {
         }
     }
 
-    /// A batch that can never be written is given up; its refusals count as dropped, and its number stays missing.
+    /// Abandons a batch that can never be written. Its attempts count as dropped, and its number remains a gap.
     pub fn give_up(&self, chain: &Chain, batch: &Batch) {
         self.written(chain, batch.number);
         self.dropped.fetch_add(batch.total(), Ordering::Relaxed);

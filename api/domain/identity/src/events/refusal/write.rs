@@ -1,4 +1,4 @@
-//! Writing a batch of counted refusals as one audit event.
+//! Writes a batch of rejected attempts as one audit event.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +37,7 @@ impl Table for RefusalBatches {
 /// Writes a batch to its audit chain. Repeating the call with the same batch writes nothing.
 ///
 /// # Errors
-/// When storage fails; pass the error on.
+/// When storage fails; the caller should propagate the error.
 pub fn write(tx: &mut Tx<'_>, run: &Run, chain: &Chain, batch: &Batch) -> Result<TxDecision<()>, Abort> {
     let key = (chain.name().to_owned(), run.node);
     let known = tx.get::<RefusalBatches>(&key)?.map(|stored| stored.row);
@@ -51,7 +51,8 @@ pub fn write(tx: &mut Tx<'_>, run: &Run, chain: &Chain, batch: &Batch) -> Result
     Ok(TxDecision::Commit(()))
 }
 
-/// The batch without people who were erased while it was counted: nobody would look for them in this event any more.
+/// Returns the batch without the users who were erased while it was being counted. No later erasure would look for them
+/// in this event.
 fn without_erased(read: &impl Read, chain: &Chain, batch: &Batch) -> Result<Batch, Abort> {
     let mut told = Batch { counted: BTreeMap::new(), ..batch.clone() };
     for (origin, count) in &batch.counted {

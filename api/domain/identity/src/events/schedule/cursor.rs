@@ -13,7 +13,7 @@ use crate::receiver::ReceiversOfRealm;
 use crate::role::Holder;
 use crate::{group, user};
 
-/// Users, groups, audit events or scheduled events per transaction.
+/// Maximum number of users, groups, audit events or scheduled events per transaction.
 const STEP: usize = 100;
 
 /// The leader's progress in one realm. It is not stored: a new leader reads all users and groups again.
@@ -56,7 +56,8 @@ impl InitialScan {
     }
 }
 
-/// The entries of a holder's schedule that must change; `None` removes one. An entry that is due stays for its event.
+/// Returns the entries of a holder's schedule that must change; `None` removes one. An entry that is due is kept for
+/// its event.
 fn corrections(
     view: &View<'_>,
     realm: &RealmId,
@@ -125,7 +126,7 @@ impl ScheduleCursor {
         Ok((is_behind && view.count_bound::<ReceiversOfRealm>(realm)? != 0) || !due(view, realm, 1)?.is_empty())
     }
 
-    /// The next users and groups whose times may have changed, and the cursor after them.
+    /// Returns the next users and groups whose times may have changed, and the cursor after them.
     fn advance(mut self, view: &View<'_>, realm: &RealmId) -> Result<(Self, BTreeSet<Holder>), Abort> {
         let (chain, mut holders) = (realm.as_str(), BTreeSet::new());
         let pruned = view.audit_base(chain)?.head.count;

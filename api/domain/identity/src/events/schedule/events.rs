@@ -1,4 +1,4 @@
-//! The transitions that lie ahead of a user or group, and the audit event of each.
+//! The upcoming transitions of a user or group, and the audit event for each.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,6 @@ use crate::ids::RealmId;
 use crate::role::{self, GivenRoles, Holder, RolesOfHolder};
 use crate::{group, user};
 
-/// Whether the user or group exists.
 pub(super) fn exists(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<bool, Abort> {
     Ok(match holder {
         Holder::Person(id) => user::get(read, realm, id)?.is_some(),
@@ -21,7 +20,7 @@ pub(super) fn exists(read: &impl Read, realm: &RealmId, holder: Holder) -> Resul
     })
 }
 
-/// The start and end times of a user or group that are in the future.
+/// Returns the future start and end times of a user or group.
 pub(super) fn upcoming(
     view: &View<'_>,
     realm: &RealmId,

@@ -9,7 +9,7 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::{Holder, Role};
 use crate::tables;
 
-/// A change of access that takes effect by the clock.
+/// A change of access that takes effect at a scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Transition {
     /// The account reaches its end time.
@@ -67,7 +67,7 @@ impl Key for Transition {
 /// A start or end time that has no audit event yet.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct ScheduledEvent {
-    /// Cluster time in ms.
+    /// The time of the transition, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub due_ms: u64,
     /// For an application role, its [`born`](crate::app_role::Definition::born); otherwise zero.
@@ -89,7 +89,7 @@ impl Table for ScheduledEvents {
     const SINCE: Level = Level::RELEASE_0_4;
 }
 
-/// A realm's schedule, the earliest first.
+/// Index of a realm's schedule, earliest first.
 #[derive(Clone, Copy, Debug)]
 pub struct ScheduledEventsByTime;
 

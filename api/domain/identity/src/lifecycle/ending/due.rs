@@ -1,4 +1,4 @@
-//! When a stage is over.
+//! Decides when an expiry stage is over.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -8,11 +8,12 @@ use crate::ids::RealmId;
 use crate::outbox::{Outbox, State};
 use crate::restore;
 
-/// A mail that takes longer counts as late: an hour.
+/// An email that takes longer than an hour to send is considered late.
 const PROMPT_MS: u64 = 3_600_000;
 
-/// Whether the next stage may come: the day has passed that the mail named, and its reader has had it for as long as it promised.
-/// So a mail that waited for its server puts the next stage off, as does a restore, which may have lost a longer membership.
+/// Whether the next stage may start: the date given in the email has passed, and the recipient has had as much notice
+/// as the email promised. An email that was delayed therefore postpones the next stage. So does a restore, which may
+/// have lost a membership extension.
 ///
 /// # Errors
 /// When storage fails.
@@ -24,8 +25,8 @@ pub fn is_due(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<bool
     Ok(late_ms(read, realm, ending)?.is_some_and(|late| now >= ending.until_ms + late))
 }
 
-/// Whether a stage lasts longer than its record says, since its mail was late. That is to be [written down](put_off) soon: the outbox
-/// forgets its mails long before an account is removed.
+/// Whether a stage lasts longer than its record says because its email was late. The delay must be [recorded](put_off)
+/// soon: the outbox deletes its messages long before an account is removed.
 ///
 /// # Errors
 /// When storage fails.
@@ -33,7 +34,7 @@ pub fn is_late(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<boo
     Ok(ending.until_ms != 0 && late_ms(read, realm, ending)?.is_some_and(|late| late != 0))
 }
 
-/// Moves a stage to the time at which its mail came; answers what became of it. `None`: the mail was not late.
+/// Postpones a stage by the delay of its email, and returns the new state. Returns `None` if the email was not late.
 ///
 /// # Errors
 /// When storage fails.
@@ -46,7 +47,8 @@ pub fn put_off(tx: &mut Tx<'_>, realm: &RealmId, whose: &Whose) -> Result<Option
     Ok(Some(ending))
 }
 
-/// By how much the reader of a stage's mail got it late, or the cluster was restored after it, in ms; `None`: it is on its way.
+/// Returns by how many milliseconds a stage's email was late, or the cluster was restored after it. `None` if the email
+/// is still being delivered.
 fn late_ms(read: &impl Read, realm: &RealmId, ending: &Ending) -> Result<Option<u64>, Abort> {
     let mail = match ending.message() {
         Some(id) => read.get::<Outbox>(&(realm.to_string(), id))?.map(|stored| stored.row),

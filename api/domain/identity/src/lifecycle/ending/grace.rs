@@ -1,4 +1,4 @@
-//! Who works on although their end date has passed.
+//! The grace period, during which users keep their access after their end date.
 
 use raft_store_core::{Abort, Read, Stored, Table, Tx};
 
@@ -10,14 +10,14 @@ use crate::last_use::{self, Moment};
 use crate::realm::Realms;
 use crate::user::{User, Users, has_ended};
 
-/// Whether the realm lets people work on after their end date, until a job suspends them.
+/// Whether the realm lets users keep their access after their end date, until a job suspends them.
 fn grants_grace(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
     let grants = |realm: Stored<Realms>| realm.row.end_grace_days != 0;
     Ok(read.level() >= Endings::SINCE && read.get::<Realms>(realm)?.is_some_and(grants))
 }
 
-/// Whether somebody whose end date has passed works on. Whose date had acted before the realm began to grant a grace does not:
-/// that must not let people in again who left long ago.
+/// Whether a user whose end date has passed still has access. They do not if the date took effect before the realm
+/// enabled the grace period, which must not readmit users who left long ago.
 ///
 /// # Errors
 /// When storage fails.
@@ -34,8 +34,9 @@ pub fn works_on(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort>
     Ok((ending.stage()?, ending.cause()?) == (Stage::PendingSuspension, Cause::EndDate))
 }
 
-/// Takes back what was announced to somebody, since they got another end date or were let in again. If that date has passed, too,
-/// the realm's grace begins now; its mail is still to be written. Answers whether it did. The caller writes `row`.
+/// Discards the expiry state of a user who got a new end date or was reactivated. If the end date has still passed, the
+/// realm's grace period starts now, with its email still to be written. Returns whether it started. The caller writes
+/// `row`.
 pub(crate) fn begin_anew(tx: &mut Tx<'_>, (realm, id): &(RealmId, UserId), row: &mut User) -> Result<bool, Abort> {
     row.labels.retain(|label| !is_of_stage(label));
     let now = tx.now();

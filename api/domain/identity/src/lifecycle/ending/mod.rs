@@ -1,7 +1,7 @@
-//! How far the end of an account or of a client has come: announced, suspended, to be removed.
+//! The expiry stage of an account or client: announced, suspended, or pending removal.
 //!
-//! An end date acts by itself when it comes. Where the realm grants a grace, the person [works on](works_on) until a job suspends
-//! them. The stages, their mails and the job's decisions are in `woad-enrolment`.
+//! An end date takes effect automatically. If the realm has a grace period, the user [keeps their access](works_on)
+//! until a job suspends them. The stages, their emails and the job's decisions are in `woad-enrolment`.
 
 mod due;
 mod grace;
@@ -23,24 +23,25 @@ use raft_store_core::{Abort, Read, Stored, Tx, View};
 use crate::ids::{RealmId, UserId};
 use crate::user::Label;
 
-/// The label by which INDIGO IAM exempts somebody. Administrators alone set labels.
+/// The label with which INDIGO IAM exempts a user from the lifecycle. Only administrators set labels.
 pub const IGNORE: &str = "lifecycle.ignore";
-/// The labels by which INDIGO IAM shows a stage: its name, since when it is there (ms since 1970), and a text.
+/// The labels in which INDIGO IAM shows a stage: its name, its start (milliseconds since the Unix epoch), and a
+/// message.
 pub const STAGE_LABELS: [&str; 3] = ["lifecycle.status", "lifecycle.timestamp", "lifecycle.message"];
 
-/// Whether a label shows a stage.
+/// Whether a label is one of [`STAGE_LABELS`].
 #[must_use]
 pub fn is_of_stage(label: &Label) -> bool {
     label.prefix.is_empty() && STAGE_LABELS.contains(&label.name.as_str())
 }
 
-/// Whether somebody with these labels is exempt: neither suspended nor removed because of an end or for want of use.
+/// Whether a user with these labels is exempt from suspension and removal for expiry or inactivity.
 #[must_use]
 pub fn is_exempt(labels: &[Label]) -> bool {
     labels.iter().any(|label| label.prefix.is_empty() && label.name == IGNORE)
 }
 
-/// How far an end has come; `None`: nothing was announced.
+/// Returns a subject's expiry state, or `None` if nothing was announced.
 ///
 /// # Errors
 /// When storage fails.
@@ -48,7 +49,7 @@ pub fn get(read: &impl Read, realm: &RealmId, whose: &Whose) -> Result<Option<En
     Ok(read.get::<Endings>(&(realm.clone(), whose.clone()))?.map(|stored| stored.row))
 }
 
-/// At most `limit` ends of a realm, people's before clients', after `after`.
+/// Lists at most `limit` expiry states of a realm after `after`, users before clients.
 ///
 /// # Errors
 /// When storage fails.
@@ -61,7 +62,7 @@ pub fn list(
     view.scan::<Endings>(realm, after.map(|whose| (realm.clone(), whose.clone())).as_ref(), limit)
 }
 
-/// Removes what is known of an end; answers whether there was anything.
+/// Deletes a subject's expiry state, and returns whether there was one.
 ///
 /// # Errors
 /// When storage fails.
@@ -69,7 +70,7 @@ pub fn forget(tx: &mut Tx<'_>, realm: &RealmId, whose: Whose) -> Result<bool, Ab
     tx.delete::<Endings>(&(realm.clone(), whose))
 }
 
-/// The same for a person who is being deleted; answers how many there were.
+/// Deletes the expiry state of a user who is being deleted, and returns the number of records removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, _: usize) -> Result<usize, Abort> {
     forget(tx, realm, Whose::Person(user)).map(usize::from)
 }

@@ -1,4 +1,4 @@
-//! The stored record of an end.
+//! The stored record of an expiry.
 
 use raft_store_core::{Abort, Level, Table, TableId};
 
@@ -16,7 +16,7 @@ macro_rules! stored {
         }
 
         impl $name {
-            /// Its name in APIs and audit events.
+            /// The name used in APIs and audit events.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -41,30 +41,31 @@ macro_rules! stored {
 }
 
 stored! {
-    /// How far an end has come. Each stage begins with its mail, and lasts until the day that the mail names.
-    Stage "stage of an end" {
-        /// The end date comes soon.
+    /// The stage of an expiry. Each stage starts with its email, and lasts until the date that the email gives.
+    Stage "expiry stage" {
+        /// The end date is approaching.
         Announced 1 "announced",
-        /// The end date has passed, or nobody uses the account or client: it is to be suspended.
+        /// The end date has passed, or the account or client is unused. It will be suspended.
         PendingSuspension 2 "pending-suspension",
-        /// It is suspended, or its end date acts by itself, and it stays so.
+        /// The account or client is suspended, or its end date has taken effect automatically. No further stage
+        /// follows.
         Suspended 3 "suspended",
-        /// The same, and it is to be removed.
+        /// As `Suspended`, but the account or client will be removed.
         PendingRemoval 4 "pending-removal",
     }
 }
 
 stored! {
-    /// What ends it.
-    Cause "cause of an end" {
+    /// The cause of an expiry.
+    Cause "expiry cause" {
         /// The account's end date.
         EndDate 1 "end-date",
-        /// Nobody uses it.
+        /// The account or client is unused.
         Unused 2 "unused",
     }
 }
 
-/// How far an end has come.
+/// The progress of an account's or client's expiry.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Ending {
     /// A [`Stage`].
@@ -73,39 +74,40 @@ pub struct Ending {
     /// A [`Cause`].
     #[prost(uint32, tag = "2")]
     cause: u32,
-    /// Since when it is at this stage, cluster time in ms.
+    /// The start of this stage, in milliseconds of cluster time.
     #[prost(uint64, tag = "3")]
     pub since_ms: u64,
-    /// When the next stage may come, as the mail said, cluster time in ms; zero: there is none, or no mail was written yet.
+    /// The earliest start of the next stage as given in the email, in milliseconds of cluster time. Zero if no stage
+    /// follows, or no email has been written yet.
     #[prost(uint64, tag = "4")]
     pub until_ms: u64,
-    /// Whether somebody who was asked has agreed to the next stage.
+    /// Whether the next stage has been approved, where approval was requested.
     #[prost(bool, tag = "5")]
     pub approved: bool,
-    /// The [id](MessageId) of the mail that told of it; empty: there was nobody to write to.
+    /// The [id](MessageId) of the email that announced the stage; empty if there was no recipient.
     #[prost(bytes = "vec", tag = "6")]
     message: Vec<u8>,
 }
 
 impl Ending {
-    /// At the beginning of a stage.
+    /// Creates the state at the start of a stage.
     #[must_use]
     pub fn new(stage: Stage, cause: Cause, since_ms: u64) -> Self {
         Self { stage: stage.stored(), cause: cause.stored(), since_ms, ..Self::default() }
     }
 
-    /// The same with what its mail said.
+    /// Records the deadline that the stage's email gives, and the email's id.
     #[must_use]
     pub fn told(self, until_ms: u64, message: Option<MessageId>) -> Self {
         Self { until_ms, message: message.map(|id| id.0.to_vec()).unwrap_or_default(), ..self }
     }
 
-    /// The same, with its stage so much later, in ms. The mail counts no more.
+    /// Postpones the stage by `ms` milliseconds, and forgets its email.
     pub(super) fn later(self, ms: u64) -> Self {
         Self { since_ms: self.since_ms + ms, until_ms: self.until_ms + ms, message: Vec::new(), ..self }
     }
 
-    /// How far it has come.
+    /// Returns the current stage.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -113,7 +115,7 @@ impl Ending {
         Stage::from_stored(self.stage)
     }
 
-    /// What ends it.
+    /// Returns the cause of the expiry.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -121,14 +123,14 @@ impl Ending {
         Cause::from_stored(self.cause)
     }
 
-    /// The mail that told of the stage.
+    /// Returns the id of the email that announced the stage.
     #[must_use]
     pub fn message(&self) -> Option<MessageId> {
         <[u8; 16]>::try_from(self.message.as_slice()).ok().map(MessageId)
     }
 }
 
-/// Ends by realm, and by whose they are.
+/// Expiry states by realm and subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Endings;
 

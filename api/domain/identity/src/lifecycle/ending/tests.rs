@@ -1,4 +1,4 @@
-//! End dates with a grace.
+//! Tests of end dates with a grace period.
 
 use std::fmt::Write as _;
 
@@ -42,7 +42,7 @@ fn stopped(world: &World) -> Option<Obstacle> {
     world.store.look(look).unwrap()
 }
 
-/// Whether what she had was ended.
+/// Whether Mira's sessions and tokens were revoked.
 fn lost_all(world: &World) -> bool {
     world.store.look(|view| view.marker::<UserNotBefore>(&(vo(), MIRA))).unwrap().is_some()
 }
@@ -60,7 +60,7 @@ fn an_end_date_acts_by_itself_unless_the_realm_grants_a_grace() {
         assert_eq!(stopped(&world), None);
         world.pass(1);
         assert_eq!(stopped(&world), by);
-        // She stays longer: who worked on loses nothing.
+        // Her account is extended: a user in the grace period loses nothing.
         end(&world, None);
         assert_eq!((stopped(&world), lost_all(&world)), (None, grace == 0));
     }
@@ -75,7 +75,7 @@ fn an_end_date_in_the_past_begins_the_grace_once() {
     assert_eq!(known(&world), Some((Stage::PendingSuspension, 0)), "a mail is to be written");
     let told = Ending::new(Stage::PendingSuspension, Cause::EndDate, START.0).told(START.0 + 7 * DAY_MS, None);
     world.commit(|tx| tx.put::<Endings>((vo(), Whose::Person(MIRA)), told.clone()).unwrap().unwrap());
-    // As a directory does each night.
+    // The same date again, as a nightly directory sync sends it.
     end(&world, Some(past));
     assert_eq!(known(&world), Some((Stage::PendingSuspension, START.0 + 7 * DAY_MS)));
     end(&world, Some(START.0 + DAY_MS));
@@ -134,7 +134,7 @@ fn a_stage_lasts_until_its_day_and_as_long_as_its_mail_promised() {
     assert!(!due(&told, until + 22 * HOUR_MS), "it came a day late");
     assert!(due(&told, until + DAY_MS));
 
-    // That stays known when the outbox has forgotten the mail.
+    // The delay is still known after the outbox has deleted the email.
     let whose = Whose::Person(MIRA);
     let mut later = None;
     world.commit(|tx| {

@@ -1,4 +1,4 @@
-//! Whose end it is.
+//! The subject of an expiry.
 
 use std::fmt;
 
@@ -6,24 +6,24 @@ use raft_store_core::{Abort, Key, KeyReader, KeyWriter};
 
 use crate::ids::{ClientId, UserId};
 
-/// A person or a client, whose end comes or whose use counts.
+/// A user or client that can expire, or whose use is tracked.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Whose {
-    /// A person's account.
+    /// A user's account.
     Person(UserId),
     /// A client.
     Client(ClientId),
 }
 
 impl Whose {
-    /// The number of all people in keys.
+    /// The tag that marks a user in keys.
     const PERSON: u8 = 1;
-    /// The number of all clients in keys.
+    /// The tag that marks a client in keys.
     const CLIENT: u8 = 2;
 }
 
 impl fmt::Display for Whose {
-    /// The id.
+    /// Writes the id.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Person(id) => id.fmt(f),
@@ -44,7 +44,7 @@ impl Key for Whose {
         match u8::read(from)? {
             Self::PERSON => UserId::read(from).map(Self::Person),
             Self::CLIENT => ClientId::read(from).map(Self::Client),
-            _ => Err(Abort::corrupt("whose end it is")),
+            _ => Err(Abort::corrupt("lifecycle subject")),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! After a restore: erases again who was erased after its point.
+//! After a restore, repeats the erasures that happened after the restore point.
 
 use std::collections::BTreeMap;
 
@@ -13,20 +13,20 @@ use crate::event;
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, UserNotBefore, Users};
 
-/// People whom one look reads.
+/// Number of users read per batch.
 const PEOPLE_READ: usize = 1_000;
 
-/// Somebody who was erased after the point of a restore.
+/// An erasure that happened after the restore point, and must be repeated.
 #[derive(Clone, Debug)]
 pub struct ErasedAgain {
-    /// The record from the last state.
+    /// The erasure's record in the latest state.
     erased: Stored<ErasedPeople>,
-    /// The person, if the state at the point knows them.
+    /// The user's id, if they are known at the restore point.
     person: Option<UserId>,
 }
 
-/// Those whom the last state knows to be erased, and the state at the point does not. Both have the same secret, by which the
-/// people at the point are recognised.
+/// Lists the users who are erased in the latest state but not at the restore point. Both states have the same secret,
+/// by which the users at the restore point are recognised.
 ///
 /// # Errors
 /// When storage fails.
@@ -48,7 +48,7 @@ pub fn erased_since(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result
     let (marks, mut after) = (Marks::of(last, realm)?, None);
     let mut note = |id: UserId| -> Result<(), Abort> {
         let Some(again) = new.get_mut(&marks.id(id)) else { return Ok(()) };
-        // Who was allowed to return, and did so with the id of before, stays.
+        // A user who was readmitted, and returned with their previous id, is kept.
         if user::get(last, realm, id)?.is_none() {
             again.person = Some(id);
         }
@@ -62,19 +62,20 @@ pub fn erased_since(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result
             None => break,
         }
     }
-    // Of people who were deleted before the point the audit log still tells, and a marker.
+    // Users who were deleted before the restore point still appear in the audit log, and have a marker.
     past.markers::<UserNotBefore>(realm, usize::MAX)?.into_iter().try_for_each(|(_, id)| note(id))?;
     Ok(new.into_values().collect())
 }
 
-/// Erases one of them from the restored state, as a transaction of the new life. The job does the rest once the cluster runs.
+/// Erases one of these users from the restored state, in a transaction of the new incarnation. The job does the rest
+/// once the cluster is running.
 ///
 /// # Errors
 /// When storage fails.
 pub fn erase_again(tx: &mut Tx<'_>, again: &ErasedAgain) -> Result<(), Abort> {
     let ((realm, called), known) = (&again.erased.key, &again.erased.row);
     let person = again.person.map(|id| user::get(tx, realm, id)).transpose()?.flatten();
-    // A state from before the last upgrade can't remember whom it has erased: there it is a deletion.
+    // A state from before the last upgrade cannot record erasures, so the user is only deleted there.
     if tx.level() >= ErasedPeople::SINCE {
         let traces = match again.person {
             Some(id) => {

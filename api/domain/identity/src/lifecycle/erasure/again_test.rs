@@ -1,4 +1,4 @@
-//! Who was erased stays so after a restore from an older backup.
+//! Tests that erased users stay erased after a restore from an older backup.
 
 use raft_store_core::{Chain, TxDecision};
 use serde_json::json;
@@ -15,7 +15,7 @@ use crate::testing::{World, root, vo};
 use crate::user::{self, CreateUserError};
 use crate::{Caller, audit, event};
 
-/// The state at the point in a new life, in which those are erased who were so in the last one.
+/// Restores `point` as a new incarnation, and repeats the erasures found in `last`.
 fn restored(point: &World, last: &World) -> World {
     let new = begin(point, 1);
     let again = point.store.look(|past| Ok(last.store.look(|last| erased_since(past, last, &vo())).unwrap())).unwrap();
@@ -53,7 +53,7 @@ fn who_was_deleted_before_the_backup_and_erased_after_it_is_erased_again() {
     assert!(!new.holds(MIRA.to_string().as_bytes()) && !new.holds(HOME.as_bytes()));
 }
 
-/// Of such events nothing is left but that they happened.
+/// Nothing remains of such events except the fact that they happened.
 #[test]
 fn what_somebody_took_back_before_they_were_erased_stops_no_restore() {
     let world = world();

@@ -1,4 +1,4 @@
-//! Erasing somebody: one write, and a job that follows their traces.
+//! Starts an erasure with one write. A job then removes the user's traces.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::Value;
@@ -11,8 +11,8 @@ use crate::ids::{RealmId, UserId};
 use crate::user::{self, DeleteUserError, User, UserNotBefore};
 use crate::{Decided, refuse, registration};
 
-/// Erases a person, or what is left of somebody who was deleted. From the commit on they are absent everywhere, as after a deletion.
-/// The job takes away the rest, and the audit log calls them `called` from then on: a fresh random id.
+/// Erases a user, or the remaining traces of a deleted user. From the commit on they are absent everywhere, as after a
+/// deletion. The job removes the rest, and the audit log then refers to them as `called`, a fresh random id.
 ///
 /// # Errors
 /// Inner: see [`DeleteUserError`]; nothing is written then.
@@ -26,7 +26,7 @@ pub fn erase(
     access::may(tx, realm, caller, Right::Administer)?;
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
     let found = user::get(tx, realm, id)?;
-    // Whoever was deleted has left a marker.
+    // A deleted user leaves a marker.
     if found.is_none() && tx.marker::<UserNotBefore>(&(realm.clone(), id))?.is_none() {
         return refuse(DeleteUserError::NotFound);
     }
@@ -47,7 +47,7 @@ pub fn erase(
     Ok(TxDecision::Commit(Ok(called)))
 }
 
-/// The record with which an erasure begins.
+/// Builds the initial record of an erasure.
 pub(super) fn begun(tx: &Tx<'_>, realm: &RealmId, id: UserId, row: &User) -> Result<ErasedPerson, Abort> {
     let addresses: Vec<String> = row.emails.iter().map(|email| email.value.clone()).collect();
     let mut shared = Vec::new();

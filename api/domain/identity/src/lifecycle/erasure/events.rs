@@ -1,7 +1,7 @@
-//! What is left of an audit event once somebody is erased whom it names.
+//! Redacts the audit events that mention an erased user.
 //!
-//! The event itself stays, with its time and its place in the chain. Of what others did to the person everything stays but the
-//! person's id. Of what they did themselves, it also no longer says from where, nor with which certificate or session.
+//! The event itself is kept, with its time and its position in the chain. Events about the user lose only the user's
+//! id. Events caused by the user also lose the IP address, the certificate and the session.
 
 use std::net::IpAddr;
 
@@ -12,11 +12,11 @@ use super::names::Names;
 use crate::event::Said;
 use crate::ids::RequestId;
 
-/// Members of an event's details that hold names of who acted, as people type them.
+/// The members of an event's details that hold the actor's name in human-readable form.
 const AUTHORS: [&str; 2] = ["author", "left_out"];
 
-/// Says of an event from where it came, and whether the person caused it themselves. Notes the application for the account that it
-/// tells of: later events name that alone. So events must come in their order.
+/// Returns an event's IP address, and whether the user caused the event. Also records the id of any registration
+/// request for the user's account, because later events mention only that id. Events must therefore be passed in order.
 pub(super) fn place(body: &[u8], names: &mut Names) -> Option<(IpAddr, bool)> {
     let said: Said<'_> = serde_json::from_slice(body).ok()?;
     let is_application = said.changes.get("account").is_some_and(|account| *account == names.id.to_string());
@@ -26,7 +26,7 @@ pub(super) fn place(body: &[u8], names: &mut Names) -> Option<(IpAddr, bool)> {
     Some((said.address?, names.did(&said.actor.kind, &said.actor.id, &said.object)))
 }
 
-/// The body without the person; `None`: it tells nothing of them.
+/// Returns the body without the user, or `None` if it does not mention them.
 pub(super) fn without(body: &[u8], names: &Names) -> Option<Vec<u8>> {
     if !names.may_be_in(body) {
         return None;
@@ -51,7 +51,7 @@ pub(super) fn without(body: &[u8], names: &Names) -> Option<Vec<u8>> {
     if left == whole { None } else { serde_json::to_vec(&left).ok() }
 }
 
-/// Of refusals that were counted, leaves how many of which kind there were.
+/// Removes the user's subject and network from a count of rejected attempts, leaving the kind and the number.
 fn uncount(counted: &mut Value, names: &Names) {
     let Some(counted) = counted.as_object_mut() else { return };
     let text = |name: &str| counted.get(name).and_then(Value::as_str);
@@ -72,7 +72,7 @@ impl Names {
         self.ids().any(|id| id == text)
     }
 
-    /// Whether the person did it. Whoever is not signed in yet acts for themselves.
+    /// Whether the user is the actor. An anonymous actor is taken to be the event's object.
     fn did(&self, kind: &str, id: &str, object: &str) -> bool {
         match kind {
             "user" => id == self.id.to_string(),
@@ -81,19 +81,19 @@ impl Names {
         }
     }
 
-    /// Where refusals that were counted came from, if it was one of their places.
+    /// Returns the networks of the user's IP addresses, as rejected attempts record them.
     fn networks(&self) -> impl Iterator<Item = IpAddr> {
         self.places.iter().map(|place| crate::refusal::network(*place))
     }
 
-    /// Whether it is worth reading the event.
+    /// Whether the body might mention the user, and is worth parsing.
     fn may_be_in(&self, body: &[u8]) -> bool {
         let places = self.places.iter().copied().chain(self.networks()).map(|place| place.to_string());
         let authors = AUTHORS.iter().filter(|_| !self.user_name.is_empty()).map(ToString::to_string);
         self.ids().chain(places).chain(authors).any(|text| memmem::find(body, text.as_bytes()).is_some())
     }
 
-    /// Writes the other id wherever theirs stands, or their user name in a list of authors.
+    /// Replaces the user's id with the pseudonym everywhere, and their user name in author fields.
     fn rename(&self, value: &mut Value, member: &str) {
         match value {
             Value::String(text) => {

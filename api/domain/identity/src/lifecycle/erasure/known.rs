@@ -1,4 +1,4 @@
-//! Whether somebody who is to get an account was erased.
+//! Checks whether a new account would belong to an erased user.
 
 use raft_store_core::{Abort, Read, Table as _};
 
@@ -7,18 +7,18 @@ use super::record::{ErasedOfRealm, ErasedPeople, ErasedWithMark};
 use crate::ids::{RealmId, UserId};
 use crate::user::{self, User};
 
-/// What is known of somebody.
+/// The erasure status of a prospective user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Known {
-    /// Nothing.
+    /// No erased user matches.
     Nobody,
-    /// They were erased, and come back only if an administrator lets them.
+    /// The user was erased, and can return only if an administrator readmits them.
     Erased,
-    /// They may return, also with the id that they had.
+    /// The user may return, even with their previous id.
     Readmitted,
 }
 
-/// The hashes of a realm in which somebody was erased; `None`: nobody was.
+/// Returns the realm's fingerprint hasher, or `None` if no user was ever erased in the realm.
 fn marks(read: &impl Read, realm: &RealmId) -> Result<Option<Marks>, Abort> {
     if read.level() < ErasedPeople::SINCE || read.epoch::<ErasedOfRealm>(realm)?.is_none() {
         return Ok(None);
@@ -31,7 +31,7 @@ fn holds(read: &impl Read, realm: &RealmId, mark: Mark) -> Result<bool, Abort> {
     Ok(found.iter().any(|erased| erased.row.readmitted_ms == 0))
 }
 
-/// Whether a new account with this id and record would be that of somebody who was erased.
+/// Checks whether a new account with this id and record would belong to an erased user.
 pub(crate) fn known(read: &impl Read, realm: &RealmId, id: UserId, row: &User) -> Result<Known, Abort> {
     let Some(marks) = marks(read, realm)? else { return Ok(Known::Nobody) };
     let with_id = read.all::<ErasedWithMark>(&(realm.clone(), marks.id(id)))?;
@@ -46,14 +46,14 @@ pub(crate) fn known(read: &impl Read, realm: &RealmId, id: UserId, row: &User) -
     Ok(if with_id.is_empty() { Known::Nobody } else { Known::Readmitted })
 }
 
-/// Whether this was the id of somebody who was erased, and has not returned with it.
+/// Whether this id belonged to an erased user who has not returned with it.
 pub(crate) fn is_erased(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
     let Some(marks) = marks(read, realm)? else { return Ok(false) };
     let was_erased = !read.all::<ErasedWithMark>(&(realm.clone(), marks.id(id)))?.is_empty();
     Ok(was_erased && user::get(read, realm, id)?.is_none())
 }
 
-/// Whether a user name was that of somebody who was erased.
+/// Whether a user name belonged to an erased user.
 pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -> Result<bool, Abort> {
     match marks(read, realm)? {
         Some(marks) => holds(read, realm, marks.login(name)),
@@ -61,7 +61,7 @@ pub(crate) fn is_name_of_erased(read: &impl Read, realm: &RealmId, name: &str) -
     }
 }
 
-/// Whether a certificate, an SSH key or an account elsewhere was that of somebody who was erased.
+/// Whether a certificate, SSH key or external account belonged to an erased user.
 pub(crate) fn is_identity_of_erased(
     read: &impl Read,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Somebody who was erased is known again.
+//! Tests that erased users are recognised.
 
 use raft_store_core::Read as _;
 

@@ -1,4 +1,4 @@
-//! Looking what became of erasures.
+//! Queries for the status of erasures.
 
 use raft_store_core::{Abort, Read as _, Stored, Table as _, View};
 
@@ -6,10 +6,10 @@ use super::record::ErasedPeople;
 use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, UserId};
 
-/// One erasure, by what the audit log calls the person since.
+/// Returns an erasure by the user's pseudonym in the audit log.
 ///
 /// # Errors
-/// When the caller is no administrator, or storage fails.
+/// When the caller is not an administrator, or storage fails.
 pub fn get(
     view: &View<'_>,
     realm: &RealmId,
@@ -20,10 +20,10 @@ pub fn get(
     if view.level() < ErasedPeople::SINCE { Ok(None) } else { view.get::<ErasedPeople>(&(realm.clone(), called)) }
 }
 
-/// At most `limit` erasures of a realm, after `after`.
+/// Lists at most `limit` erasures of a realm after `after`.
 ///
 /// # Errors
-/// When the caller is no administrator, or storage fails.
+/// When the caller is not an administrator, or storage fails.
 pub fn list(
     view: &View<'_>,
     realm: &RealmId,

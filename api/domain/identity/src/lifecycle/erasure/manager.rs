@@ -1,11 +1,12 @@
-//! People who had somebody as their manager who is erased.
+//! Clears the enterprise `manager` attribute of users whose manager is erased.
 
 use raft_store_core::{Abort, Key as _, Read as _, Tx};
 
 use crate::ids::{RealmId, UserId};
 use crate::user::{Enterprise, Users};
 
-/// Leaves a person without a manager, if that is who is `called` so by now: the name that stands beside the id would tell who it was.
+/// Clears a user's manager if that is by now the pseudonym `called`: the name stored beside the id would identify the
+/// erased user.
 pub(super) fn forget(tx: &mut Tx<'_>, person: &[u8], called: UserId) -> Result<(), Abort> {
     let Some(person) = tx.get::<Users>(&<(RealmId, UserId)>::from_bytes(person)?)? else { return Ok(()) };
     let mut row = person.row;

@@ -1,4 +1,4 @@
-//! Keyed hashes by which somebody erased is known again.
+//! Keyed hashes by which an erased user is recognised.
 
 use aws_lc_rs::hmac;
 use raft_store_core::{Abort, Read};
@@ -10,14 +10,14 @@ use crate::user::{Certificate, LinkedIdentity, SshKey, User};
 
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &[u8] = b"woad erased people v1";
-/// Characters from which on an id of a provisioning client counts. Shorter ones are numbers such as 4711, which another client
-/// gives to somebody else.
+/// Minimum length at which a provisioning client's external ID is hashed. Shorter ones are numbers such as 4711, which
+/// another client may assign to another user.
 const DISTINCT: usize = 16;
 
-/// Makes the hashes of a realm.
+/// Computes the fingerprints of a realm.
 pub(super) struct Marks(hmac::Key);
 
-/// One of them.
+/// A keyed hash of one identifier of a user.
 pub(super) type Mark = [u8; 32];
 
 impl Marks {
@@ -37,22 +37,22 @@ impl Marks {
         mark
     }
 
-    /// Of the id that tokens have as `sub`.
+    /// Hashes the id that tokens have as `sub`.
     pub(super) fn id(&self, id: UserId) -> Mark {
         self.mark(&[b"id", &id.0])
     }
 
-    /// Of what somebody signs in with: a user name or a mail address, however it is written.
+    /// Hashes a login: a user name or an email address, in folded form.
     pub(super) fn login(&self, text: &str) -> Mark {
         self.mark(&[b"login", fold::user_name(text.trim()).as_bytes()])
     }
 
-    /// Of a certificate, an SSH key or an account elsewhere.
+    /// Hashes a certificate, an SSH key or an external account.
     pub(super) fn identity(&self, (kind, first, second): &(u8, String, String)) -> Mark {
         self.mark(&[b"identity", &[*kind], first.as_bytes(), second.as_bytes()])
     }
 
-    /// Of all that a record says, but for addresses that others have as well.
+    /// Hashes all identifiers in a record, except email addresses that other users share.
     pub(super) fn of_person(&self, row: &User, shared: &[String]) -> Vec<Mark> {
         let addresses = row.emails.iter().map(|email| &email.value).filter(|address| !shared.contains(address));
         let names = [&row.user_name].into_iter().filter(|name| !name.is_empty());

@@ -1,12 +1,12 @@
-//! Right of erasure: everything that a realm holds of a person goes, and nobody else gets their user name.
+//! Right to erasure: deletes everything that a realm holds about a user, and keeps their user name from being reused.
 //!
-//! [`erase`] makes the person absent at once, as a deletion does. A job then follows an [`Erasing`] from trace to trace: records,
-//! messages that wait, what the audit log says of them, and the keys of sets that were theirs. The log goes on saying what others
-//! did to them, or they to others, under another id that leads nowhere.
+//! [`erase`] makes the user absent immediately, as a deletion does. A job then uses an [`Erasing`] to remove each
+//! trace: records, queued messages, mentions in the audit log, and the keys of the user's sets. The audit log still
+//! shows what others did to the user, and the user to others, under a pseudonym that leads nowhere.
 //!
-//! What stays is an [`ErasedPerson`]: what went, and hashes under a secret of the realm by which the person is known again. So no
-//! import brings them back, and a restore from an older backup erases them once more ([`erased_since`]). An administrator lets them
-//! return by [`readmit`].
+//! Only an [`ErasedPerson`] remains: a summary of what was removed, and hashes under a secret of the realm by which the
+//! user can be recognised. As a result, no import brings them back, and a restore from an older backup erases them
+//! again ([`erased_since`]). An administrator can let them return with [`readmit`].
 
 mod again;
 mod begin;

@@ -1,4 +1,5 @@
-//! By what somebody is found in records: their id, their user name as an author's, and the mail addresses that only they have.
+//! The identifiers by which a user is found in records: their id, their user name as an author, and the email addresses
+//! that only they have.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -9,28 +10,28 @@ use raft_store_core::{Abort, Stored};
 use super::record::ErasedPeople;
 use crate::ids::{RequestId, UserId};
 
-/// See the module's documentation.
+/// The identifiers of a user who is being erased.
 #[derive(Clone, Debug)]
 pub(crate) struct Names {
     pub(super) id: UserId,
-    /// The id that takes the place of theirs.
+    /// The id that replaces the user's.
     pub(super) called: UserId,
     pub(super) user_name: String,
-    /// The ids of their applications for the account.
+    /// The ids of the user's registration requests.
     pub(super) applications: BTreeSet<RequestId>,
-    /// Where only they came from.
+    /// The IP addresses that only this user came from.
     pub(super) places: Vec<IpAddr>,
-    /// Those that only they have, and the name under which a restore notes what they did.
+    /// The email addresses that only this user has, and the author name under which a restore records their actions.
     addresses: Vec<Address>,
 }
 
-/// A mail address as records hold it, in small letters. What stands around it makes sure that no longer address counts which holds
-/// this one.
+/// An email address as it is encoded in records, in lower case. The surrounding bytes prevent a match within a longer
+/// address.
 #[derive(Clone, Debug)]
 struct Address {
-    /// In a field, behind its length.
+    /// The encoding in a field, with its length prefix.
     in_field: Vec<u8>,
-    /// In a key, before its end.
+    /// The encoding in a key, with its terminator.
     in_key: Vec<u8>,
     length: usize,
 }
@@ -46,10 +47,10 @@ impl Address {
 }
 
 impl Names {
-    /// Those of an erasure that is under way; `None`: it is done.
+    /// Returns the identifiers of an erasure in progress, or `None` if it is complete.
     pub(super) fn of(erased: &Stored<ErasedPeople>) -> Result<Option<Self>, Abort> {
         let Some(traces) = &erased.row.traces else { return Ok(None) };
-        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("erased person"));
+        let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("erased user"));
         let author = Some(&traces.user_name).filter(|name| !name.is_empty()).map(|name| format!("user {name}"));
         let own = traces.addresses.iter().filter(|address| !traces.shared.contains(address));
         Ok(Some(Self {
@@ -66,20 +67,20 @@ impl Names {
         [id.0.to_vec(), id.to_string().into_bytes()]
     }
 
-    /// Whether bytes of a record or of its key hold the id.
+    /// Whether the bytes of a record or key contain the user's id.
     pub(super) fn have_id(&self, bytes: &[u8]) -> bool {
         Self::spelt(self.id).iter().any(|id| memmem::find(bytes, id).is_some())
     }
 
-    /// Whether they hold an address that only this person has.
+    /// Whether the bytes contain an address that only this user has.
     pub(super) fn have_address(&self, bytes: &[u8]) -> bool {
         let small = bytes.to_ascii_lowercase();
         let has = |part: &[u8]| memmem::find(&small, part).is_some();
         self.addresses.iter().any(|address| has(&address.in_field) || has(&address.in_key))
     }
 
-    /// The same bytes with the other id, and with addresses that say nothing: `mira@lab.example` becomes `xxxx@xxx.xxxxxxx`. All
-    /// lengths stay, so that a record stays one.
+    /// Returns the bytes with the id replaced by the pseudonym and addresses masked: `mira@lab.example` becomes
+    /// `xxxx@xxx.xxxxxxx`. All lengths are preserved, so that the record still decodes.
     pub(super) fn renamed(&self, bytes: &[u8]) -> Vec<u8> {
         let mut out = bytes.to_vec();
         for (old, new) in Self::spelt(self.id).iter().zip(Self::spelt(self.called)) {

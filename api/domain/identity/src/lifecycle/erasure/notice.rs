@@ -12,13 +12,13 @@ const LIFETIME_MS: u64 = 14 * 86_400_000;
 /// The pairwise sector under which the id is encrypted. No client can have it.
 const SECTOR: &str = "\0erasure notice";
 
-/// The id that receivers know an erased user by.
+/// The id by which subscribers know an erased user.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ErasureNotice {
     /// The encrypted id.
     #[prost(bytes = "vec", tag = "1")]
     pub subject: Vec<u8>,
-    /// Cluster time in ms.
+    /// The expiry of the notice, in milliseconds of cluster time.
     #[prost(uint64, tag = "2")]
     pub expires_ms: u64,
 }
@@ -54,7 +54,7 @@ pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: U
     tx.put::<ErasureNotices>((realm.clone(), pseudonym), notice).map(drop)
 }
 
-/// The id of a recently erased user.
+/// Returns the original id of a recently erased user.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

@@ -1,4 +1,4 @@
-//! Letting somebody return who was erased.
+//! Readmission of an erased user.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::Value;
@@ -10,14 +10,14 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, refuse};
 
-/// Why nobody may return.
+/// An error from readmitting an erased user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadmitError {
-    /// Nobody with this user name or address was erased.
-    #[error("nobody was erased who had this user name or this address: it is as free as any other")]
+    /// No erased user had this user name or email address.
+    #[error("no erased user had this user name or email address, so it is not blocked")]
     NobodyErased,
-    /// Their data is still being removed. What they got now would go as well.
-    #[error("their data is still being removed; try again in a moment")]
+    /// The user's data is still being removed. Anything created for them now would be removed too.
+    #[error("the user's data is still being removed; try again in a moment")]
     BeingRemoved,
 }
 
@@ -30,9 +30,9 @@ impl Refusal for ReadmitError {
     }
 }
 
-/// Gives back the user name of somebody who was erased, to the one who returns. From then on an account with their name, addresses,
-/// certificates and id can be made again, by whatever way. `login` is their user name or one of their addresses; answers what the
-/// audit log calls them.
+/// Releases the identifiers of an erased user who wants to return. An account with their user name, email addresses,
+/// certificates and id can then be created again, by any means. `login` is their user name or one of their email
+/// addresses. Returns their pseudonyms in the audit log.
 ///
 /// # Errors
 /// Inner: see [`ReadmitError`]; nothing is written then.

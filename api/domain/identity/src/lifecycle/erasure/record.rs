@@ -1,67 +1,68 @@
-//! The stored record of somebody who was erased.
+//! The stored record of an erased user.
 
 use raft_store_core::{Index, IndexId, Level, Set, SetId, Table, TableId, Through};
 
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
-/// Somebody who was erased. Holds nothing that tells who they were, once the erasure is done.
+/// An erased user. Once the erasure is complete, the record holds nothing that identifies them.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ErasedPerson {
-    /// Keyed hashes of their user name, their addresses and what else they were known by; none once they may return.
+    /// Keyed hashes of the user's name, email addresses and other identifiers; empty after readmission.
     #[prost(bytes = "vec", repeated, tag = "1")]
     pub marks: Vec<Vec<u8>>,
-    /// The same of their id. It stays, so that what was issued to them can't count again.
+    /// The keyed hash of the user's id. It is kept after readmission, so that nothing issued to them becomes valid
+    /// again.
     #[prost(bytes = "vec", tag = "2")]
     pub id_mark: Vec<u8>,
-    /// When they were erased, cluster time in ms.
+    /// The time of the erasure, in milliseconds of cluster time.
     #[prost(uint64, tag = "3")]
     pub erased_ms: u64,
-    /// When the last trace was gone, cluster time in ms; zero: not yet.
+    /// The time at which the last trace was removed, in milliseconds of cluster time; zero if not yet.
     #[prost(uint64, tag = "4")]
     pub done_ms: u64,
-    /// When they were allowed to return, cluster time in ms; zero: they were not.
+    /// The time of readmission, in milliseconds of cluster time; zero if the user was not readmitted.
     #[prost(uint64, tag = "5")]
     pub readmitted_ms: u64,
-    /// What went.
+    /// The number of records removed, by kind.
     #[prost(message, repeated, tag = "6")]
     pub removed: Vec<Removed>,
-    /// Whom to look for, until the erasure is done.
+    /// The identifiers to search for, until the erasure is complete.
     #[prost(message, optional, tag = "7")]
     pub traces: Option<Traces>,
 }
 
-/// Records of one kind that went.
+/// The number of removed records of one kind.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Removed {
-    /// Which: the name of their table, or `audit events`.
+    /// The name of their table, or `audit events`.
     #[prost(string, tag = "1")]
     pub what: String,
-    /// How many.
+    /// The number of records.
     #[prost(uint64, tag = "2")]
     pub count: u64,
 }
 
-/// What somebody is found by while their data goes.
+/// The identifiers by which a user's data is found during their erasure.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct Traces {
-    /// The id.
+    /// The user id.
     #[prost(bytes = "vec", tag = "1")]
     pub id: Vec<u8>,
-    /// The user name; empty: they had been deleted before.
+    /// The user name; empty if the user had already been deleted.
     #[prost(string, tag = "2")]
     pub user_name: String,
-    /// Mail addresses.
+    /// The user's email addresses.
     #[prost(string, repeated, tag = "3")]
     pub addresses: Vec<String>,
-    /// Of these, those that somebody else has as well.
+    /// Those of the email addresses that another user also has.
     #[prost(string, repeated, tag = "4")]
     pub shared: Vec<String>,
-    /// Where they came from and nobody else did, as far as the audit log tells.
+    /// The IP addresses that only this user came from, according to the audit log.
     #[prost(string, repeated, tag = "5")]
     pub places: Vec<String>,
-    /// The ids of their applications for the account, by which the audit log names those.
+    /// The ids of the user's registration requests, by which the audit log refers to them.
     #[prost(bytes = "vec", repeated, tag = "6")]
     pub applications: Vec<Vec<u8>>,
 }
@@ -73,7 +74,7 @@ impl std::fmt::Debug for Traces {
 }
 
 impl ErasedPerson {
-    /// Notes that records went.
+    /// Adds to the count of removed records of one kind.
     pub(super) fn count(&mut self, what: &str, count: usize) {
         if count == 0 {
             return;
@@ -85,7 +86,7 @@ impl ErasedPerson {
     }
 }
 
-/// Erased people by realm and the id that the audit log has for them since.
+/// Erased users by realm and their pseudonym in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ErasedPeople;
 
@@ -99,7 +100,7 @@ impl Table for ErasedPeople {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// Erased people by each of their hashes.
+/// Index of erased users by each of their fingerprints.
 #[derive(Clone, Copy, Debug)]
 pub struct ErasedByMark;
 
@@ -118,7 +119,7 @@ impl Index for ErasedByMark {
     }
 }
 
-/// The erased people with one hash, under one guard.
+/// The erased users with one fingerprint, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ErasedWithMark;
 
@@ -132,7 +133,7 @@ impl Set for ErasedWithMark {
     }
 }
 
-/// The erased people of a realm. Most realms have none, which one look at this set tells.
+/// The erased users of a realm. Most realms have none, which a single read of this set shows.
 #[derive(Clone, Copy, Debug)]
 pub struct ErasedOfRealm;
 
@@ -146,7 +147,7 @@ impl Set for ErasedOfRealm {
     }
 }
 
-/// The erasures of all realms that are not done, for the job that does them.
+/// Index of the incomplete erasures of all realms, for the job that completes them.
 #[derive(Clone, Copy, Debug)]
 pub struct ErasuresUnderWay;
 

@@ -1,55 +1,55 @@
-//! Searching a table, whichever it is, for records that name somebody.
+//! Scans any table for records that mention a user.
 
 use raft_store_core::{Abort, Key as _, Read as _, Row as _, Table, Tx, View};
 
 use super::names::Names;
 use crate::ids::RealmId;
 
-/// Records that one look reads.
+/// Number of records read per batch.
 const LOOKED_AT: usize = if cfg!(test) { 3 } else { 1_000 };
 
-/// What a look at a piece of a table found.
+/// The result of scanning one batch of a table.
 #[derive(Debug, Default)]
 pub(super) struct Page {
-    /// The keys of records that name the person.
+    /// The keys of the records that mention the user.
     pub(super) found: Vec<Vec<u8>>,
-    /// The key after which the search goes on; `None`: the table has no more.
+    /// The key after which the scan continues; `None` at the end of the table.
     pub(super) next: Option<Vec<u8>>,
 }
 
 type Look = fn(&View<'_>, &RealmId, &Names, Option<&[u8]>) -> Result<Page, Abort>;
 type Clear = fn(&mut Tx<'_>, &[u8], &Names, Goes) -> Result<Cleared, Abort>;
 
-/// Which records of a table go, of those that name the person. The others get another id.
+/// The rule for which of a table's records that mention the user are deleted. The others are pseudonymised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Goes {
-    /// None: they are somebody else's.
+    /// Delete none: they belong to other users.
     None,
-    /// Those with an address of theirs.
+    /// Delete those that contain one of the user's addresses.
     WithAddress,
-    /// All.
+    /// Delete all.
     All,
 }
 
-/// What became of a record.
+/// The outcome of clearing a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Cleared {
-    /// It does not name the person any more.
+    /// The record no longer mentions the user.
     No,
-    /// It has another id where it had theirs.
+    /// The user's id was replaced by the pseudonym.
     Renamed,
-    /// It is gone.
+    /// The record was deleted.
     Removed,
 }
 
-/// The functions by which a table is searched and cleared that are not told its type.
+/// Type-erased functions that scan and clear one table.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Search {
     /// The table's name.
     pub(super) name: &'static str,
-    /// Looks at the next records of a realm.
+    /// Scans the next batch of a realm's records.
     pub(super) look: Look,
-    /// Clears a record of the person.
+    /// Removes the user from one record.
     pub(super) clear: Clear,
 }
 
@@ -85,7 +85,7 @@ fn clear<T: Table>(tx: &mut Tx<'_>, key: &[u8], names: &Names, goes: Goes) -> Re
     if names.have_id(key) {
         tx.delete::<T>(&at)?;
     }
-    // Cannot fail with `Taken`: it has all that the record had, and a fresh id.
+    // Cannot fail with `Taken`: the record is unchanged except for a fresh id.
     let _ = tx.put::<T>(T::Key::from_bytes(&names.renamed(key))?, row)?;
     Ok(Cleared::Renamed)
 }

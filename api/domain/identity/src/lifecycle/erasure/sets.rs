@@ -1,4 +1,4 @@
-//! The keys of a person's sets and markers, which outlive their records.
+//! Removes the keys of a user's sets and markers, which outlive their records.
 
 use raft_store_core::{Abort, Stored, Tx, View};
 
@@ -18,15 +18,16 @@ use crate::session::SessionsOfUser;
 use crate::token::ConsentNotBefore;
 use crate::user::{UserNotBefore, UsersWithEmail, email_key};
 
-/// Markers that one step removes.
+/// Number of markers that one step removes.
 pub(super) const MARKERS_AT_ONCE: usize = 200;
 
-/// The markers by which clients lost the person's approval, some at a time.
+/// Returns the next batch of markers that record the user's revoked consents.
 pub(super) fn markers(view: &View<'_>, realm: &RealmId, id: UserId) -> Result<Vec<(RealmId, UserId, ClientId)>, Abort> {
     view.markers::<ConsentNotBefore>(&(realm.clone(), id), MARKERS_AT_ONCE)
 }
 
-/// Forgets every set of theirs that is empty by now, and when their tokens ended: the person is gone, and so are the tokens.
+/// Forgets each of the user's sets, which are empty by now, and the marker that revoked their tokens: the user is gone,
+/// and so are the tokens.
 pub(super) fn forget(tx: &mut Tx<'_>, erased: &Stored<ErasedPeople>, names: &Names) -> Result<(), Abort> {
     let realm = &erased.key.0;
     let of = (realm.clone(), names.id);

@@ -1,4 +1,4 @@
-//! Following the traces of somebody who is being erased, piece by piece.
+//! Scans for the traces of a user who is being erased, one batch at a time.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -14,76 +14,78 @@ use crate::audit;
 use crate::ids::{ClientId, RealmId, RequestId, UserId};
 use crate::tables::{OF_PEOPLE, SEARCHES};
 
-/// Audit events that one look reads.
+/// Number of audit events read per batch.
 const EVENTS_READ: usize = if cfg!(test) { 7 } else { 2_000 };
-/// Records, or audit events, that one step changes: each is some ten mutations of the 1024 that a transaction may hold.
+/// Number of records or audit events that one step changes. Each takes about ten of the 1024 mutations that a
+/// transaction may hold.
 const CHANGED_AT_ONCE: usize = if cfg!(test) { 2 } else { 50 };
 
-/// Where the search is.
+/// The position of the scan.
 #[derive(Clone, Debug)]
 enum Place {
-    /// At what a deletion removes as well.
+    /// At the records that a deletion also removes.
     Records,
-    /// In a table, behind a key.
+    /// In a table, after a key.
     Table(usize, Option<Vec<u8>>),
-    /// In the realm's audit log, behind so many events, to learn where they came from.
+    /// In the realm's audit log, after this many events, collecting the user's IP addresses.
     Addresses(u64),
-    /// In an audit log, behind so many events.
+    /// In an audit log, after this many events, redacting them.
     Events(Chain, u64),
     /// At the keys of sets and markers.
     Sets,
-    /// Everything was looked at.
+    /// The scan is complete.
     End,
 }
 
-/// A piece of an erasure, to be taken by [`take`](super::take()).
+/// One step of an erasure, to be applied by [`take`](super::take()).
 #[derive(Clone, Debug)]
 pub enum Step {
-    /// Removes records that belong to the person.
+    /// Removes the records that belong to the user.
     Records,
-    /// Removes these records of a table, or writes the other id into them.
+    /// Deletes or pseudonymises these records of a table.
     Table(usize, Vec<Vec<u8>>),
-    /// Notes where only this person came from, and how the audit log names their applications.
+    /// Records the IP addresses that only this user came from, and the ids of their registration requests.
     Places(Vec<IpAddr>, Vec<RequestId>),
-    /// Leaves this of audit events.
+    /// Replaces these audit events with their redacted bodies.
     Events(Chain, Vec<(u64, Vec<u8>)>),
     /// Removes these markers.
     Markers(Vec<(RealmId, UserId, ClientId)>),
-    /// Removes what is left, and ends the erasure.
+    /// Removes the remaining keys, and completes the erasure.
     End,
 }
 
-/// What a look at a piece of the state found.
+/// The result of scanning one batch.
 #[derive(Clone, Debug)]
 pub enum Look {
-    /// Traces, and what is to be done about them.
+    /// Traces were found, and this step removes them.
     Found(Step),
-    /// None here: look further.
+    /// No traces are in this batch; continue scanning.
     Further,
-    /// Everything was looked at.
+    /// The scan is complete.
     End,
 }
 
-/// An erasure, as far as the search for traces has come. It is known to this process alone: another one begins anew.
+/// The progress of an erasure's scan. It is known only to this process: another one starts from the beginning.
 #[derive(Debug)]
 pub struct Erasing {
     at: (RealmId, UserId),
     place: Place,
-    /// Where the person came from, and where others did.
+    /// The IP addresses that the user came from. The next field holds those of all other callers.
     own: BTreeSet<IpAddr>,
     others: BTreeSet<IpAddr>,
-    /// Their applications for the account, as far as the audit log told of them.
+    /// The user's registration requests found in the audit log so far.
     applications: BTreeSet<RequestId>,
 }
 
 impl Erasing {
-    /// The erasure with this key.
+    /// Starts a scan for the erasure with this key.
     #[must_use]
     pub const fn new(at: (RealmId, UserId)) -> Self {
         Self { at, place: Place::Records, own: BTreeSet::new(), others: BTreeSet::new(), applications: BTreeSet::new() }
     }
 
-    /// Looks for traces in the next piece of the state. Each is small: whoever looks holds up everything else on its thread.
+    /// Scans the next batch of the state for traces. Batches are small, because scanning blocks everything else on its
+    /// thread.
     ///
     /// # Errors
     /// When storage fails.

@@ -1,4 +1,4 @@
-//! Taking the steps by which somebody is erased.
+//! Applies the steps of an erasure.
 
 use raft_store_core::{Abort, Chain, Key as _, Read as _, Stored, TableId, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -17,10 +17,10 @@ use crate::token::ConsentNotBefore;
 use crate::user::{self, Purge};
 use crate::{audit, event, tables};
 
-/// Which records of a table go that name the person; `None`: it is not searched.
+/// Returns which of a table's records that mention the user are deleted, or `None` if the table is not scanned.
 pub(super) fn goes(table: TableId, of_people: &OfPeople) -> Option<Goes> {
     match of_people {
-        // Applications that came to nothing belong to no account, and are found by their address.
+        // Unsuccessful registration requests belong to no account, and are found by their email address.
         OfPeople::Removed(..) if table == REGISTRATION_REQUESTS => Some(Goes::WithAddress),
         OfPeople::Passing => Some(Goes::WithAddress),
         OfPeople::Ending => Some(Goes::All),
@@ -32,13 +32,13 @@ pub(super) fn goes(table: TableId, of_people: &OfPeople) -> Option<Goes> {
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Taken {
-    /// There is more of the same: take the step again.
+    /// More records remain: apply the same step again.
     Again,
-    /// Look for the next one.
+    /// The step is complete: scan for the next one.
     Next,
 }
 
-/// Takes a step of an erasure. May run twice, or on two nodes at once.
+/// Applies one step of an erasure. Safe to run twice, or on two nodes at once.
 ///
 /// # Errors
 /// When storage fails.
@@ -55,7 +55,8 @@ pub fn take(
     let mut taken = Taken::Next;
     match step {
         Step::Records => {
-            // Fails while that index is being filled after an upgrade: until then it does not know all refresh tokens.
+            // Fails while that index is being filled after an upgrade, because it does not cover all refresh tokens
+            // until then.
             tx.epoch::<ExchangedOfUser>(&(realm.clone(), names.id, 0))?;
             let purged = user::purge(tx, realm, names.id, &mut |table, count| row.count(name(table), count))?;
             if purged == Purge::More {
@@ -71,7 +72,7 @@ pub fn take(
             for key in keys {
                 let became = (search.clear)(tx, key, &names, goes)?;
                 cleared += usize::from(became != Cleared::No);
-                // What a message says lies beside it, and nobody finds it without the message.
+                // A message's content is stored separately, and cannot be found without the message.
                 if became == Cleared::Removed && *table == tables::OUTBOX {
                     tx.delete::<Contents>(&MessageKey::from_bytes(key)?)?;
                 }
@@ -106,7 +107,6 @@ pub fn take(
     Ok(TxDecision::Commit(taken))
 }
 
-/// The name of a table.
 fn name(table: TableId) -> &'static str {
     SEARCHES.iter().find(|(id, _)| *id == table).map_or("", |(_, search)| search.name)
 }

@@ -1,4 +1,4 @@
-//! What is left of somebody who was erased.
+//! Tests of the data that remains after a user is erased.
 
 use prost::Message as _;
 use raft_store_core::{Chain, Read as _, Table as _, Timestamp};
@@ -25,14 +25,14 @@ use crate::{Caller, event, link, outbox};
 pub(super) const MIRA: UserId = UserId([0xa7; 16]);
 pub(super) const BERT: UserId = UserId([0xb2; 16]);
 pub(super) const CALLED: UserId = UserId([0xee; 16]);
-/// Where the administrator is.
+/// The administrator's IP address.
 const OFFICE: &str = "192.0.2.50";
 
 fn administrator() -> Caller {
     Caller::operator("ada", OFFICE.parse().ok(), "r7")
 }
 
-/// Does what the job does, and says what went.
+/// Completes all erasures, as the job does, and returns the counts of removed records.
 pub(super) fn finish(world: &World) -> Vec<(String, u64)> {
     let (mut went, job) = (Vec::new(), Caller::job("erasures"));
     for at in world.store.look(under_way).unwrap() {
@@ -57,7 +57,7 @@ pub(super) fn erased(world: &World, id: UserId, called: UserId) -> Vec<(String, 
     finish(world)
 }
 
-/// The places of the state that hold one of these.
+/// Returns the names of the traces that the state still contains.
 pub(super) fn found<'a>(world: &World, traces: &[(&'a str, Vec<u8>)]) -> Vec<&'a str> {
     traces.iter().filter(|(_, bytes)| world.holds(bytes)).map(|(what, _)| *what).collect()
 }
@@ -81,7 +81,7 @@ pub(super) fn certificate() -> NewCertificate {
     NewCertificate { identity, label: String::new(), primary: true }
 }
 
-/// Mira, who has left a trace wherever people do.
+/// Creates a realm in which Mira has left every kind of trace that a user can leave.
 pub(super) fn world() -> World {
     let world = World::new();
     person(&world, MIRA, "mvogt", Some(&right_hash()));
@@ -91,7 +91,7 @@ pub(super) fn world() -> World {
     world.decided(|tx| user::add_certificate(tx, &vo(), MIRA, &certificate(), by, &root())).unwrap();
     let attempt = tried(&world, "mvogt", HOME, None).unwrap();
     ended(&world, &attempt, true, None).unwrap();
-    // As a sign-in with the certificate leaves it, and as an earlier restore tells who did something.
+    // The details that a certificate sign-in leaves, and the author that an earlier restore records.
     let of_session = json!({ "certificate": { "subject": "CN=Mira Vogt,O=Lab" }, "session": "x" });
     let here = Caller::anonymous(HOME.parse().ok(), "r2").as_user(MIRA);
     let chain = Chain::Realm("vo".to_owned());
@@ -137,7 +137,7 @@ pub(super) fn world() -> World {
     world
 }
 
-/// The events of the realm that name somebody, by their names, and what each says.
+/// Returns the name and body of each event in the realm that mentions a user.
 fn told(world: &World, of: UserId) -> Vec<(String, Value)> {
     let search = Search { person: Some(of), limit: 100, ..Search::default() };
     let chain = Chain::Realm("vo".to_owned());
@@ -160,7 +160,7 @@ fn nothing_in_the_state_tells_who_was_erased_nor_from_where_they_came() {
     assert_eq!(world.store.look(|view| view.count(outbox::Contents::ID)).unwrap(), 0);
 }
 
-/// Signs somebody in from a place, with a browser.
+/// Signs a user in from an IP address, with a user agent.
 fn visits(world: &World, who: UserId, place: &str, browser: &str) {
     let (realm, address) = (world.realm(), place.parse().ok());
     let person = world.store.look(|view| user::get(view, &vo(), who)).unwrap().unwrap();
@@ -217,7 +217,7 @@ fn not_even_the_hash_of_a_former_address_stays() {
     assert!(!world.holds(&user::email_key("mira@lab.example")));
 }
 
-/// Nodes write down every ten seconds what they have refused.
+/// Nodes record their rejected attempts every ten seconds.
 #[test]
 fn refusals_that_are_written_down_after_an_erasure_do_not_name_the_person() {
     let world = world();

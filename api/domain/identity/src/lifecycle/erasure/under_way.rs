@@ -1,4 +1,4 @@
-//! Who is being erased.
+//! Lists the erasures that are in progress.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use super::names::Names;
 use super::record::{ErasedPeople, ErasuresUnderWay};
 use crate::ids::{RealmId, UserId};
 
-/// The erasures that are not done, in all realms.
+/// Lists the incomplete erasures of all realms.
 ///
 /// # Errors
 /// When storage fails.
@@ -19,7 +19,7 @@ pub fn under_way(view: &View<'_>) -> Result<Vec<(RealmId, UserId)>, Abort> {
     Ok(view.scan_index::<ErasuresUnderWay>(&())?.into_iter().map(|erased| erased.key).collect())
 }
 
-/// The people whom they are about, by the ids that they had.
+/// Returns the original ids of the users who are being erased.
 pub(crate) fn people(view: &View<'_>) -> Result<BTreeSet<(RealmId, UserId)>, Abort> {
     let mut found = BTreeSet::new();
     for at in under_way(view)? {

@@ -1,4 +1,5 @@
-//! Finding requests to join groups. Until the cluster has the level from which there are any, none is found.
+//! Lookups of group membership requests. They find nothing until the cluster reaches the level that introduced such
+//! requests.
 
 use raft_store_core::{Abort, Read, Stored, Table as _, Tx, View};
 
@@ -9,7 +10,7 @@ fn are_there(read: &impl Read) -> bool {
     read.level() >= GroupRequests::SINCE
 }
 
-/// One request.
+/// Returns the request with this id.
 ///
 /// # Errors
 /// When storage fails.
@@ -17,7 +18,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<St
     if are_there(read) { read.get::<GroupRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
-/// All requests of a person.
+/// Lists all requests of a user.
 ///
 /// # Errors
 /// When storage fails.
@@ -25,7 +26,7 @@ pub fn of_person(read: &impl Read, realm: &RealmId, person: UserId) -> Result<Ve
     if are_there(read) { read.all::<GroupRequestsOfPerson>(&(realm.clone(), person)) } else { Ok(Vec::new()) }
 }
 
-/// Every request of a realm that nobody has decided on, the oldest first. Unguarded: for listings.
+/// Lists the pending requests of a realm, oldest first. Unguarded, so only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -33,7 +34,8 @@ pub fn pending(view: &View<'_>, realm: &RealmId) -> Result<Vec<Stored<GroupReque
     if are_there(view) { view.scan_index::<PendingByAge>(realm) } else { Ok(Vec::new()) }
 }
 
-/// At most `limit` requests of a realm, decided or not, by id after `after`. Unguarded: for listings.
+/// Lists at most `limit` requests of a realm in any state, after `after`, ordered by id. Unguarded, so only for
+/// listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -49,7 +51,7 @@ pub fn page(
     view.scan::<GroupRequests>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit)
 }
 
-/// Removes at most `limit` requests of somebody who is being deleted; says how many.
+/// Removes at most `limit` requests of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId, limit: usize) -> Result<usize, Abort> {
     let found = of_person(tx, realm, person)?;
     for stored in found.iter().take(limit) {

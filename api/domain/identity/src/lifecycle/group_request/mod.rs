@@ -1,6 +1,6 @@
-//! Members' requests to join groups, and whom the members of a group were told that their membership ends.
+//! Members' requests to join groups, and the progress of notices about expiring memberships.
 //!
-//! Who decides on them, and what is mailed about them, is in `woad-enrolment`.
+//! The decisions on them, and their emails, are in `woad-enrolment`.
 
 mod lookup;
 mod notice;

@@ -1,27 +1,27 @@
-//! How far the members of a group have been told that their membership ends.
+//! Tracks which members of a group have been notified that their membership expires.
 
 use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Timestamp};
 
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
 
-/// Everybody whose membership ends until some moment has been told. Telling them takes several steps, which go on where the last
-/// one stopped.
+/// The progress of a group's expiry notices: all members whose membership expires up to some time have been notified.
+/// Notifying them takes several steps, each of which resumes where the last one stopped.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct EndNotice {
-    /// All were told whose membership ends until then, cluster time in ms.
+    /// All members whose membership expires up to this time have been notified. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub until_ms: u64,
-    /// Until when those end who are being told; zero: nobody is.
+    /// The expiry up to which members are being notified now; zero if none are.
     #[prost(uint64, tag = "2")]
     pub next_ms: u64,
-    /// The last member looked at.
+    /// The last member examined.
     #[prost(bytes = "vec", tag = "3")]
     pub after: Vec<u8>,
-    /// How many have been told in these steps.
+    /// The number of members notified in the current run.
     #[prost(uint32, tag = "4")]
     pub told: u32,
-    /// The first of them, for the mail to the group's managers.
+    /// The first few of those members, for the email to the group's managers.
     #[prost(bytes = "vec", repeated, tag = "5")]
     pub people: Vec<Vec<u8>>,
 }
@@ -38,13 +38,13 @@ impl Table for EndNotices {
     const ID: TableId = tables::END_NOTICES;
     const NAME: &'static str = "notices of ending memberships";
     const SINCE: Level = Level::PEOPLE;
-    /// Whoever was told has left by then.
+    /// By then, the memberships of all notified members have expired.
     fn expires(row: &EndNotice) -> Option<Timestamp> {
         Some(Timestamp(row.until_ms.max(row.next_ms)))
     }
 }
 
-/// How far a group's members have been told.
+/// Returns the progress of a group's expiry notices.
 ///
 /// # Errors
 /// When storage fails.

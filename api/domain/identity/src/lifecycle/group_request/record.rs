@@ -5,22 +5,22 @@ use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, 
 use crate::ids::{GroupId, RealmId, RequestId, UserId};
 use crate::tables;
 
-/// What became of a request. Approved and refused are final.
+/// The state of a group membership request. Approved and rejected are final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum GroupRequestState {
-    /// Somebody has to decide.
+    /// The request awaits a decision.
     Pending,
-    /// The person is in the group.
+    /// The user has been added to the group.
     Approved,
-    /// They are not let in.
+    /// The request was rejected.
     Refused,
 }
 
 impl GroupRequestState {
-    /// All of them.
+    /// All states.
     pub const ALL: [Self; 3] = [Self::Pending, Self::Approved, Self::Refused];
 
-    /// Its name for operators.
+    /// The name shown to operators.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -30,7 +30,7 @@ impl GroupRequestState {
         }
     }
 
-    /// As the record has it.
+    /// The stored value.
     #[must_use]
     pub const fn stored(self) -> u32 {
         match self {
@@ -44,31 +44,31 @@ impl GroupRequestState {
 /// A member's request to join a group. Empty and zero mean "not set".
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct GroupRequest {
-    /// Who wants to join.
+    /// The id of the requesting user.
     #[prost(bytes = "vec", tag = "1")]
     pub person: Vec<u8>,
-    /// The group.
+    /// The id of the group.
     #[prost(bytes = "vec", tag = "2")]
     pub group: Vec<u8>,
     /// A [`GroupRequestState`].
     #[prost(uint32, tag = "3")]
     pub state: u32,
-    /// Why they want to.
+    /// The user's reason for the request.
     #[prost(string, tag = "4")]
     pub notes: String,
-    /// Why they were refused.
+    /// The reason for a rejection.
     #[prost(string, tag = "5")]
     pub reason: String,
-    /// Cluster time in ms, as all times here.
+    /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
-    /// When the state last changed.
+    /// The time of the last state change.
     #[prost(uint64, tag = "7")]
     pub changed_ms: u64,
-    /// When those who may decide were last reminded.
+    /// The time at which the approvers were last reminded.
     #[prost(uint64, tag = "8")]
     pub reminded_ms: u64,
-    /// When the record goes; zero: not before somebody has decided.
+    /// The expiry of the record; zero until the request is decided.
     #[prost(uint64, tag = "9")]
     pub kept_until_ms: u64,
 }
@@ -78,23 +78,23 @@ fn id(bytes: &[u8]) -> Result<[u8; 16], Abort> {
 }
 
 impl GroupRequest {
-    /// Who wants to join.
+    /// Returns the requesting user.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds no valid id.
     pub fn person(&self) -> Result<UserId, Abort> {
         id(&self.person).map(UserId)
     }
 
-    /// The group.
+    /// Returns the requested group.
     ///
     /// # Errors
-    /// When the record holds no id.
+    /// When the record holds no valid id.
     pub fn group(&self) -> Result<GroupId, Abort> {
         id(&self.group).map(GroupId)
     }
 
-    /// What became of it.
+    /// Returns the request's state.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -121,7 +121,7 @@ impl Table for GroupRequests {
     }
 }
 
-/// Requests by who made them.
+/// Index of requests by the requesting user.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupRequestsByPerson;
 
@@ -136,7 +136,7 @@ impl Index for GroupRequestsByPerson {
     }
 }
 
-/// Requests that wait for a decision, the oldest first.
+/// Index of pending requests, oldest first.
 #[derive(Clone, Copy, Debug)]
 pub struct PendingByAge;
 
@@ -152,7 +152,7 @@ impl Index for PendingByAge {
     }
 }
 
-/// The requests of one person, under one guard.
+/// The requests of one user, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupRequestsOfPerson;
 

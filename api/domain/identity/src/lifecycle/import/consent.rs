@@ -1,4 +1,4 @@
-//! An approval that somebody gave at another server.
+//! Imports a consent that a user gave at another server.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
@@ -10,10 +10,11 @@ use crate::scope::ScopeList;
 use crate::token::ConsentNotBefore;
 use crate::{Decided, client, refuse, user};
 
-/// Remembers it at each of the client's redirect URIs where approvals are remembered. `expires_ms` zero: until it is taken back.
+/// Stores the consent for each of the client's redirect URIs that allows remembered consent. An `expires_ms` of zero
+/// means until it is revoked.
 ///
 /// # Errors
-/// Inner: it would not count; nothing is written then.
+/// Inner: the consent would have no effect; nothing is written then.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -23,10 +24,10 @@ pub fn approve(
 ) -> Decided<(), NotTaken> {
     let allowed = access::may(tx, realm, caller, Right::Operate)?;
     let (Some(_), Some(stored)) = (user::get(tx, realm, user)?, client::get(tx, realm, client)?) else {
-        return refuse(NotTaken("its person or its client was deleted here"));
+        return refuse(NotTaken("its user or its client was deleted here"));
     };
     if tx.marker::<ConsentNotBefore>(&(realm.clone(), user, client.clone()))?.is_some() {
-        return refuse(NotTaken("the person has taken this client's access back here"));
+        return refuse(NotTaken("the user has revoked this client's access here"));
     }
     let mut is_noted = false;
     for redirect_uri in &stored.row.redirect_uris {
@@ -36,7 +37,7 @@ pub fn approve(
         }
     }
     if !is_noted {
-        return refuse(NotTaken("approvals are not remembered for this client: the person is asked each time"));
+        return refuse(NotTaken("consent is not remembered for this client: the user is asked each time"));
     }
     super::record(tx, &allowed, user, "approval")?;
     Ok(TxDecision::Commit(Ok(())))

@@ -1,6 +1,8 @@
-//! Taking over what another server holds, with its ids, times and secrets. It is the operators' alone, and mails nobody.
+//! Imports data from another server, preserving its ids, times and secrets. Only operators may import, and no emails
+//! are sent.
 //!
-//! What needs nothing special, such as groups and policies, is made by the usual functions. A refusal has written nothing.
+//! Objects that need no special handling, such as groups and policies, are created by the usual functions. Nothing is
+//! written on error.
 
 mod consent;
 mod person;
@@ -24,7 +26,7 @@ use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
 
-/// Why something is not taken over.
+/// The reason why a record was not imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct NotTaken(pub &'static str);
@@ -35,16 +37,16 @@ impl Refusal for NotTaken {
     }
 }
 
-/// The realm's records of imports; `None`: the upgrade is not finalised.
+/// Returns the realm's import ledger, or `None` if the upgrade is not finalised.
 ///
 /// # Errors
-/// When the caller is no operator, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn ledger(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<Option<Ledger>, Abort> {
     access::may(read, realm, caller, Right::Operate)?;
     Ledger::of(read, realm)
 }
 
-/// Writes into the audit chain what a person was given, where that has no event of its own.
+/// Writes an audit event for something imported for a user that has no event of its own.
 fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, person: crate::UserId, kind: &str) -> Result<(), Abort> {
     allowed.record(tx, "user.import", &person.to_string(), json!({ "kind": kind }))
 }

@@ -1,4 +1,5 @@
-//! A person of another server. All that closes their account comes in the same transaction as their password.
+//! Imports a user from another server. Everything that blocks the account is written in the same transaction as its
+//! password.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 
@@ -12,26 +13,26 @@ use crate::signin::{LastLogin, LastLogins};
 use crate::user::{self, CreateUserError, NewUser, Provenance, Status, User, UserPatch, Users};
 use crate::{Decided, ending, refuse};
 
-/// Somebody as another server has them. Times are in ms; zero: not known, or never.
+/// A user exported from another server. Times are in milliseconds; zero means unknown or never.
 #[derive(Clone, Debug)]
 pub struct FormerPerson {
-    /// Their id, which stays.
+    /// The user id, which is preserved.
     pub id: UserId,
-    /// Their fields.
+    /// The user's fields.
     pub fields: UserPatch,
-    /// When the account was made.
+    /// The creation time of the account.
     pub created_ms: u64,
-    /// When it ends.
+    /// The end time of the account.
     pub end_time_ms: u64,
-    /// When they last signed in.
+    /// The time of the last sign-in.
     pub last_login_ms: u64,
-    /// When they signed the rules of use.
+    /// The time at which the user signed the AUP.
     pub signed_ms: u64,
-    /// Their password.
+    /// The password hash.
     pub password: Option<PasswordHash>,
-    /// Whether they have to replace it.
+    /// Whether the user must change the password.
     pub temporary: bool,
-    /// Their second factors.
+    /// The user's second factors.
     pub factors: FormerFactors,
 }
 
@@ -41,7 +42,8 @@ impl FormerPerson {
     }
 }
 
-/// Makes the account, in no group: the source says in which they are. Answers with what was left out.
+/// Creates the account without default groups, since the source determines its memberships. Returns notes about the
+/// values that were dropped or changed.
 ///
 /// # Errors
 /// Inner: see [`CreateUserError`]; nothing is written then.
@@ -60,17 +62,17 @@ pub fn person(
         notes.push("suspended: none of their second factors can be used here".to_owned());
         new.fields.active = Some(false);
     }
-    // The realm's grace would begin anew for somebody who left long ago.
+    // Otherwise the realm's grace period would restart for a user who left long ago.
     let grace_ms = u64::from(realm.row.end_grace_days) * 86_400_000;
     let is_over = former.end_time_ms != 0 && former.end_time_ms.saturating_add(grace_ms) <= tx.now().0;
     let is_exempt = former.fields.labels.as_deref().is_some_and(ending::is_exempt);
     if grace_ms != 0 && is_over && !is_exempt && !former.is_closed() {
-        notes.push("suspended: the account has ended, and its grace is over".to_owned());
+        notes.push("suspended: the account has expired, and its grace period is over".to_owned());
         new.fields.active = Some(false);
     }
     let mut made = user::create(tx, &realm, &new, former.password.as_ref(), caller)?.into_inner();
     if made == Err(CreateUserError::EmailTaken) {
-        notes.push("without e-mail address: somebody else has it".to_owned());
+        notes.push("without email address: another user has it".to_owned());
         new.fields.emails = None;
         made = user::create(tx, &realm, &new, former.password.as_ref(), caller)?.into_inner();
     }
@@ -89,7 +91,7 @@ pub fn person(
     if former.last_login_ms != 0 {
         tx.put_blind::<LastLogins>(&key, &LastLogin { at_ms: former.last_login_ms.min(now) })?;
     }
-    // Not by `set_end_time`, which would begin a grace for somebody who left long ago.
+    // Not through `set_end_time`, which would start a grace period for a user who left long ago.
     let dated = User {
         created_ms: if former.created_ms == 0 { now } else { former.created_ms.min(now) },
         end_time_ms: former.end_time_ms,
@@ -102,7 +104,8 @@ pub fn person(
     Ok(TxDecision::Commit(Ok(notes)))
 }
 
-/// In what somebody who was imported before differs from the source now; `None`: they were deleted.
+/// Lists the aspects in which a previously imported user now differs from the source. Returns `None` if the user was
+/// deleted.
 ///
 /// # Errors
 /// When storage fails.
@@ -115,12 +118,12 @@ pub fn differences(
     access::may(read, realm, caller, Right::Operate)?;
     let Some(Stored { key, row, .. }) = user::get(read, realm, UserId(entry.id))? else { return Ok(None) };
     let mut there = row.clone();
-    // Fields that are refused were left out the first time as well.
+    // Invalid fields were skipped in the first import as well.
     let is_read = former.fields.apply(&mut there, Provenance::Import).is_ok();
     let mut all = if is_read { user::changed_fields(&row, &there) } else { Vec::new() };
     let changed_ms = read.get::<Passwords>(&key)?.map(|stored| stored.row.changed_ms);
     let password = match (password::stored(read, realm, key.1)?, &former.password) {
-        // A hash that was renewed at a sign-in can't be compared.
+        // A hash that was upgraded at a sign-in cannot be compared.
         (Some((here, _)), Some(there)) => changed_ms != Some(entry.at_ms) || (here.is_foreign() && here != *there),
         (here, there) => here.is_some() != there.is_some(),
     };

@@ -1,4 +1,4 @@
-//! The pairwise subject that another server gave somebody.
+//! Imports the pairwise subject that another server gave a user.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
@@ -8,10 +8,10 @@ use crate::ids::{RealmId, UserId};
 use crate::token::pairwise::{PERSON_OF, SUBJECT_OF, former_name};
 use crate::{Decided, refuse};
 
-/// The clients of this sector call the person so from now on.
+/// Makes the clients of this sector know the user by this subject from now on.
 ///
 /// # Errors
-/// Inner: they call somebody else so, or the person otherwise; nothing is written then.
+/// Inner: the subject belongs to another user, or the user already has another subject; nothing is written then.
 pub fn pairwise_subject(
     tx: &mut Tx<'_>,
     (realm, ledger): (&RealmId, &Ledger),
@@ -23,7 +23,7 @@ pub fn pairwise_subject(
     let both = [(former_name(SUBJECT_OF, sector, person), subject), (former_name(PERSON_OF, sector, subject), person)];
     for (name, _) in &both {
         if ledger.get(tx, name)?.is_some() {
-            return refuse(NotTaken("the person has another subject in this sector, or somebody else has this one"));
+            return refuse(NotTaken("the user has another subject in this sector, or another user has this one"));
         }
     }
     for (name, id) in both {

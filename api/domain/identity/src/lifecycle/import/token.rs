@@ -1,4 +1,4 @@
-//! A refresh token of another server. It becomes the current token of a family like any other.
+//! Imports a refresh token from another server. It becomes the current token of an ordinary refresh family.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 
@@ -15,32 +15,32 @@ use crate::token::ConsentNotBefore;
 use crate::user::{self, Status, UserNotBefore};
 use crate::{Decided, refuse};
 
-/// No token lasts longer here, in ms: 400 days, the longest of the WLCG profile.
+/// Maximum lifetime of an imported token: 400 days, the longest that the WLCG profile allows.
 const LONGEST_MS: u64 = 400 * 86_400_000;
 
-/// Such a token.
+/// A refresh token exported from another server.
 #[derive(Clone, Debug)]
 pub struct FormerToken {
-    /// The SHA-256 of its whole text. Nothing that it says itself is believed.
+    /// The SHA-256 of the whole token. None of the token's own claims are trusted.
     pub digest: [u8; 32],
-    /// Whose it is.
+    /// The client that holds the token.
     pub client: ClientId,
-    /// What was granted.
+    /// The granted scopes.
     pub scopes: ScopeList,
-    /// For whom; empty: anybody.
+    /// The audience; empty means any.
     pub audience: Vec<String>,
-    /// When it ends, in ms; zero: never.
+    /// The expiry, in milliseconds; zero means never.
     pub expires_ms: u64,
-    /// When it was issued at the latest, in ms.
+    /// The latest time at which the token can have been issued, in milliseconds.
     pub issued_ms: u64,
-    /// Whether the client got it by an exchange.
+    /// Whether the client obtained the token by token exchange.
     pub exchanged: bool,
 }
 
-/// Makes the family.
+/// Creates a refresh family for the token.
 ///
 /// # Errors
-/// Inner: the token has ended, or would have here; nothing is written then.
+/// Inner: the token has expired, or would have been revoked here; nothing is written then.
 pub fn refresh_token(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -51,12 +51,12 @@ pub fn refresh_token(
     let (Some(owner), Some(client)) =
         (user::get(tx, &realm.key, person)?, client::get(tx, &realm.key, &former.client)?)
     else {
-        return refuse(NotTaken("its person or its client was deleted here"));
+        return refuse(NotTaken("its user or its client was deleted here"));
     };
     if owner.row.status()? != Status::Active {
-        return refuse(NotTaken("its person is suspended"));
+        return refuse(NotTaken("its user is suspended"));
     }
-    // Its age can't be compared with these, so each of them ends it.
+    // The token's age cannot be compared with these markers, so any one of them revokes it.
     let ends = [
         tx.marker::<RealmNotBefore>(&realm.key)?,
         tx.marker::<UserNotBefore>(&owner.key)?,
@@ -64,7 +64,7 @@ pub fn refresh_token(
         tx.marker::<ConsentNotBefore>(&(realm.key.clone(), person, former.client.clone()))?,
     ];
     if ends.iter().any(Option::is_some) {
-        return refuse(NotTaken("the tokens of its person, its client or the realm were ended here"));
+        return refuse(NotTaken("the tokens of its user, its client or the realm were revoked here"));
     }
     let now = tx.now().0;
     let expires_ms = if former.expires_ms == 0 { u64::MAX } else { former.expires_ms }.min(now + LONGEST_MS);
@@ -103,10 +103,10 @@ pub fn refresh_token(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Whether the family of a token that was imported is still there.
+/// Whether the family of an imported token still exists.
 ///
 /// # Errors
-/// When the caller is no operator, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn refresh_token_counts(
     read: &impl Read,
     realm: &RealmId,

@@ -1,4 +1,5 @@
-//! Finding applications. Until the cluster has the level from which there are any, none is found.
+//! Lookups of registration requests. They find nothing until the cluster reaches the level that introduced such
+//! requests.
 
 use raft_store_core::{Abort, Read, Stored, Table as _, Tx, View};
 
@@ -14,7 +15,7 @@ fn are_there(read: &impl Read) -> bool {
     read.level() >= RegistrationRequests::SINCE
 }
 
-/// One application.
+/// Returns the request with this id.
 ///
 /// # Errors
 /// When storage fails.
@@ -22,7 +23,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: RequestId) -> Result<Option<St
     if are_there(read) { read.get::<RegistrationRequests>(&(realm.clone(), id)) } else { Ok(None) }
 }
 
-/// The application whose newest mailed link has this secret.
+/// Returns the request whose most recently emailed link has this secret.
 ///
 /// # Errors
 /// When storage fails.
@@ -37,7 +38,7 @@ pub fn by_link(
     read.find::<RequestByLink>(&(realm.clone(), token.as_bytes().to_vec()))
 }
 
-/// The applications with this address, however it is written.
+/// Lists the requests with this email address, in any spelling.
 ///
 /// # Errors
 /// When storage fails.
@@ -55,7 +56,7 @@ pub fn with_address(
     Ok(found)
 }
 
-/// The applications from which an account came, or will come.
+/// Lists the requests from which an account was, or will be, created.
 ///
 /// # Errors
 /// When storage fails.
@@ -70,7 +71,7 @@ pub fn of_account(
     read.all::<RequestsOfAccount>(&(realm.clone(), account))
 }
 
-/// The applications of a realm with this status, the oldest first. Unguarded: for listings.
+/// Lists the requests of a realm with this status, oldest first. Unguarded, so only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -85,7 +86,7 @@ pub fn list(
     view.scan_index::<RequestsByStatus>(&(realm.clone(), status.stored()))
 }
 
-/// Removes at most `limit` applications of somebody who is being deleted; says how many there were.
+/// Removes at most `limit` requests of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let found = of_account(tx, realm, user)?;
     for stored in found.iter().take(limit) {

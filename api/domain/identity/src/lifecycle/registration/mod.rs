@@ -1,7 +1,7 @@
-//! Applications for an account: registration requests, as INDIGO IAM calls them.
+//! Registration requests: requests for an account, as INDIGO IAM calls them.
 //!
-//! An application is no account: it blocks neither its user name nor its address, and nobody can sign in with it. The account is
-//! made when somebody approves it. The flow is in `woad-enrolment`.
+//! A registration request is not an account: it reserves neither its user name nor its email address, and cannot be
+//! used to sign in. The account is created when the request is approved. The workflow is in `woad-enrolment`.
 
 mod lookup;
 mod record;

@@ -1,4 +1,4 @@
-//! The stored record of an application.
+//! The stored record of a registration request.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp, Unique};
 
@@ -6,24 +6,24 @@ use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
 use crate::tables;
 use crate::user::{Certificate, Label, LinkedIdentity, email_key};
 
-/// How far an application is. Approved and refused are final.
+/// The status of a registration request. Approved and rejected are final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RequestStatus {
-    /// Nobody has shown yet that the address is theirs.
+    /// The email address has not been verified yet.
     New,
-    /// The address is proved; somebody has to decide.
+    /// The email address is verified, and the request awaits a decision.
     Confirmed,
-    /// The person has an account.
+    /// The account has been created.
     Approved,
-    /// They get none.
+    /// The request was rejected.
     Refused,
 }
 
 impl RequestStatus {
-    /// All of them, in their order.
+    /// All statuses, in order.
     pub const ALL: [Self; 4] = [Self::New, Self::Confirmed, Self::Approved, Self::Refused];
 
-    /// Its name in the API and the audit log.
+    /// The name used in the API and the audit log.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -34,13 +34,13 @@ impl RequestStatus {
         }
     }
 
-    /// Whether somebody can still decide.
+    /// Whether the request can still be decided.
     #[must_use]
     pub const fn is_open(self) -> bool {
         matches!(self, Self::New | Self::Confirmed)
     }
 
-    /// As the record has it.
+    /// The stored value.
     #[must_use]
     pub const fn stored(self) -> u8 {
         match self {
@@ -55,48 +55,48 @@ impl RequestStatus {
 /// A value for one of the realm's profile fields.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct GivenValue {
-    /// The field's name: `affiliation`.
+    /// The field's name, such as `affiliation`.
     #[prost(string, tag = "1")]
     pub field: String,
-    /// As it was given.
+    /// The value as it was submitted.
     #[prost(string, tag = "2")]
     pub value: String,
 }
 
-/// An application. Empty and zero mean "not given".
+/// A request for an account. Empty and zero mean "not given".
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct RegistrationRequest {
-    /// The user name that they would like to have.
+    /// The requested user name.
     #[prost(string, tag = "1")]
     pub user_name: String,
-    /// First name.
+    /// The applicant's first name.
     #[prost(string, tag = "2")]
     pub given_name: String,
-    /// Last name.
+    /// The applicant's last name.
     #[prost(string, tag = "3")]
     pub family_name: String,
-    /// Where all mails about the application go.
+    /// The address to which all emails about the request are sent.
     #[prost(string, tag = "4")]
     pub email: String,
-    /// Why they want to join.
+    /// The applicant's reason for joining.
     #[prost(string, tag = "5")]
     pub notes: String,
-    /// What else the realm asks for.
+    /// The values of the realm's additional profile fields.
     #[prost(message, repeated, tag = "6")]
     pub values: Vec<GivenValue>,
-    /// The certificate that their browser presented.
+    /// The certificate that the applicant's browser presented.
     #[prost(message, optional, tag = "7")]
     pub certificate: Option<Certificate>,
-    /// What the account is labelled with. Only callers who may decide on any application can set them.
+    /// The labels for the new account. Only callers who may decide every request can set them.
     #[prost(message, repeated, tag = "8")]
     pub labels: Vec<Label>,
-    /// The language of mails to them, as `de`.
+    /// The language of emails to the applicant, such as `de`.
     #[prost(string, tag = "9")]
     pub language: String,
-    /// The groups that they join besides the realm's default groups.
+    /// The groups that the applicant joins in addition to the realm's default groups.
     #[prost(bytes = "vec", repeated, tag = "10")]
     pub groups: Vec<Vec<u8>>,
-    /// The invitation that they answer.
+    /// The invitation that the request responds to.
     #[prost(bytes = "vec", tag = "11")]
     pub invitation: Vec<u8>,
     /// The id that the account has, or will have.
@@ -105,34 +105,35 @@ pub struct RegistrationRequest {
     /// A [`RequestStatus`].
     #[prost(uint32, tag = "13")]
     pub status: u32,
-    /// Cluster time in ms, as all times here.
+    /// The creation time. Like all times in this record, it is in milliseconds of cluster time.
     #[prost(uint64, tag = "14")]
     pub created_ms: u64,
-    /// When the status last changed.
+    /// The time of the last status change.
     #[prost(uint64, tag = "15")]
     pub changed_ms: u64,
-    /// The hash of the secret in the newest mailed link; there is no other.
+    /// The hash of the secret in the most recently emailed link, which is the only valid one.
     #[prost(bytes = "vec", tag = "16")]
     pub link: Vec<u8>,
-    /// When the record goes; zero: not before somebody has decided.
+    /// The expiry of the record; zero if it is kept until the request is decided.
     #[prost(uint64, tag = "17")]
     pub ends_ms: u64,
-    /// The last mail to them, in the outbox.
+    /// The outbox id of the last email to the applicant.
     #[prost(bytes = "vec", tag = "18")]
     pub message: Vec<u8>,
-    /// Whether somebody has shown that the address is theirs: by the mailed link.
+    /// Whether the applicant has verified the email address through the emailed link.
     #[prost(bool, tag = "19")]
     pub proved: bool,
-    /// Why it was refused.
+    /// The reason for a rejection.
     #[prost(string, tag = "20")]
     pub reason: String,
-    /// A member who may be the same person, and was asked to say so.
+    /// An existing member who may be the applicant, and was asked to confirm it.
     #[prost(bytes = "vec", tag = "21")]
     pub member: Vec<u8>,
-    /// The member who decided, or offered to merge it; empty: nobody yet, an operator, or a program.
+    /// The member who decided the request or offered to merge it; empty if undecided, or decided by an operator or a
+    /// client.
     #[prost(bytes = "vec", tag = "22")]
     pub decided_by: Vec<u8>,
-    /// The account at a provider with which they came.
+    /// The account at an upstream provider with which the applicant signed in.
     #[prost(message, optional, tag = "23")]
     pub account_elsewhere: Option<LinkedIdentity>,
 }
@@ -142,7 +143,7 @@ fn id(bytes: &[u8], what: &str) -> Result<[u8; 16], Abort> {
 }
 
 impl RegistrationRequest {
-    /// How far it is.
+    /// Returns the request's status.
     ///
     /// # Errors
     /// When the record holds a value that this version does not know.
@@ -151,66 +152,67 @@ impl RegistrationRequest {
         found.ok_or_else(|| Abort::corrupt("status of a registration request"))
     }
 
-    /// The id that the account has, or will have.
+    /// Returns the id that the account has, or will have.
     ///
     /// # Errors
-    /// When the record holds none.
+    /// When the record holds no valid id.
     pub fn account(&self) -> Result<UserId, Abort> {
         id(&self.account, "account of a registration request").map(UserId)
     }
 
-    /// The groups that they join besides the realm's default groups. Whoever may decide for all of these may decide here.
+    /// Returns the groups that the applicant joins in addition to the realm's default groups. A caller who may decide
+    /// for all of them may decide the request.
     ///
     /// # Errors
-    /// When the record holds something else.
+    /// When the record holds an invalid id.
     pub fn groups(&self) -> Result<Vec<GroupId>, Abort> {
         self.groups.iter().map(|group| id(group, "group of a registration request").map(GroupId)).collect()
     }
 
-    /// The invitation that they answer.
+    /// Returns the invitation that the request responds to.
     ///
     /// # Errors
-    /// When the record holds something else.
+    /// When the record holds an invalid id.
     pub fn invitation(&self) -> Result<Option<InvitationId>, Abort> {
         let is_there = !self.invitation.is_empty();
         is_there.then(|| id(&self.invitation, "invitation of a registration request").map(InvitationId)).transpose()
     }
 
-    /// The last mail to them.
+    /// Returns the id of the last email to the applicant.
     ///
     /// # Errors
-    /// When the record holds something else.
+    /// When the record holds an invalid id.
     pub fn message(&self) -> Result<Option<MessageId>, Abort> {
         let is_there = !self.message.is_empty();
         is_there.then(|| id(&self.message, "message of a registration request").map(MessageId)).transpose()
     }
 
-    /// A member who may be the same person, and was asked to say so.
+    /// Returns the existing member who may be the applicant, and was asked to confirm it.
     ///
     /// # Errors
-    /// When the record holds something else.
+    /// When the record holds an invalid id.
     pub fn member(&self) -> Result<Option<UserId>, Abort> {
         let is_there = !self.member.is_empty();
         is_there.then(|| id(&self.member, "member of a registration request").map(UserId)).transpose()
     }
 
-    /// The member who decided.
+    /// Returns the member who decided the request.
     ///
     /// # Errors
-    /// When the record holds something else.
+    /// When the record holds an invalid id.
     pub fn decided_by(&self) -> Result<Option<UserId>, Abort> {
         let is_there = !self.decided_by.is_empty();
         is_there.then(|| id(&self.decided_by, "decider of a registration request").map(UserId)).transpose()
     }
 
-    /// First and last name.
+    /// Returns the first and last name.
     #[must_use]
     pub fn full_name(&self) -> String {
         format!("{} {}", self.given_name, self.family_name).trim().to_owned()
     }
 }
 
-/// Applications by realm and id.
+/// Registration requests by realm and id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RegistrationRequests;
 
@@ -227,7 +229,7 @@ impl Table for RegistrationRequests {
     }
 }
 
-/// An application by the hash of the secret in its link.
+/// Index of requests by the hash of the secret in their link.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestByLink;
 
@@ -244,7 +246,7 @@ impl Index for RequestByLink {
 
 impl Unique for RequestByLink {}
 
-/// Applications by their status, the oldest first.
+/// Index of requests by status, oldest first.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsByStatus;
 
@@ -259,7 +261,7 @@ impl Index for RequestsByStatus {
     }
 }
 
-/// Applications by the SHA-256 of the folded address.
+/// Index of requests by the SHA-256 of the folded email address.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsByAddress;
 
@@ -274,8 +276,8 @@ impl Index for RequestsByAddress {
     }
 }
 
-/// The applications with one address, and a few others, under one guard. The name of a set outlives its records, so it has too
-/// little of the hash to tell whose address that was.
+/// The requests with one email address, and a few others, under one guard. The name of a set outlives its records, so
+/// it holds too little of the hash to identify the address.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsWithAddress;
 
@@ -290,12 +292,12 @@ impl Set for RequestsWithAddress {
     }
 }
 
-/// The part of [`email_key`] that names a set.
+/// Returns the part of [`email_key`] that names a set.
 pub(super) const fn beginning([first, second, ..]: [u8; 32]) -> [u8; 2] {
     [first, second]
 }
 
-/// Applications by the account that came, or will come, of them.
+/// Index of requests by the account that was, or will be, created from them.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsByAccount;
 
@@ -310,7 +312,7 @@ impl Index for RequestsByAccount {
     }
 }
 
-/// The applications of one account, under one guard.
+/// The requests of one account, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct RequestsOfAccount;
 

@@ -1,4 +1,4 @@
-//! What may be changed of rules of use, and whose signatures a change leaves.
+//! Changes to an AUP, and their effect on existing signatures.
 
 use raft_store_core::Timestamp;
 
@@ -8,34 +8,34 @@ use super::terms::{GRACE_MS, Terms};
 use crate::text;
 use crate::user::is_web_address;
 
-/// Bytes of the rules' text: it is read with every page that shows it.
+/// Maximum size of the AUP's text, which is read for every page that shows it.
 const MAX_TEXT: usize = 48 * 1024;
-/// Characters of the description, as in INDIGO IAM.
+/// Maximum length of the description, as in INDIGO IAM.
 const MAX_DESCRIPTION: usize = 128;
-/// Reminders before one end: more would be read as none.
+/// Maximum number of reminders before a signature expires. Users would ignore more.
 const MAX_REMINDERS: usize = 10;
-/// A hundred years: whoever means for ever should say so.
+/// A hundred years. Signatures that should never expire use zero instead.
 const DAYS_AT_MOST: u32 = 36_525;
-/// When people are reminded unless the rules say something else, as in INDIGO IAM.
+/// The default reminders, in days before expiry, as in INDIGO IAM.
 const USUAL_REMINDERS: [u32; 3] = [30, 15, 1];
 
-/// What becomes of signatures when rules change.
+/// The effect of an AUP change on existing signatures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Renewal {
-    /// With another address or text everybody signs again, within [`GRACE_MS`]. Otherwise signatures stay.
+    /// If the URL or text changes, all users must sign again within [`GRACE_MS`]. Otherwise signatures remain valid.
     #[default]
     Usual,
-    /// They stay: a slip was mended.
+    /// Signatures remain valid, for example when a typo is fixed.
     Stay,
-    /// Everybody signs again by this cluster time, in ms.
+    /// All users must sign again by this time, in milliseconds of cluster time.
     By(u64),
-    /// Nobody goes on without a new signature.
+    /// No user can continue without a new signature.
     AtOnce,
 }
 
-/// What changes; what is `None` stays. An empty text unsets.
+/// A change to an AUP. Fields that are `None` are unchanged; an empty string unsets a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the fields of `UsageRule` and `Terms`, which document them")]
+#[expect(missing_docs, reason = "the fields are documented on `UsageRule` and `Terms`")]
 pub struct RulesPatch {
     pub url: Option<String>,
     pub text: Option<String>,
@@ -45,37 +45,37 @@ pub struct RulesPatch {
     pub renewal: Renewal,
 }
 
-/// What is wrong with rules of use.
+/// An error from validating an AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RulesFault {
-    /// Neither address nor text.
-    #[error("rules of use need an address (url) or a text")]
+    /// Neither a URL nor a text is set.
+    #[error("an acceptable use policy needs a url or a text")]
     Nothing,
-    /// Not an address.
-    #[error("url must be the address of a page: https://… or http://…")]
+    /// The URL is invalid.
+    #[error("url must be the URL of a page: https://… or http://…")]
     Url,
-    /// Too long, or with characters that don't show.
-    #[error("text must have at most 48 KiB, without control characters")]
+    /// The text is too long, or contains invisible characters.
+    #[error("text must be at most 48 KiB, without control characters")]
     Text,
-    /// Too long, or more than a line.
+    /// The description is too long, or has more than one line.
     #[error("description must be a line of at most 128 characters")]
     Description,
-    /// More than a hundred years.
-    #[error("validity_days must be at most 36525; with 0, a signature counts as long as the rules stay the same")]
+    /// The validity exceeds a hundred years.
+    #[error("validity_days must be at most 36525; with 0, a signature is valid until the policy changes")]
     Validity,
-    /// Reminders of an end that never comes.
-    #[error("reminder_days are for signatures that end: set validity_days, too")]
+    /// Reminders are set, but signatures never expire.
+    #[error("reminder_days apply only to signatures that expire: set validity_days too")]
     NothingEnds,
-    /// A reminder that could not come.
+    /// The reminders are duplicated, too many, or outside the validity period.
     #[error("reminder_days must be different numbers between 1 and validity_days - 1, at most 10 of them")]
     Reminders,
-    /// The date is over.
-    #[error("the date by which everybody signs has passed")]
+    /// The signing deadline is in the past.
+    #[error("the deadline for signing is in the past")]
     Past,
 }
 
 impl RulesPatch {
-    /// The rules after the change.
+    /// Returns the AUP with this change applied.
     pub(super) fn apply(&self, before: Option<&Rules>, now: Timestamp) -> Result<Rules, RulesFault> {
         let old = before.map(|before| before.row.clone()).unwrap_or_default();
         let old_days = before.map_or(0, |before| before.terms.validity_days);
@@ -104,7 +104,7 @@ impl RulesPatch {
         let void_before_ms = before.map_or(0, |before| before.terms.void_at(now));
         let terms = match (anew, before) {
             (None, Some(before)) if days == old_days => before.terms,
-            // A shorter validity stops nobody from one moment to the next.
+            // A shorter validity must not block any user without warning.
             (None, Some(Rules { terms, .. })) => {
                 let until_ms = terms.until_ms.max(now.plus_ms(GRACE_MS).0);
                 Terms { since_ms: terms.since_ms, until_ms, void_before_ms, validity_days: days }
@@ -117,7 +117,8 @@ impl RulesPatch {
     }
 }
 
-/// Text as it was meant, whatever program saved it.
+/// Normalises line endings, tabs, trailing whitespace and a byte order mark, so that the text does not depend on the
+/// editor that saved it.
 fn tidied(text: &str) -> String {
     let lines: Vec<String> = text.lines().map(|line| line.trim_end().replace('\t', "    ")).collect();
     lines.join("\n").trim_matches(|c| matches!(c, '\n' | '\u{feff}')).to_owned()

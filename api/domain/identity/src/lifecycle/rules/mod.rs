@@ -1,11 +1,12 @@
-//! Rules of use (acceptable use policy, AUP): what everybody in a realm agrees to, and until when a signature counts.
+//! The acceptable use policy (AUP) that every user of a realm signs, and the validity of signatures.
 //!
-//! People sign on a page, or with their application for an account. Whoever has to sign and has not is stopped by
-//! [`Obstacle::RulesUnsigned`](crate::obstacle::Obstacle::RulesUnsigned). First rules, new versions and a shorter validity stop
-//! nobody at once who could go on before: there is time until [`Terms::until_ms`]. Service accounts sign nothing.
+//! Users sign on a page, or with their registration request. A user who must sign and has not is blocked by
+//! [`Obstacle::RulesUnsigned`](crate::obstacle::Obstacle::RulesUnsigned). A first AUP, a new version or a shorter
+//! validity does not immediately block a user who had access before: they have until [`Terms::until_ms`]. Service
+//! accounts do not sign.
 //!
-//! What decides stands in two records that every token about a person rests on anyway: the [`Terms`] in the realm's, the time of
-//! the signature in the person's. So tokens cost the same with rules and without.
+//! The check needs only two records that every user token reads anyway: the [`Terms`] in the realm's record, and the
+//! time of the signature in the user's. Tokens therefore cost the same with and without an AUP.
 
 mod change;
 mod record;
@@ -29,19 +30,20 @@ use crate::ids::RealmId;
 use crate::realm;
 use crate::user::User;
 
-/// In a person's record in place of a signature's time: somebody asked them to sign again, whatever they signed before.
+/// Stored in a user's record in place of a signature's time: the user was asked to sign again, regardless of earlier
+/// signatures.
 const ASKED_AGAIN: u64 = 1;
 
-/// A realm's rules of use.
+/// A realm's acceptable use policy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rules {
-    /// What they say.
+    /// The policy's content.
     pub row: UsageRule,
-    /// Whose signature counts, and until when.
+    /// The terms that decide which signatures are valid, and until when.
     pub terms: Terms,
 }
 
-/// The rules of a realm; `None`: it has none. Anybody may read them.
+/// Returns a realm's AUP, or `None` if it has none. Reading it needs no permission.
 ///
 /// # Errors
 /// When storage fails.
@@ -51,7 +53,8 @@ pub fn get(read: &impl Read, realm: &RealmId) -> Result<Option<Rules>, Abort> {
     Ok(read.get::<UsageRules>(realm)?.map(|stored| Rules { row: stored.row, terms }))
 }
 
-/// When somebody signed the rules of use last, cluster time in ms; `None`: never, or they were asked to sign again.
+/// Returns the time of a user's last AUP signature, in milliseconds of cluster time. `None` if they never signed, or
+/// were asked to sign again.
 #[must_use]
 pub fn signed_ms(person: &User) -> Option<u64> {
     Some(person.aup_signed_ms).filter(|at| *at > ASKED_AGAIN)

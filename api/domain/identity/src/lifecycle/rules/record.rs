@@ -1,31 +1,31 @@
-//! What is stored of rules of use, beside their [`Terms`](super::Terms).
+//! The stored records of an AUP, apart from its [`Terms`](super::Terms).
 
 use raft_store_core::{Level, Table, TableId};
 
 use crate::ids::RealmId;
 use crate::tables;
 
-/// What a realm's rules of use say. Empty means "not set"; address or text are always there.
+/// The content of a realm's AUP. Empty means "not set"; at least one of the URL and the text is always set.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct UsageRule {
-    /// The address where the rules stand.
+    /// The URL at which the policy is published.
     #[prost(string, tag = "1")]
     pub url: String,
-    /// The rules themselves, as plain text.
+    /// The policy itself, as plain text.
     #[prost(string, tag = "2")]
     pub text: String,
-    /// What they are about, in a line.
+    /// A one-line description.
     #[prost(string, tag = "3")]
     pub description: String,
-    /// How many days before a signature ends its person is reminded, the most first.
+    /// The numbers of days before a signature expires on which its user is reminded, largest first.
     #[prost(uint32, repeated, tag = "4")]
     pub reminder_days: Vec<u32>,
-    /// When the realm got its first rules, cluster time in ms.
+    /// The time at which the realm got its first AUP, in milliseconds of cluster time.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
 }
 
-/// Rules by realm.
+/// AUPs by realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UsageRules;
 
@@ -36,26 +36,26 @@ impl Table for UsageRules {
     type Sets = ();
     const ID: TableId = tables::USAGE_RULES;
     const NAME: &'static str = "rules of use";
-    // Nodes of 0.2 would let everybody go on without a signature.
+    // Nodes of 0.2 would let every user continue without a signature.
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// How far the reminders of a realm are. Each moment at which somebody is to be reminded lies in one run alone, so that nobody is
-/// reminded twice.
+/// The progress of a realm's AUP reminders. Each reminder time falls into exactly one run, so that no user is reminded
+/// twice.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Reminded {
-    /// Everybody was told what was due up to here, cluster time in ms.
+    /// All reminders that were due up to this time have been sent. In milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub through_ms: u64,
-    /// Up to where the present run tells people; zero: there is none.
+    /// The time up to which the current run sends reminders; zero if no run is in progress.
     #[prost(uint64, tag = "2")]
     pub to_ms: u64,
-    /// The last person that the present run has looked at; empty: none yet.
+    /// The last user that the current run has examined; empty if none yet.
     #[prost(bytes = "vec", tag = "3")]
     pub after: Vec<u8>,
 }
 
-/// See [`Reminded`], by realm.
+/// The [`Reminded`] of each realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RuleReminders;
 

@@ -1,4 +1,4 @@
-//! Giving a realm rules of use, and taking them away.
+//! Creating, updating and deleting a realm's AUP.
 
 use raft_store_core::{Abort, Read, Table as _, Tx, TxDecision};
 use serde_json::json;
@@ -13,16 +13,16 @@ use crate::ids::RealmId;
 use crate::realm::{self, Realm, Realms};
 use crate::{Decided, refuse};
 
-/// Why the rules of a realm are what they were.
+/// An error from changing a realm's AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RulesError {
-    /// There are none to be changed.
-    #[error("this realm has no rules of use")]
+    /// The realm has no AUP.
+    #[error("this realm has no acceptable use policy")]
     None,
-    /// Nodes of the release before would let everybody go on without a signature.
-    #[error("there can be rules of use once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    /// Nodes of the previous release would let every user continue without a signature.
+    #[error("an acceptable use policy can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     TooEarly,
-    /// They can't be like this.
+    /// The AUP is invalid.
     #[error(transparent)]
     Fault(#[from] RulesFault),
 }
@@ -37,7 +37,7 @@ impl Refusal for RulesError {
     }
 }
 
-/// The rules that a realm would have after a change. Changes nothing.
+/// Returns the AUP that a realm would have after a change, without changing anything.
 ///
 /// # Errors
 /// Inner: see [`RulesError`]. Outer: when storage fails.
@@ -49,7 +49,7 @@ pub fn plan(read: &impl Read, realm: &RealmId, patch: &RulesPatch) -> Result<Res
     Ok(patch.apply(before.as_ref(), read.now()).map_err(RulesError::from))
 }
 
-/// Gives the realm rules, or changes them.
+/// Creates or updates the realm's AUP.
 ///
 /// # Errors
 /// Inner: see [`RulesError`]; nothing is written then.
@@ -80,10 +80,10 @@ pub fn set(tx: &mut Tx<'_>, realm: &RealmId, patch: &RulesPatch, caller: &Caller
     Ok(TxDecision::Commit(Ok(rules)))
 }
 
-/// Takes the rules away: nobody has to sign any more.
+/// Deletes the realm's AUP, so that users no longer have to sign.
 ///
 /// # Errors
-/// Inner: there are none.
+/// Inner: the realm has no AUP.
 pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, caller: &Caller) -> Decided<(), RulesError> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     if get(tx, realm)?.is_none() {
@@ -101,8 +101,8 @@ fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<Terms>) -> Result<(
     tx.put::<Realms>(realm.clone(), Realm { rules, ..stored.row })?.map_err(|_| Abort::corrupt("realm index"))
 }
 
-/// Gives a realm without rules those of another server, where they came at `since_ms`: signatures from then on count, and who has
-/// none is stopped, as there.
+/// Imports another server's AUP, which took effect there at `since_ms`, into a realm that has none. Signatures from
+/// then on are valid, and users without one are blocked, as on that server.
 ///
 /// # Errors
 /// Inner: see [`RulesError`]; nothing is written then.

@@ -1,4 +1,4 @@
-//! Signing rules of use, for oneself or for somebody else.
+//! Signing the acceptable use policy (AUP), for oneself or on behalf of another user.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -11,23 +11,23 @@ use crate::realm::Realms;
 use crate::user::{self, User, Users};
 use crate::{Decided, refuse};
 
-/// How far the clock of a program that names a signature's time may be ahead, in ms.
+/// The maximum time, in ms, by which the clock of a client that supplies a signature time may be ahead.
 const CLOCK_MS: u64 = 5 * 60 * 1000;
 
-/// Why nothing was signed.
+/// An error from signing the AUP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignError {
-    /// The realm has no rules.
-    #[error("this realm has no rules of use")]
+    /// The realm has no AUP.
+    #[error("this realm has no acceptable use policy")]
     NoRules,
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// They read another version than there is now.
-    #[error("the rules of use were changed meanwhile")]
+    /// The user read a version other than the current one.
+    #[error("the acceptable use policy has changed since it was shown")]
     Changed,
-    /// The signature would be from the future.
-    #[error("nobody can have signed at a time that is still to come")]
+    /// The signature time is in the future.
+    #[error("the signature time must not be in the future")]
     Future,
 }
 
@@ -42,11 +42,11 @@ impl Refusal for SignError {
     }
 }
 
-/// Somebody signs for themselves, early or late. `shown` is [`Terms::since_ms`](super::Terms::since_ms) of the version that they
-/// have read; `None`: whatever there is.
+/// Records a user's own signature, whether or not one is due yet. `shown` is the
+/// [`Terms::since_ms`](super::Terms::since_ms) of the version that the user read; `None` accepts the current version.
 ///
 /// # Errors
-/// Inner: see [`SignError`]; nothing is written then.
+/// Returns [`SignError`] as the inner error, in which case nothing is written.
 pub fn sign(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -62,7 +62,7 @@ pub fn sign(
     })
 }
 
-/// The same, once it is checked that the person does this.
+/// Records a user's own signature, after the caller has been authorized to act as that user.
 pub(crate) fn accept(
     tx: &mut Tx<'_>,
     person: Stored<Users>,
@@ -78,10 +78,10 @@ pub(crate) fn accept(
     write(tx, person, at).map(Ok)
 }
 
-/// Notes that somebody signed, on their behalf: on paper, or at another server. Without a time, now.
+/// Records a signature that a user gave elsewhere: on paper, or at another server. The signature time defaults to now.
 ///
 /// # Errors
-/// Inner: see [`SignError`]; nothing is written then.
+/// Returns [`SignError`] as the inner error, in which case nothing is written.
 pub fn sign_for(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -104,10 +104,11 @@ pub fn sign_for(
     write(tx, person, at_ms).map(|signed| TxDecision::Commit(Ok(signed)))
 }
 
-/// Makes somebody sign again: they are stopped until then. Service accounts need no signature, and go on.
+/// Requires a user to sign again, and blocks them until they do. Service accounts need no signature and are not
+/// blocked.
 ///
 /// # Errors
-/// Inner: see [`SignError`]; nothing is written then.
+/// Returns [`SignError`] as the inner error, in which case nothing is written.
 pub fn ask_again(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -126,8 +127,8 @@ pub fn ask_again(
     write(tx, person, ASKED_AGAIN).map(|asked| TxDecision::Commit(Ok(asked)))
 }
 
-/// Notes for a new member that they signed the rules with their application, which they sent at `sent_ms`. If the rules have
-/// changed since, they sign the new ones as everybody does. Without rules nothing happens.
+/// Records that a new user signed the AUP with their registration request, which they sent at `sent_ms`. If the AUP has
+/// changed since then, they must sign the new version like any other user. Does nothing if the realm has no AUP.
 ///
 /// # Errors
 /// When storage fails.
@@ -138,7 +139,7 @@ pub fn sign_at_joining(tx: &mut Tx<'_>, realm: &Stored<Realms>, person: UserId, 
 
 fn write(tx: &mut Tx<'_>, person: Stored<Users>, signed_ms: u64) -> Result<Stored<Users>, Abort> {
     let row = User { aup_signed_ms: signed_ms, modified_ms: tx.now().0, ..person.row };
-    // No name and no identity changes, so that none can be taken.
+    // No name or identity changes, so no unique index can conflict.
     tx.put::<Users>(person.key.clone(), row.clone())?.map_err(|_| Abort::corrupt("user index"))?;
     Ok(Stored::uncommitted(person.key, row))
 }

@@ -1,4 +1,4 @@
-//! Whose signature counts, and until when.
+//! The terms that decide which AUP signatures are valid, and until when.
 
 use raft_store_core::Timestamp;
 
@@ -6,22 +6,24 @@ use super::ASKED_AGAIN;
 use crate::user::User;
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// How long people work on without a new signature when rules are new, unless the change says something else.
+/// The default grace period: how long users can continue without a new signature after the AUP changes.
 pub const GRACE_MS: u64 = 14 * DAY_MS;
 
-/// What of a realm's rules decides whether somebody may go on. Stands in the realm's record; all times are cluster time in ms.
+/// The part of a realm's AUP that decides whether a user is blocked. It is stored in the realm's record. All times are
+/// cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct Terms {
-    /// When this version of the rules came. Signatures from then on are for it.
+    /// When this version of the AUP took effect. Signatures from then on apply to it.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
-    /// Until when nobody is stopped who could go on at the last change.
+    /// The end of the grace period for users who were not blocked at the last change.
     #[prost(uint64, tag = "2")]
     pub until_ms: u64,
-    /// Signatures from before this counted no more at the last change already. Zero: all did, and nobody needed one.
+    /// Signatures older than this were already invalid at the last change. Zero means that all were valid and no user
+    /// needed one.
     #[prost(uint64, tag = "3")]
     pub void_before_ms: u64,
-    /// For how many days a signature counts; zero: as long as the version.
+    /// The number of days for which a signature is valid, or zero for as long as the version is current.
     #[prost(uint32, tag = "4")]
     pub validity_days: u32,
 }
@@ -31,13 +33,14 @@ impl Terms {
         u64::from(self.validity_days) * DAY_MS
     }
 
-    /// Whether a signature of this time is for the present version.
+    /// Returns whether a signature made at this time applies to the current version.
     #[must_use]
     pub const fn is_for_them(&self, signed_ms: u64) -> bool {
         signed_ms >= self.since_ms
     }
 
-    /// From when somebody is stopped until they sign again; zero: they are already. `None`: never, as long as the rules stay.
+    /// Returns the time from which a user is blocked until they sign again. Zero means that they already are; `None`
+    /// means never, as long as the AUP is unchanged.
     #[must_use]
     pub fn stop_ms(&self, person: &User) -> Option<u64> {
         let signed = person.aup_signed_ms;
@@ -55,13 +58,13 @@ impl Terms {
         Some(if signed < self.void_before_ms { own } else { own.max(self.until_ms) })
     }
 
-    /// Whether somebody has to sign before they go on.
+    /// Returns whether a user must sign before they can continue.
     #[must_use]
     pub fn stop(&self, person: &User, now: Timestamp) -> bool {
         self.stop_ms(person).is_some_and(|at| at <= now.0)
     }
 
-    /// Before when people must have signed for being stopped now.
+    /// Returns the cutoff time: users who signed before it are blocked at `now`.
     pub(super) fn void_at(&self, now: Timestamp) -> u64 {
         if now.0 < self.until_ms {
             return self.void_before_ms;

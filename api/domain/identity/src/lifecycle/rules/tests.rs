@@ -1,4 +1,4 @@
-//! Whom rules of use stop, from when, and how people go on.
+//! Tests of which users an AUP blocks, from when, and how they are unblocked.
 
 use prost::Message as _;
 use raft_store_core::apply::Position;
@@ -38,7 +38,7 @@ fn row(world: &World, person: UserId) -> User {
     world.store.look(|view| user::get(view, &vo(), person)).unwrap().unwrap().row
 }
 
-/// Whether somebody is stopped now.
+/// Returns whether the user is blocked now.
 fn stopped(world: &World, person: UserId) -> bool {
     let look = |view: &raft_store_core::View<'_>| {
         let person = user::get(view, &vo(), person)?.unwrap();
@@ -61,7 +61,7 @@ fn new_rules_stop_no_running_job_before_their_date() {
     signs(world, ANNA).unwrap();
     token = flow.refresh("web", &token).expect("the same token goes on once the rules are signed");
 
-    // The next version, and somebody who can't sign.
+    // The next version, with a user who cannot sign.
     world.pass(1);
     set_rules(world, &RulesPatch { text: Some("Be kind.".into()), ..RulesPatch::default() }).unwrap();
     world.pass(13 * DAY);
@@ -87,7 +87,7 @@ fn whoever_touches_the_rules_stops_everybody_at_once_until_they_sign() {
     assert!(stopped(world, ANNA) && stopped(world, BEN));
     signs(world, ANNA).unwrap();
     world.pass(1);
-    // The time that a new version gives is for those who could go on.
+    // A new version's grace period applies only to users who were not already blocked.
     set_rules(world, &RulesPatch { text: Some("Be kind.".into()), ..RulesPatch::default() }).unwrap();
     assert!(!stopped(world, ANNA) && stopped(world, BEN));
     world.pass(15 * DAY);
@@ -114,7 +114,8 @@ fn signatures_end_and_can_be_renewed_early() {
     world.pass(2 * DAY);
     assert!(!stopped(world, ANNA));
 
-    // A shorter validity leaves two weeks, too, and a longer one brings nobody back who had to sign.
+    // Shortening the validity also grants two weeks of grace, and lengthening it does not unblock users who already had
+    // to sign.
     let weekly = RulesPatch { validity_days: Some(1), ..RulesPatch::default() };
     let terms = set_rules(world, &weekly).unwrap();
     assert_eq!((terms.terms.since_ms, terms.row.reminder_days.len()), (rules.terms.since_ms, 0));
@@ -179,7 +180,7 @@ fn somebody_else_may_sign_for_a_person_or_ask_them_to() {
     assert_eq!(signed_ms(&for_anna(Some(5)).unwrap()), Some(5));
     for_anna(None).unwrap();
     assert!(!stopped(world, ANNA));
-    // Also before the date by which everybody has to sign.
+    // A new signature can also be required before the deadline for all users.
     let asked = world.decided(|tx| ask_again(tx, &vo(), ANNA, &root())).unwrap();
     assert_eq!((signed_ms(&asked.row), stopped(world, ANNA), stopped(world, BEN)), (None, true, false));
     let anna = world.store.look(|view| Ok(Caller::session(&flow.live(view).unwrap(), None, "r"))).unwrap();
@@ -248,7 +249,7 @@ fn somebody_who_is_signed_in_signs_before_an_application_gets_anything() {
     assert_eq!(flow.error(WEB), "consent");
 }
 
-/// Neither do they where a realm has none: `cost_test` in `woad-oauth` has the numbers.
+/// Nor is there an extra read in a realm without an AUP: `cost_test` in `woad-oauth` has the numbers.
 #[test]
 fn rules_cost_a_token_no_read() {
     let flow = Flow::new();
@@ -277,7 +278,7 @@ fn the_terms_say_who_is_stopped_and_when() {
     assert_eq!(ending.stop_ms(&User { service_account: true, ..person(0) }), None);
 }
 
-/// A difference means that the format on disk has changed.
+/// A difference means that the on-disk format has changed.
 #[test]
 fn records_have_their_bytes() {
     let terms = Terms { since_ms: 1, until_ms: 2, void_before_ms: 3, validity_days: 4 };

@@ -1,25 +1,25 @@
-//! Trust anchors, as settings name them.
+//! Trust anchors, as configured in settings.
 
 use serde_json::{Deserializer, Value};
 use url::Url;
 
 use crate::client::KeySet;
 
-/// What a setting with anchors has to be.
-pub const ANCHORS_ARE: &str = "at most 8 KiB of https URLs, each alone or followed by its JSON Web Key Set";
-/// Bytes of it: that of a realm is read with every request.
+/// The required format of a trust anchor setting, for error messages.
+pub const ANCHORS_ARE: &str = "at most 8 KiB of https URLs, each optionally followed by its JSON Web Key Set";
+/// Maximum size of the setting in bytes. A realm's setting is read on every request.
 const MAX_BYTES: usize = 8 * 1024;
 
-/// One of them.
+/// A trust anchor.
 #[derive(Clone, Debug)]
 pub struct Anchor {
-    /// Its entity id.
+    /// The anchor's entity ID.
     pub id: String,
-    /// Keys of which one has to sign what it tells of itself; `None`: https alone vouches for that.
+    /// The keys of which one must sign the anchor's entity configuration. If `None`, only HTTPS authenticates it.
     pub keys: Option<KeySet>,
 }
 
-/// Whether a text is an https URL without credentials, query or fragment.
+/// Returns whether `text` is an HTTPS URL without credentials, query or fragment.
 #[must_use]
 pub fn is_entity_id(text: &str) -> bool {
     let is_plain = text.len() <= 1024 && text.bytes().all(|byte| byte.is_ascii_graphic() && !b"?#\\@".contains(&byte));
@@ -27,7 +27,7 @@ pub fn is_entity_id(text: &str) -> bool {
 }
 
 impl Anchor {
-    /// All in a text; `None`: it is not what [`ANCHORS_ARE`].
+    /// Parses all anchors in a setting. Returns `None` if it does not follow [`ANCHORS_ARE`].
     #[must_use]
     pub fn parse_all(text: &str) -> Option<Vec<Self>> {
         let (mut rest, mut all) = (Some(text.trim()).filter(|text| text.len() <= MAX_BYTES)?, Vec::new());

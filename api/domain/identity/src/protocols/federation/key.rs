@@ -1,4 +1,5 @@
-//! The key by which a federation knows a realm. It is not rotated with those of tokens, because superiors are given it by hand.
+//! The key that identifies a realm in a federation. It is not rotated with the token signing keys, because it is
+//! registered with superior entities by hand.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::rand::SystemRandom;
@@ -12,15 +13,15 @@ use zeroize::Zeroizing;
 use crate::ids::RealmId;
 use crate::tables;
 
-/// A realm's key.
+/// The stored record of a realm's federation key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct FederationKey {
-    /// In PKCS 8, sealed.
+    /// The private key in PKCS#8, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub(crate) sealed: Vec<u8>,
 }
 
-/// These by realm.
+/// Federation keys by realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FederationKeys;
 
@@ -34,7 +35,7 @@ impl Table for FederationKeys {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// A key that signs by ES256, and is named by its thumbprint (RFC 7638).
+/// An ES256 signing key whose key ID is its thumbprint (RFC 7638).
 #[derive(Debug)]
 pub struct EntityKey {
     pair: EcdsaKeyPair,
@@ -44,14 +45,14 @@ pub struct EntityKey {
 }
 
 impl EntityKey {
-    /// A new one in PKCS 8; `None`: there is no randomness.
+    /// Generates a key in PKCS#8. Returns `None` if no randomness is available.
     #[must_use]
     pub fn generate() -> Option<Zeroizing<Vec<u8>>> {
         let made = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
         Some(Zeroizing::new(made.ok()?.as_ref().to_vec()))
     }
 
-    /// From PKCS 8; `None`: it is no key of P-256.
+    /// Parses a PKCS#8 key. Returns `None` if it is not a P-256 key.
     #[must_use]
     pub fn parse(pkcs8: &[u8]) -> Option<Self> {
         let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).ok()?;
@@ -61,13 +62,13 @@ impl EntityKey {
         Some(Self { pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
     }
 
-    /// Its public half.
+    /// Returns the public key as a JWK.
     #[must_use]
     pub fn jwk(&self) -> Value {
         json!({ "kty": "EC", "crv": "P-256", "x": self.x, "y": self.y, "kid": self.kid, "use": "sig", "alg": "ES256" })
     }
 
-    /// A JWT of this type; `None`: the machine's cryptography fails.
+    /// Signs a JWT of this type. Returns `None` if the cryptographic operation fails.
     #[must_use]
     pub fn sign(&self, typ: &str, claims: &Value) -> Option<String> {
         let header = json!({ "alg": "ES256", "kid": self.kid, "typ": typ });
@@ -77,7 +78,7 @@ impl EntityKey {
     }
 }
 
-/// A realm's key; `None`: it has none yet. The cluster's upgrade has to be finalised.
+/// Loads a realm's key. Returns `None` if it has none yet. The cluster's upgrade must be finalised.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -87,7 +88,7 @@ pub fn key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, Abort
     EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| Abort::corrupt("key for OpenID Federation"))
 }
 
-/// Gives a realm the key of [`EntityKey::generate`], unless it has one. Returns the one that it has now.
+/// Stores a key from [`EntityKey::generate`] unless the realm already has one, and returns the realm's key.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

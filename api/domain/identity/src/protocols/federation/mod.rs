@@ -1,4 +1,5 @@
-//! What a realm keeps for OpenID Federation 1.0: whom it trusts, and its own key. Trust chains are `woad_identity_sources`'s.
+//! A realm's data for OpenID Federation 1.0: its trust anchors and its own key. Trust chains are handled by
+//! `woad_identity_sources`.
 
 mod anchor;
 mod key;
@@ -13,18 +14,18 @@ pub use key::{EntityKey, keep_key, key};
 
 pub(crate) use key::FederationKeys;
 
-/// Where an entity tells of itself, below its id.
+/// The path of an entity's configuration, relative to its entity ID.
 pub const CONFIGURATION_PATH: &str = "/.well-known/openid-federation";
-/// Where clients register explicitly. It is INDIGO IAM's address.
+/// The explicit client registration endpoint, at the same path as in INDIGO IAM.
 pub const REGISTRATION_PATH: &str = "/iam/api/oid-fed/client-registration";
 
-/// The claims of a JWT, which nothing vouches for yet.
+/// Decodes the claims of a JWT without verifying its signature.
 #[must_use]
 pub fn unverified<T: DeserializeOwned>(jwt: &str) -> Option<T> {
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(jwt.split('.').nth(1)?).ok()?).ok()
 }
 
-/// The type that a trust mark says it has.
+/// Returns the type that a trust mark claims to have, without verifying it.
 #[must_use]
 pub fn mark_type(mark: &str) -> Option<String> {
     unverified::<Value>(mark)?.get("trust_mark_type")?.as_str().map(str::to_owned)

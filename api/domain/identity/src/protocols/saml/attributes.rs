@@ -1,4 +1,4 @@
-//! From claims to the name and the attributes that an application gets.
+//! Maps claims to the name ID and the attributes that an application gets.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Map, Value};
@@ -8,7 +8,7 @@ use crate::client::SamlSettings;
 use crate::client::saml::NAME_IDS;
 use crate::text::hex;
 
-/// What an application gets for which nothing is set, as far as its scopes tell the claims.
+/// The attributes for an application that has none configured, as far as its scopes release the claims.
 const USUAL: [(&str, &str); 8] = [
     ("uid", "preferred_username"),
     ("mail", "email"),
@@ -20,9 +20,9 @@ const USUAL: [(&str, &str); 8] = [
     ("eduPersonAssurance", "eduperson_assurance"),
 ];
 
-/// The values of a claim. `attr.x` is the member `x` of the claim `attr`.
+/// Returns the values of a claim. `attr.x` is the member `x` of the claim `attr`.
 fn values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
-    // Applications open the account with an address, and SAML has no way to say that somebody has merely typed it.
+    // Applications identify accounts by email address, and SAML has no way to mark an address as unverified.
     if claim == "email" && claims.get("email_verified") != Some(&Value::Bool(true)) {
         return Vec::new();
     }
@@ -38,7 +38,7 @@ fn values(claims: &Map<String, Value>, claim: &str) -> Vec<String> {
     }
 }
 
-/// Those with a value.
+/// Builds the application's attributes, omitting those without a value.
 pub(super) fn attributes(settings: &SamlSettings, claims: &Map<String, Value>) -> Vec<(String, Vec<String>)> {
     let usual =
         USUAL.into_iter().filter(|_| settings.attributes.is_empty()).map(|(name, claim)| (attribute::uri(name), claim));
@@ -48,7 +48,8 @@ pub(super) fn attributes(settings: &SamlSettings, claims: &Map<String, Value>) -
         .collect()
 }
 
-/// The name in the format that is set, else in the one that is asked for; `None`: there is none.
+/// Builds the name ID in the configured format, or else in the requested one. Returns `None` if there is no name in
+/// that format.
 pub(super) fn name_id(
     settings: &SamlSettings,
     asked: &str,

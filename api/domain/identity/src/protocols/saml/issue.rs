@@ -1,4 +1,4 @@
-//! From a code to what the assertion says.
+//! Redeems a code for the content of a SAML assertion.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use woad_saml::{Statement, Status};
@@ -15,7 +15,8 @@ use crate::realm::Realms;
 use crate::session::LiveSession;
 use crate::{backchannel, token};
 
-/// Redeems the code for a request, once, and only in the session that it was issued in; `None`: it is no such code.
+/// Redeems the code for a request, once, and only in the session in which it was issued. Returns `None` if there is no
+/// such code.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,7 +1,8 @@
-//! Logout between us and SAML applications.
+//! Single logout between Woad and SAML applications.
 //!
-//! One with an address for SOAP is told [like any client](crate::backchannel), however the session ends. The others can be reached
-//! only by the browser of somebody who signs out, which makes a [`Round`] of them.
+//! An application with a SOAP endpoint is notified by [back-channel logout](crate::backchannel) like any client,
+//! however the session ends. The others can only be reached through the browser of a user who signs out, which visits
+//! them in a [`Round`].
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde::{Deserialize, Serialize};
@@ -21,18 +22,20 @@ use crate::text::hex;
 use crate::token::pairwise;
 use crate::{Decided, backchannel, refuse};
 
-/// Bytes of a round. It travels in a cookie, which holds 4,096 after encoding: past a dozen applications, the earliest are not told.
+/// Maximum size of a round in bytes. It is carried in a cookie, which holds 4,096 bytes after encoding, so beyond about
+/// a dozen applications the earliest are not notified.
 const MAX_ROUND: usize = 2800;
 
-/// What an application calls a session: its `sid`, and the person's id, enciphered anew for each session and application. So the
-/// session is found without a cookie, and the index tells nothing of the person.
+/// Builds the session index that an application sees: the session's `sid` and the user's ID, encrypted separately for
+/// each session and application. The session can thus be found without a cookie, and the index reveals nothing about
+/// the user.
 pub(super) fn session_index(
     read: &impl Read,
     person: &(RealmId, UserId),
     client: &str,
     sid: &str,
 ) -> Result<String, Abort> {
-    // Shibboleth's service provider does not find a session again whose index has a dot.
+    // Shibboleth's service provider cannot find a session whose index contains a dot.
     Ok(format!("{sid}_{}", pairwise::subject(read, &person.0, &sector(client, sid), person.1)?))
 }
 
@@ -44,7 +47,8 @@ fn get(read: &impl Read, realm: &RealmId, client: &str) -> Result<Option<Stored<
     ClientId::parse(client).map_or(Ok(None), |id| client::get(read, realm, &id))
 }
 
-/// The body of one attempt to deliver this message by SOAP; `None`: the client is gone or has another address now.
+/// Builds the body of one attempt to deliver this logout message by SOAP. Returns `None` if the client was deleted or
+/// its logout URL has changed.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -60,29 +64,29 @@ pub fn by_soap(read: &impl Read, realm: &str, logout: &Logout, random: [u8; 16])
     Ok(us.logouts(&saml.application).ask_by_soap(&logout.url, (name, &index), &id, read.now().seconds()).ok())
 }
 
-/// Where a round ends.
+/// The destination of the browser at the end of a round.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum End {
-    /// At an address.
+    /// A URL.
     At(String),
-    /// At the client that has asked, with the id of its request and its relay state.
+    /// The client that requested the logout, with the ID of its request and its relay state.
     Answer(String, String, String),
 }
 
-/// The way of a browser whose session has ended.
+/// The applications that a browser must visit after its session has ended, and its final destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Round {
-    /// Each client that is yet to be told, with the person's name, its format and the session's index there.
+    /// The clients still to be notified, each with the user's name ID, its format and the session index.
     left: Vec<[String; 4]>,
     end: End,
 }
 
-/// The next address of a round.
+/// The next redirect of a round.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// That of an application, with its name, and what is left of the round when the browser comes back.
+    /// An application's URL and name, with the rest of the round for when the browser returns.
     Tell(String, String, Round),
-    /// The last; `None`: the application that has asked takes no answer.
+    /// The final URL; `None` if the application that requested the logout accepts no response.
     End(Option<String>),
 }
 
@@ -105,7 +109,8 @@ impl Round {
         Ok(round)
     }
 
-    /// That of a session which is about to end, up to `next`; `None`: nobody waits for its browser.
+    /// Builds the round for a session that is about to end, finishing at `next`. Returns `None` if no application needs
+    /// to be notified through the browser.
     ///
     /// # Errors
     /// When storage fails.
@@ -118,7 +123,7 @@ impl Round {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// As a browser carries it.
+    /// Encodes the round as a continuation for the browser to carry.
     ///
     /// # Errors
     /// When storage fails.
@@ -126,7 +131,7 @@ impl Round {
         continuation::write(read, realm, Kind::SamlLogouts, &self.bytes())
     }
 
-    /// What a browser has carried; `None`: it is forged, or too old.
+    /// Decodes a round that a browser carried. Returns `None` if it is forged or too old.
     ///
     /// # Errors
     /// When storage fails.
@@ -135,7 +140,7 @@ impl Round {
         Ok(opened.and_then(|opened| serde_json::from_slice(&opened.payload).ok()))
     }
 
-    /// Where the browser goes now, with a message of this id.
+    /// Returns the browser's next redirect, with a message of this ID.
     ///
     /// # Errors
     /// When storage fails.
@@ -158,7 +163,7 @@ impl Round {
     }
 }
 
-/// The session that a request names by its first index, else the browser's.
+/// Finds the session that a request identifies by its first session index or, without one, the browser's session.
 fn meant(
     read: &impl Read,
     (realm, client): &(RealmId, ClientId),
@@ -174,7 +179,8 @@ fn meant(
     Ok(Some((pairwise::person(read, realm, &sector(client.as_str(), sid), hidden)?, sid.to_owned())))
 }
 
-/// Carries out an application's signed request. It can end only a session in which it was told of somebody by that name.
+/// Handles an application's signed logout request. It can only terminate a session in which the application received
+/// this name ID.
 ///
 /// # Errors
 /// Inner: see [`Refused`]. Outer: when storage fails.

@@ -1,8 +1,8 @@
-//! Signing people in to applications that speak SAML.
+//! The SAML identity provider, which signs users in to SAML applications (service providers).
 //!
-//! Such an application is a [client](crate::client::SamlSettings). Its request [becomes](begin) an authorization request, so that
-//! sign-in, second factors, rules of use, consent and scope policies are those of any client. The code does not go to the
-//! application but to a page of ours, which [redeems](redeem) it for what the assertion says.
+//! Such an application is a [client](crate::client::SamlSettings). [`begin`] converts its request to an authorization
+//! request, so that login, second factors, the AUP, consent and scope policies work as for any client. The code goes
+//! not to the application but to one of Woad's own pages, which calls [`redeem`] to get the content of the assertion.
 
 mod attributes;
 mod issue;
@@ -17,11 +17,11 @@ pub use woad_saml::{Fault, IdentityProvider, KeyPairs, Received, Statement, Stat
 
 pub(crate) use provider::SamlKeys;
 
-/// Our metadata. Their address is our entity id.
+/// The path of the identity provider's metadata. Their URL is also its entity ID.
 pub const METADATA_PATH: &str = "/saml/idp/metadata";
-/// Where requests to sign somebody in arrive.
+/// The single sign-on endpoint, which receives authentication requests.
 pub const SIGN_IN_PATH: &str = "/saml/idp/sso";
-/// Where the answer to the authorization request arrives.
+/// The page that receives the response to the authorization request.
 pub const ANSWER_PATH: &str = "/saml/idp/answer";
-/// Where messages about logout arrive.
+/// The single logout endpoint.
 pub const LOGOUT_PATH: &str = "/saml/idp/logout";

@@ -1,5 +1,5 @@
-//! A realm as identity provider: its addresses, and its key. That key is not rotated with those of tokens, because applications
-//! are given its certificate by hand.
+//! A realm as a SAML identity provider: its URLs and its key. The key is not rotated with the token signing keys,
+//! because its certificate is installed in applications by hand.
 
 use raft_store_core::{Abort, Level, Read, Sealed, Stored, Table, TableId, Tx, TxDecision};
 use woad_saml::{IdentityProvider, KeyPairs};
@@ -10,15 +10,15 @@ use crate::ids::RealmId;
 use crate::realm::{Realm, Realms};
 use crate::tables;
 
-/// A key with its certificate.
+/// The stored record of a realm's SAML key and certificate.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct SamlKey {
-    /// Both in PEM, sealed.
+    /// The key and the certificate in PEM, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub(crate) sealed: Vec<u8>,
 }
 
-/// These by realm.
+/// SAML keys by realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SamlKeys;
 
@@ -36,7 +36,7 @@ pub(super) fn address(realm: &Realm, path: &str) -> String {
     endpoint(&realm.issuer, path)
 }
 
-/// The realm as identity provider; `None`: it has no key yet.
+/// Loads the realm's identity provider. Returns `None` if it has no key yet.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -55,7 +55,7 @@ pub fn provider(read: &impl Read, realm: &Stored<Realms>) -> Result<Option<Ident
     }))
 }
 
-/// Gives a realm the key of [`KeyPairs::generate`], unless it has one. The cluster's upgrade has to be finalised.
+/// Stores a key from [`KeyPairs::generate`] unless the realm already has one. The cluster's upgrade must be finalised.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.

@@ -1,4 +1,4 @@
-//! From an application's request to an authorization request.
+//! Converts an application's SAML request to an authorization request.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde::{Deserialize, Serialize};
@@ -14,36 +14,36 @@ use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 use crate::session::{Acr, Amr};
 
-/// Bytes of a `RelayState`. The standard says 80, but many applications send a whole address.
+/// Maximum size of `RelayState` in bytes. The standard says 80, but many applications send a whole URL.
 pub(super) const MAX_RELAY_STATE: usize = 1024;
 const CLASSES: &str = "urn:oasis:names:tc:SAML:2.0:ac:classes:";
-/// What applications that were made for Microsoft's providers call two factors.
+/// The authentication context class that applications built for Microsoft's identity providers use for MFA.
 const MULTIPLE: &str = "http://schemas.microsoft.com/claims/multipleauthn";
 
-/// Why an application's message counts for nothing. It is not answered.
+/// The reason an application's message is rejected. No SAML response is sent.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// It is at fault in itself.
+    /// The message itself is invalid.
     #[error(transparent)]
     Message(#[from] Fault),
-    /// Nobody knows its sender.
-    #[error("its Issuer is the entity id of no application that is in use here")]
+    /// The sender is not an active application.
+    #[error("its Issuer is not the entity id of an active application")]
     Issuer,
-    /// Its answer would go to a stranger.
+    /// The response would go to a URL that the application has not registered.
     #[error("its AssertionConsumerServiceURL is not in the application's metadata")]
     Consumer,
 }
 
-/// A verified request while its person signs in.
+/// A verified request that is pending while the user signs in.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pending {
-    /// Whose it is.
+    /// The ID of the client that sent the request.
     pub client: String,
-    /// What it says.
+    /// The content of the request.
     pub request: Requested,
-    /// What goes back beside the response.
+    /// The relay state to return with the response.
     pub relay_state: String,
-    /// When it came, cluster time in ms.
+    /// When the request arrived, in ms of cluster time.
     #[serde(skip)]
     pub(super) came_ms: u64,
 }
@@ -53,7 +53,7 @@ fn is_two_factors(class: &str) -> bool {
 }
 
 impl Pending {
-    /// The one in the `state` of an answer; `None`: it is forged, or too old.
+    /// Decodes the request in the `state` of an authorization response. Returns `None` if it is forged or too old.
     ///
     /// # Errors
     /// When storage fails.
@@ -64,7 +64,8 @@ impl Pending {
         Ok(serde_json::from_slice(&opened.payload).ok().map(|pending| Self { came_ms: opened.issued_ms, ..pending }))
     }
 
-    /// The class under which a sign-in by these methods meets the request; `None`: it does not.
+    /// Returns the authentication context class under which a login with these methods satisfies the request, or `None`
+    /// if it does not.
     pub(super) fn context(&self, methods: &[Amr]) -> Option<String> {
         let (asked, own) = (&self.request.contexts, Acr::of(methods));
         let is_true = |class: &&String| match class.strip_prefix(CLASSES) {
@@ -81,7 +82,7 @@ impl Pending {
     }
 }
 
-/// The client that a message says it is from.
+/// Finds the client that a message claims to be from.
 pub(super) fn sender(
     read: &impl Read,
     realm: &RealmId,
@@ -123,8 +124,8 @@ fn onwards(
     Ok(Ok(format!("/authorize?{query}")))
 }
 
-/// Verifies a request, and returns the address of the authorization request that stands for it. Whoever changes that address gains
-/// nothing: [`redeem`](super::redeem) holds the sign-in against the request itself.
+/// Verifies a request and returns the URL of the equivalent authorization request. Tampering with that URL gains
+/// nothing, because [`redeem`](super::redeem) checks the login against the original request.
 ///
 /// # Errors
 /// Inner: see [`Refused`]. Outer: when storage fails.
@@ -140,7 +141,8 @@ pub fn begin(read: &impl Read, realm: &Stored<Realms>, received: &Received) -> R
     }
 }
 
-/// The same for somebody who starts here, without a request of the application's; `None`: there is no such application.
+/// Returns the URL of the authorization request for an IdP-initiated login, which has no request from the application.
+/// Returns `None` if there is no such application.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! That a token and a certificate of the same moment say the same of a person's groups, and lists of members too.
+//! Tests that a token, an attribute certificate and the member lists report the same groups for a user at the same
+//! time.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ use crate::user::{self, Provenance};
 const PEOPLE: u8 = 3;
 const GROUPS: u8 = 10;
 
-/// A group below one of those before it (0: below the VO's own), with its labels.
+/// A group under one of the earlier groups (0 means the VO's root group), with its labels.
 type NewGroup = (u8, bool, bool);
 
 #[derive(Clone, Debug)]
@@ -37,7 +38,7 @@ fn act() -> impl Strategy<Value = Act> {
     ]
 }
 
-/// The id of a group in the scene, where 1 is the VO's own.
+/// Returns the number of a group in the fixture, where 1 is the VO's root group.
 const fn place(group: u8) -> u8 {
     if group == 0 { 1 } else { 100 + group }
 }
@@ -48,7 +49,7 @@ fn perform(scene: &VoScene, clock: &mut u64, act: &Act) {
             let at = |seconds| START.0 + (*clock + seconds) * 1000;
             let span = span.map(|(from, lasts)| Span { starts_ms: at(from), ends_ms: at(from + lasts) });
             let by = Provenance::Administrator;
-            // One that could never count is refused.
+            // A membership that could never be in effect is rejected.
             let _ =
                 scene.decided(|tx| group::add_member(tx, &realm(), uid(user), gid(place(group)), span, by, &root()));
         }
@@ -63,7 +64,7 @@ fn perform(scene: &VoScene, clock: &mut u64, act: &Act) {
     }
 }
 
-/// The groups that a token can name: those without being asked, and those that have to be asked for.
+/// Returns the groups that a token can contain: those included by default, and those that must be requested.
 fn of_token(scene: &VoScene, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
     let groups = |scopes: &str| {
         let told = scene.explain("app", user, scopes);
@@ -77,7 +78,7 @@ fn of_token(scene: &VoScene, user: u8) -> Option<(BTreeSet<String>, BTreeSet<Str
     Some((plain.clone(), all.difference(&plain).cloned().collect()))
 }
 
-/// The same as a certificate tells it: roles under the names of their groups.
+/// Returns the same two sets from an attribute certificate, with roles under the names of their groups.
 fn of_certificate(scene: &VoScene, user: u8) -> Option<(BTreeSet<String>, BTreeSet<String>)> {
     let subject = format!("CN=Person {user}");
     let told = |all| {
@@ -97,7 +98,7 @@ fn of_certificate(scene: &VoScene, user: u8) -> Option<(BTreeSet<String>, BTreeS
 fn check(scene: &VoScene, roles: &BTreeSet<String>) {
     for user in 1..=PEOPLE {
         let (token, certificate) = (of_token(scene, user), of_certificate(scene, user));
-        // Tokens know no roles: a role that is not optional is a group that they name always.
+        // Tokens have no roles: a role that is not optional is a group that they always include.
         let told = |of: Option<(BTreeSet<String>, BTreeSet<String>)>| {
             of.map(|(plain, asked)| {
                 let without_roles: BTreeSet<_> = plain.difference(roles).cloned().collect();
@@ -144,7 +145,7 @@ proptest! {
             if user > 1 {
                 scene.person(user, &format!("person{user}"));
             } else {
-                // The scene has put her into groups.
+                // The fixture has already added her to groups.
                 scene.leave(1, 1);
             }
             scene.certificate(user, &format!("CN=Person {user}"));

@@ -10,61 +10,64 @@ use crate::ids::UserId;
 use crate::obstacle::{self, Obstacle, Stopped, Way};
 use crate::user::{self, CertificateIdentity};
 
-/// Bytes of all FQANs in a certificate, and of all generic attributes. The certificate travels in the handshake of every
-/// connection to a site, and Java's servers refuse a handshake message of more than 32 KiB.
+/// The maximum number of bytes of all FQANs in a certificate, and likewise of all generic attributes. The certificate
+/// is sent in the handshake of every connection to a site, and Java servers reject a handshake message of more than 32
+/// KiB.
 pub(super) const MAX_BYTES: usize = 12 * 1024;
 
-/// The generic attribute by which the software of some experiments (ATLAS, `LHCb`) knows people. Whoever has no such attribute is
-/// known by their user name, which administrators alone change, as they do attributes.
+/// The generic attribute by which the software of some experiments (ATLAS, `LHCb`) identifies users. A user without
+/// this attribute is identified by their user name, which, like attributes, only administrators can change.
 const NICKNAME: &str = "nickname";
 
 /// The content of an attribute certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Attributes {
-    /// Its holder.
+    /// The holder of the certificate.
     pub person: UserId,
-    /// For logs.
+    /// The holder's user name, for logs.
     pub user_name: String,
-    /// As the VO spells them. The first is the primary one.
+    /// The FQANs, in the form that the VO uses. The first is the primary one.
     pub fqans: Vec<String>,
-    /// Whether the first is the one that was to be first, if one was.
+    /// Whether the first FQAN is the one that the client asked to be first. True if it requested no order.
     pub in_order: bool,
-    /// Names and values of the person's attributes, which VOMS calls generic.
+    /// The names and values of the user's attributes, which VOMS calls generic attributes.
     pub generic: Vec<(String, String)>,
-    /// How many FQANs and generic attributes were left out, because there are too many or the client's proxy may not get
-    /// them: the client is to be warned.
+    /// The number of FQANs and generic attributes that were omitted, because there are too many or the client's proxy
+    /// may not get them. The client must be warned about them.
     pub left_out: usize,
-    /// When the account or its membership in the VO ends, cluster time in ms; zero: never. No certificate may last longer.
+    /// When the account or its membership in the VO expires, as cluster time in ms; zero means never. No certificate
+    /// may last longer.
     pub ends_ms: u64,
 }
 
-/// Why somebody is told nothing. The texts are those that clients look for.
+/// The reason why no attribute certificate is issued. Clients match on these messages.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Refused {
-    /// Nobody has the certificate, or they are not a member of the VO.
+    /// No user has the certificate, or the user is not a member of the VO.
     #[error("User unknown to this VO: '{subject}' (issued by '{issuer}')")]
     Unknown {
         /// The certificate's subject.
         subject: String,
-        /// Its issuer.
+        /// The certificate's issuer.
         issuer: String,
     },
-    /// The person is suspended, or their account has ended.
+    /// The user is suspended, or their account has expired.
     #[error("User '{subject}, {issuer}' is not active.")]
     Suspended {
         /// The certificate's subject.
         subject: String,
-        /// Its issuer.
+        /// The certificate's issuer.
         issuer: String,
     },
-    /// They have to sign the realm's rules of use first.
+    /// The user must first sign the realm's AUP.
     #[error(transparent)]
     RulesUnsigned(Stopped),
-    /// They don't have what was asked for; nobody may have it.
+    /// The user does not have the requested FQAN, which may not even exist.
     #[error("User is not authorized to request attribute '{0}' or attribute does not exist.")]
     NotTheirs(String),
-    /// Their proxy already has attribute certificates of the VO, and these name nothing of what would be told.
+    /// The user's proxy already has attribute certificates of the VO, and they contain none of the FQANs that would be
+    /// issued.
     #[error(
         "User is not authorized to request attributes that the proxy does not have yet: use the certificate itself, or a \
          new proxy."
@@ -72,13 +75,13 @@ pub enum Refused {
     NotInProxy,
 }
 
-/// The groups, roles and attributes that the holder of this certificate may have. The certificate must have been
-/// verified, and `vo` be of the same `read`.
+/// Returns the groups, roles and attributes that the holder of this certificate may have. The certificate must have
+/// been verified, and `vo` must come from the same `read`.
 ///
-/// Reads the person's own groups alone, however many the realm has.
+/// Reads only the user's own groups, however many the realm has.
 ///
 /// # Errors
-/// Inner: see [`Refused`]. Outer: when storage fails.
+/// Returns [`Refused`] as the inner error, and the outer error when storage fails.
 pub fn attributes(
     read: &impl Read,
     vo: &Stored<Vos>,
@@ -103,7 +106,7 @@ pub fn attributes(
         }
     }
     let groups = group::groups_of(read, realm, person.key.1)?;
-    // Members of a group are members of all groups above it.
+    // Members of a group are members of all its ancestors.
     let Some(root) = groups.iter().find(|group| group.full_name == name.as_str()) else { return unknown() };
     let theirs: Vec<_> = groups.iter().filter_map(|group| Fqan::of(name, &vo.row, group).ok()).collect();
     let mut chosen = match select(&theirs, asked) {
@@ -124,7 +127,7 @@ pub fn attributes(
         let wanted = Fqan::parse(text).ok();
         wanted.zip(chosen.first()).is_some_and(|(wanted, first)| first.answers(&wanted))
     });
-    // Whose end date has passed has the realm's grace.
+    // A user whose end time has passed is in the realm's grace period.
     let account_ends = if user::has_ended(&person.row, read.now()) { 0 } else { person.row.end_time_ms };
     let ends_ms = match (account_ends, root.ends_ms) {
         (0, end) | (end, 0) => end,
@@ -142,7 +145,7 @@ pub fn attributes(
     Ok(Ok(Attributes { person, user_name, fqans, in_order, generic, left_out, ends_ms }))
 }
 
-/// Takes items until they have [`MAX_BYTES`] together; returns how many are left out.
+/// Adds items until their total size reaches [`MAX_BYTES`], and returns how many were omitted.
 fn fill<T>(into: &mut Vec<T>, items: impl Iterator<Item = T>, size: impl Fn(&T) -> usize) -> usize {
     let (mut bytes, mut left_out) = (0, 0);
     for item in items {

@@ -1,4 +1,4 @@
-//! Making a VO.
+//! Creates VOs.
 
 use raft_store_core::{Index, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -10,25 +10,25 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, VoName};
 use crate::{Decided, realm, refuse};
 
-/// VOs of a cluster: each node has a listener for every one of them.
+/// The maximum number of VOs in a cluster. Each node has a listener for every VO.
 pub const MAX_VOS: usize = 64;
 
-/// Why no VO was made.
+/// An error from creating a VO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateVoError {
-    /// There is no such realm.
+    /// The realm does not exist.
     #[error("no such realm")]
     NoSuchRealm,
-    /// A VO of this name exists, perhaps in another realm.
+    /// A VO with this name already exists, possibly in another realm.
     #[error("a VO with this name exists in this cluster")]
     Exists,
     /// Another VO has this port.
     #[error("another VO has this port: each needs its own")]
     PortTaken,
-    /// The cluster has [`MAX_VOS`].
+    /// The cluster already has [`MAX_VOS`] VOs.
     #[error("the cluster has {MAX_VOS} VOs, which is the limit")]
     TooMany,
-    /// A setting is at fault.
+    /// A setting has an invalid value.
     #[error(transparent)]
     Settings(#[from] VoSettingsFault),
 }
@@ -45,10 +45,10 @@ impl Refusal for CreateVoError {
     }
 }
 
-/// Makes a VO. It issues nothing until it has a signer.
+/// Creates a VO. It issues nothing until it has a signer.
 ///
 /// # Errors
-/// Inner: see [`CreateVoError`]; nothing is written then.
+/// Returns [`CreateVoError`] as the inner error, in which case nothing is written.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -79,7 +79,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(Stored::uncommitted(key, row))))
 }
 
-/// Settings as the audit event shows them.
+/// Returns the settings as audit events record them.
 pub(super) fn described(settings: &VoSettings) -> Value {
     json!({
         "host": settings.host,

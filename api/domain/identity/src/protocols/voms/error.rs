@@ -1,38 +1,39 @@
-//! Why something about a VO was refused.
+//! Errors of operations on a VO.
 
 use woad_attribute_certificates::SignerFault;
 
 use super::settings::VoSettingsFault;
 use crate::domain_error::{Class, Refusal};
 
-/// Why a VO was not changed.
+/// An error from changing a VO or its signers.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum VoError {
     /// The realm has no such VO.
     #[error("no such VO in this realm")]
     NotFound,
-    /// It was changed since the given revision.
-    #[error("the VO was changed meanwhile")]
+    /// The VO has been modified since the given revision.
+    #[error("the VO has been modified since it was read")]
     Changed,
     /// Another VO has this port.
     #[error("another VO has this port: each needs its own")]
     PortTaken,
-    /// A setting is at fault.
+    /// A setting has an invalid value.
     #[error(transparent)]
     Settings(#[from] VoSettingsFault),
-    /// A certificate or key can't sign for the VO.
+    /// The certificate or key cannot sign for the VO.
     #[error(transparent)]
     Signer(#[from] SignerFault),
-    /// The VO has no key, so that nothing can be requested for it.
-    #[error("the VO has no key yet: make one with the request")]
+    /// The VO has no key for which a certificate could be requested.
+    #[error("the VO has no key yet: generate one with the certificate request")]
     NoKey,
-    /// The certificate is for none of the VO's keys.
+    /// The certificate matches none of the VO's keys.
     #[error(
-        "the certificate belongs to none of the VO's keys: it must answer the last request, or come together with its key"
+        "the certificate matches none of the VO's keys: it must be issued for the last request, or be imported \
+         together with its key"
     )]
     ForeignCertificate,
-    /// There is no second signer.
-    #[error("no other signer waits: import its certificate first")]
+    /// There is no other signer to switch to.
+    #[error("there is no other signer to switch to: import its certificate first")]
     NothingWaits,
 }
 

@@ -1,4 +1,4 @@
-//! Why somebody has which FQAN, and how a token says the same.
+//! Explains why a user has each FQAN, and how a token expresses the same group.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -7,18 +7,18 @@ use super::record::Vos;
 use crate::group;
 use crate::ids::UserId;
 
-/// How one of a person's groups shows in certificates and tokens.
+/// An explanation of how one of a user's groups appears in attribute certificates and tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupExplained {
-    /// Its full name, `vo/a`.
+    /// The group's full name, such as `vo/a`.
     pub group: String,
-    /// Its FQAN and when it is told, or why it has none.
+    /// The group's FQAN and when it is issued, or the reason why it has none.
     pub fqan: Result<(Fqan, Kind), NoFqan>,
-    /// The scope by which a WLCG token names the group.
+    /// The scope that makes a WLCG token include the group.
     pub scope: String,
 }
 
-/// The groups of a VO that somebody is in now, by full name.
+/// Explains a user's current groups in a VO, sorted by full name.
 pub(crate) fn explain(read: &impl Read, vo: &Stored<Vos>, user: UserId) -> Result<Vec<GroupExplained>, Abort> {
     let (realm, name) = &vo.key;
     let explained = group::groups_of(read, realm, user)?.into_iter().map(|group| GroupExplained {

@@ -1,11 +1,11 @@
-//! The one mapping between groups and FQANs.
+//! The only mapping between groups and FQANs.
 //!
 //! | group | FQAN |
 //! |---|---|
 //! | `vo/a/b` | `/vo/a/b` |
-//! | `vo/a/pilot` with the label for roles | `/vo/a/Role=pilot` |
+//! | `vo/a/pilot` with the role label | `/vo/a/Role=pilot` |
 //!
-//! Everything else has none: groups of other VOs, and names that sites would misread.
+//! No other group has an FQAN: neither groups of other VOs, nor groups with names that sites would misread.
 
 use std::fmt;
 
@@ -14,9 +14,10 @@ use crate::group::GroupOf;
 use crate::ids::VoName;
 use crate::user::Label;
 
-/// Longest FQAN without `/Capability=NULL`: VOMS's database column, which sites' programs still expect.
+/// The maximum length of an FQAN without `/Capability=NULL`. This is the size of VOMS's database column, which site
+/// software still expects.
 const MAX_FQAN: usize = 255;
-/// The role of those who have none.
+/// The role name that means "no role".
 const NULL: &str = "NULL";
 const ROLE: &str = "/Role=";
 const NO_ROLE: &str = "/Role=NULL";
@@ -25,53 +26,54 @@ const NO_CAPABILITY: &str = "/Capability=NULL";
 /// A group, or a role in a group, as VOMS names it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fqan {
-    /// `/vo/a`; empty: any group of the VO.
+    /// The group path, such as `/vo/a`. An empty path means any group of the VO.
     group: String,
     role: Option<String>,
 }
 
-/// Text that is no FQAN.
+/// The error for text that is not an FQAN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not an FQAN, such as /vo/group or /vo/group/Role=name")]
 pub struct InvalidFqan;
 
-/// When a group's members are told to have its FQAN.
+/// The kind of an FQAN, which decides when a group's members get it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// Always.
+    /// A group that is always included.
     Compulsory,
-    /// When they ask for it.
+    /// A group that is included only on request.
     Optional,
-    /// When they ask for it; it is a role.
+    /// A role, which is included only on request.
     Role,
 }
 
-/// Why a group has no FQAN.
+/// The reason why a group has no FQAN.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoFqan {
-    /// It is not below the top group with the VO's name.
+    /// The group is not under the top-level group that has the VO's name.
     #[error("it is outside the VO")]
     Outside,
-    /// It, or a group above it, has a name that can't stand in an FQAN. A group called `Role=pilot` would look like a role.
-    #[error("a name in an FQAN has only letters without accents, digits, \"_\", \".\" and \"-\"")]
+    /// The name of the group or of an ancestor is not allowed in an FQAN. For example, a group called `Role=pilot`
+    /// would look like a role.
+    #[error("a name in an FQAN may contain only unaccented letters, digits, \"_\", \".\" and \"-\"")]
     Character,
-    /// It would have more than 255 characters.
+    /// The FQAN would have more than 255 characters.
     #[error("the FQAN would have more than {MAX_FQAN} characters")]
     TooLong,
-    /// The VO's root group has the label for roles.
-    #[error("the VO's own group can't be a role")]
+    /// The VO's root group has the role label.
+    #[error("the VO's root group cannot be a role")]
     RootRole,
-    /// A role called `NULL`, which means "no role".
+    /// The group is a role called `NULL`, which means "no role".
     #[error("\"NULL\" means \"no role\"")]
     NullRole,
 }
 
 impl Fqan {
-    /// Reads an FQAN in the long or the short form, and `/vo/group:role`, as clients write it when they name an order.
-    /// `/Role=name` alone is that role in any group.
+    /// Parses an FQAN in the long or short form, or as `/vo/group:role`, which clients use when they specify an order.
+    /// `/Role=name` without a group means that role in any group.
     ///
     /// # Errors
-    /// When it is none.
+    /// When the text is not an FQAN.
     pub fn parse(text: &str) -> Result<Self, InvalidFqan> {
         let text = text.strip_suffix(NO_CAPABILITY).unwrap_or(text);
         let text = text.strip_suffix(NO_ROLE).unwrap_or(text);
@@ -87,12 +89,12 @@ impl Fqan {
         Ok(Self { group: group.to_owned(), role: role.map(str::to_owned) })
     }
 
-    /// The FQAN of a group, and when its members get it.
+    /// Returns the FQAN of a group, and its kind.
     pub(super) fn of(name: &VoName, vo: &Vo, group: &GroupOf) -> Result<(Self, Kind), NoFqan> {
         Self::of_group(name, vo, &group.full_name, &group.labels)
     }
 
-    /// As [`Self::of`], for a group with this full name and these labels.
+    /// Works like [`Self::of`], for a group with this full name and these labels.
     pub(super) fn of_group(name: &VoName, vo: &Vo, full_name: &str, labels: &[Label]) -> Result<(Self, Kind), NoFqan> {
         let has = |wanted: &str| labels.iter().any(|label| label.prefix.is_empty() && label.name == wanted);
         let below = full_name.strip_prefix(name.as_str()).ok_or(NoFqan::Outside)?;
@@ -116,17 +118,17 @@ impl Fqan {
         if length > MAX_FQAN { Err(NoFqan::TooLong) } else { Ok((fqan, kind)) }
     }
 
-    /// Whether it is of this VO.
+    /// Returns whether the FQAN belongs to this VO.
     pub(super) fn is_within(&self, vo: &VoName) -> bool {
         self.group.strip_prefix('/').is_some_and(|path| path.split('/').next() == Some(vo.as_str()))
     }
 
-    /// Whether `asked` names this one.
+    /// Returns whether the requested FQAN `asked` matches this one.
     pub(super) fn answers(&self, asked: &Self) -> bool {
         self.role == asked.role && (asked.group.is_empty() || self.group == asked.group)
     }
 
-    /// As certificates of the VO spell it.
+    /// Formats the FQAN for an attribute certificate, in the short or long form.
     #[must_use]
     pub fn spelled(&self, short: bool) -> String {
         match (short, &self.role) {
@@ -136,7 +138,8 @@ impl Fqan {
         }
     }
 
-    /// The full name that a group with this FQAN has, `vo/a` or, for a role, `vo/a/pilot`; `None`: it may be in any group.
+    /// Returns the full name of the group with this FQAN: `vo/a` or, for a role, `vo/a/pilot`. Returns `None` for a
+    /// role in any group.
     pub(super) fn full_name(&self) -> Option<String> {
         let group = self.group.strip_prefix('/')?;
         Some(self.role.as_ref().map_or_else(|| group.to_owned(), |role| format!("{group}/{role}")))
@@ -144,7 +147,7 @@ impl Fqan {
 }
 
 impl fmt::Display for Fqan {
-    /// The short form.
+    /// Formats the FQAN in the short form.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.group)?;
         self.role.as_ref().map_or(Ok(()), |role| write!(f, "{ROLE}{role}"))

@@ -1,5 +1,5 @@
-//! Limits proxies that already have attribute certificates to the groups and roles in these. Otherwise a program to which
-//! somebody gave one group could fetch the others, by another attribute certificate or by a token.
+//! Limits a proxy that already has attribute certificates to the groups and roles in them. Otherwise a program to which
+//! a user delegated one group could obtain the others, through another attribute certificate or a token.
 
 use std::collections::BTreeSet;
 
@@ -10,16 +10,17 @@ use super::fqan::Fqan;
 use crate::group::{self, GroupOf};
 use crate::ids::{RealmId, UserId, VoName};
 
-/// The groups and roles in the attribute certificates of a client's proxies; `None`: there are no certificates. `proxies` has
-/// those of each proxy. With `vo`, only certificates of this VO count.
+/// Returns the groups and roles in the attribute certificates of a client's proxies, or `None` if there are no such
+/// certificates. `proxies` holds the certificates of each proxy. With `vo`, only certificates of that VO are
+/// considered.
 ///
-/// They are not verified, since they can only take something away. For that, only what all proxies name counts: whoever has a
-/// proxy's key can sign a further proxy with a forged one.
+/// The certificates are not verified, because they can only restrict access. For that to hold, only the FQANs common to
+/// all proxies apply: the holder of a proxy's key can sign a further proxy with a forged certificate.
 #[must_use]
 pub fn held(proxies: &[Vec<Vec<u8>>], vo: Option<&VoName>) -> Option<BTreeSet<Fqan>> {
     let of_proxy = |certificates: &Vec<Vec<u8>>| {
         let read = certificates.iter().map(|der| AttributeCertificate::read(der).ok());
-        // One that can't be read names nothing, and is of no VO.
+        // An unparseable certificate contains no FQANs and belongs to no VO.
         let counted: Vec<_> =
             read.filter(|one| vo.is_none_or(|vo| one.as_ref().is_some_and(|one| is_of(one, vo)))).collect();
         let fqans = || counted.iter().flatten().flat_map(|one| &one.fqans);
@@ -32,8 +33,8 @@ fn is_of(certificate: &AttributeCertificate<'_>, vo: &VoName) -> bool {
     certificate.authority.split_once("://").is_some_and(|(name, _)| name.eq_ignore_ascii_case(vo.as_str()))
 }
 
-/// The full names of a person's present groups that are in `held`. If a VO has extendable proxies, anything of it in `held`
-/// allows all of its groups.
+/// Returns the full names of a user's current groups that are in `held`. If a VO has extendable proxies, any of its
+/// FQANs in `held` allows all of its groups.
 pub(crate) fn groups_held(
     read: &impl Read,
     realm: &RealmId,
@@ -58,7 +59,7 @@ fn is_held(read: &impl Read, realm: &RealmId, group: &GroupOf, held: &BTreeSet<F
     Ok(match vo {
         Some(vo) if vo.row.extendable_proxies => held.iter().any(|fqan| fqan.is_within(&vo.key.1)),
         Some(vo) => Fqan::of(&vo.key.1, &vo.row, group).is_ok_and(|(fqan, _)| held.contains(&fqan)),
-        // A VO that other servers certify.
+        // A VO whose attribute certificates are issued by other servers.
         None => Fqan::parse(&format!("/{}", group.full_name)).is_ok_and(|fqan| held.contains(&fqan)),
     })
 }

@@ -1,4 +1,5 @@
-//! Certificates for a VO's keys: the authority's answer to a request, a renewal, or what an older server had.
+//! Imports certificates for a VO's keys: a CA's response to a request, a renewal, or the certificate of a previous
+//! server.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -13,7 +14,7 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, VoName};
 use crate::{Decided, refuse};
 
-/// A certificate with those of its authorities, in any order, and its key if that is not one of the VO's.
+/// A certificate with its CA chain, in any order, and its private key if that is not already one of the VO's keys.
 #[derive(Clone)]
 pub struct SignerFiles {
     certificates: Vec<Vec<u8>>,
@@ -27,10 +28,10 @@ impl std::fmt::Debug for SignerFiles {
 }
 
 impl SignerFiles {
-    /// Reads PEM.
+    /// Parses the chain and the optional key from PEM.
     ///
     /// # Errors
-    /// When it holds no certificate, or the key is none that can sign.
+    /// When the chain holds no certificate, or the key cannot be used for signing.
     pub fn read(chain: &str, key: Option<&str>) -> Result<Self, SignerFault> {
         let key = key.map(|key| SigningKey::from_pem(key.as_bytes())).transpose()?;
         let key = key.map(|key| key.to_pkcs8()).transpose().map_err(|_| SignerFault::BadKey)?;
@@ -41,17 +42,17 @@ impl SignerFiles {
 /// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Imported {
-    /// It signs now, or waits as [`Place::Next`].
+    /// The signer's slot: it either signs now, or waits in [`Place::Next`].
     pub place: Place,
-    /// What the operator should know.
+    /// Warnings for the operator.
     pub warnings: Vec<SignerWarning>,
 }
 
-/// Takes a certificate. It signs at once if the VO has no signer yet, or one of the same name and issuer; another one waits
-/// for [`switch`](super::switch), because sites refuse it until they have its `.lsc` file.
+/// Imports a certificate. It signs immediately if the VO has no signer yet, or has one with the same subject and
+/// issuer. Otherwise it waits for [`switch`](super::switch), because sites reject it until they have its `.lsc` file.
 ///
 /// # Errors
-/// Inner: see [`VoError`]; nothing is written then.
+/// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn import(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -72,7 +73,7 @@ pub fn import(
     };
     let (subject, issuer) = (new.subject().slash(), new.issuer().slash());
     let current = signer(tx, &vo, Place::Current)?.map(|stored| stored.row.names()).transpose()?.flatten();
-    // Sites compare these texts with their `.lsc` file.
+    // Sites compare these strings with their `.lsc` file.
     let is_same = |current: SignerNames| current.subject.slash() == subject && current.issuer.slash() == issuer;
     let place = if current.is_none_or(is_same) { Place::Current } else { Place::Next };
     let certificates = new.chain().to_vec();
@@ -93,7 +94,8 @@ pub fn import(
 
 type Fitting = (Signer, Option<Stored<VoSigners>>);
 
-/// The signer that the files make, and where its key was; `None`: it came with them.
+/// Builds the signer from the files. Also returns the stored signer whose key matched, or `None` if the key came with
+/// the files.
 fn fitting(read: &impl Read, vo: &Stored<Vos>, files: &SignerFiles) -> Result<Result<Fitting, VoError>, Abort> {
     let made = |key| Signer::of(files.certificates.clone(), key);
     if let Some(own) = &files.key {

@@ -9,42 +9,42 @@ use crate::ids::UserId;
 use crate::obstacle::{self, Way};
 use crate::{group, realm, user};
 
-/// Somebody in a VO, in one of its groups, or with one of its roles.
+/// A user who is in a VO or one of its groups, or has one of its roles.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// Who.
+    /// The user's ID.
     pub user: UserId,
-    /// By which name they sign in.
+    /// The user name.
     pub user_name: String,
-    /// The subjects of their certificates as grid-maps have them, `/C=IT/O=Lab/CN=Mira`, each once.
+    /// The distinct subjects of the user's certificates, in the form used by grid-map files: `/C=IT/O=Lab/CN=Mira`.
     pub subjects: Vec<String>,
 }
 
-/// A part of the members.
+/// One page of a VO's members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Members {
-    /// By user id.
+    /// The members, sorted by user ID.
     pub members: Vec<Member>,
-    /// Where the next part begins; `None`: this was the last.
+    /// The cursor of the next page; `None` on the last page.
     pub next: Option<UserId>,
 }
 
-/// Why there is no list.
+/// An error from listing a VO's members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoMembers {
-    /// The VO doesn't show its members to sites.
+    /// The VO does not publish its member list to sites.
     #[error("this VO does not publish the list of its members")]
     Closed,
-    /// It has no such group or role.
+    /// The VO has no such group or role.
     #[error("the VO has no such group or role")]
     NoSuchFqan,
 }
 
-/// Those members who may act now, for a site: only if the VO's settings allow it. `of` is a group or a role, by default the
-/// whole VO. Looks at `limit` people at most, after `after`.
+/// Lists the members who currently have access, for a site, if the VO's settings allow it. `of` is a group or a role,
+/// and defaults to the whole VO. Examines at most `limit` users, starting after `after`.
 ///
 /// # Errors
-/// Inner: see [`NoMembers`]. Outer: when storage fails.
+/// Returns [`NoMembers`] as the inner error, and the outer error when storage fails.
 pub fn member_list(
     view: &View<'_>,
     vo: &Stored<Vos>,
@@ -55,7 +55,7 @@ pub fn member_list(
     if vo.row.member_list { members(view, vo, of, after, limit) } else { Ok(Err(NoMembers::Closed)) }
 }
 
-/// As [`member_list`], whatever the VO's settings say.
+/// Works like [`member_list`], regardless of the VO's settings.
 pub(crate) fn members(
     view: &View<'_>,
     vo: &Stored<Vos>,
@@ -67,7 +67,7 @@ pub(crate) fn members(
     let full_name = of.map_or_else(|| Some(name.to_string()), Fqan::full_name);
     let group = full_name.map(|name| group::by_full_name(view, realm, &name)).transpose()?.flatten();
     let Some(group) = group else { return Ok(Err(NoMembers::NoSuchFqan)) };
-    // Names are found in any letter case, and a role by the name of its group.
+    // The lookup ignores case, and finds a role by the name of its group.
     let found = group::full_name(view, realm, group.key.1)?.unwrap_or_default();
     let found = Fqan::of_group(name, &vo.row, &found, &group.row.labels).ok().map(|(fqan, _)| fqan);
     if found.is_none() || of.is_some_and(|of| found.as_ref() != Some(of)) {

@@ -1,8 +1,8 @@
-//! VOMS: what sites of the grid are told of a realm's people, by attribute certificates instead of tokens.
+//! VOMS: tells grid sites about a realm's users through attribute certificates instead of tokens.
 //!
-//! A virtual organisation (VO) shows the part of a realm's groups that lies at and below the top group with the VO's name.
-//! [`attributes`] says what a certificate's holder may be told to have; [`Fqan`] is the one place where groups become FQANs
-//! (*fully qualified attribute names*). Each VO has a signer of its own: an RSA key, sealed, and its certificate.
+//! A virtual organisation (VO) exposes the top-level group that has the VO's name, and its descendants. [`attributes`]
+//! decides which attributes a certificate's holder may get; [`Fqan`] is the only place where groups become FQANs
+//! (*fully qualified attribute names*). Each VO has its own signer: a sealed RSA key and its certificate.
 
 mod attributes;
 mod create;
@@ -54,7 +54,7 @@ pub use update::{delete, update};
 
 use crate::ids::{RealmId, VoName};
 
-/// One VO.
+/// Returns the VO with this name in a realm.
 ///
 /// # Errors
 /// When storage fails.
@@ -62,7 +62,7 @@ pub fn get(read: &impl Read, realm: &RealmId, name: &VoName) -> Result<Option<St
     read.get::<Vos>(&(realm.clone(), name.clone()))
 }
 
-/// The VO with this name, of whichever realm: no two realms have one of the same name.
+/// Finds the VO with this name in any realm. VO names are unique across realms.
 ///
 /// # Errors
 /// When storage fails.
@@ -70,11 +70,11 @@ pub fn by_name(read: &impl Read, name: &VoName) -> Result<Option<Stored<Vos>>, A
     read.find::<VoByName>(name)
 }
 
-/// Every VO of the cluster, by name. There are at most [`MAX_VOS`].
+/// Lists all VOs of the cluster, sorted by name. There are at most [`MAX_VOS`].
 ///
 /// # Errors
 /// When storage fails.
 pub fn list(read: &impl Read) -> Result<Vec<Stored<Vos>>, Abort> {
-    // A set can't be read before the cluster may have records in it.
+    // A set cannot be read until the cluster level allows records in it.
     if read.level() < Vos::SINCE { Ok(Vec::new()) } else { read.all::<AllVos>(&()) }
 }

@@ -1,4 +1,4 @@
-//! Subject, issuer and end of a signer's certificate.
+//! The subject, issuer and expiry of a signer's certificate.
 
 use raft_store_core::Abort;
 use woad_attribute_certificates::Name;
@@ -6,22 +6,22 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use super::record::VoSigner;
 
-/// What sites and operators need to know of a signer.
+/// The details of a signer that sites and operators need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignerNames {
-    /// The subject of its certificate.
+    /// The subject of the signer's certificate.
     pub subject: Name,
     /// The issuer.
     pub issuer: Name,
-    /// When the certificate ends, ms since 1970.
+    /// When the certificate expires, in ms since 1970.
     pub ends_ms: u64,
 }
 
 impl VoSigner {
-    /// What its certificate says; `None`: it has none yet.
+    /// Returns the details of the signer's certificate, or `None` if it has no certificate yet.
     ///
     /// # Errors
-    /// When the record is damaged.
+    /// When the record is corrupt.
     pub fn names(&self) -> Result<Option<SignerNames>, Abort> {
         let Some(der) = self.certificates.first() else { return Ok(None) };
         let broken = || Abort::corrupt("certificate of a VO");

@@ -10,13 +10,13 @@ use crate::tables;
 /// A VO's record.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Vo {
-    /// The host that sites know the VO by. It stands in every attribute certificate.
+    /// The host name by which sites know the VO. It appears in every attribute certificate.
     #[prost(string, tag = "1")]
     pub host: String,
-    /// The port that clients and sites know.
+    /// The port that clients and sites use.
     #[prost(uint32, tag = "2")]
     pub port: u32,
-    /// The longest life of an attribute certificate, s.
+    /// The maximum lifetime of an attribute certificate, in seconds.
     #[prost(uint32, tag = "3")]
     pub longest_seconds: u32,
     /// Whether FQANs are written without `/Role=NULL/Capability=NULL`.
@@ -25,19 +25,19 @@ pub struct Vo {
     /// The label that makes a group a role.
     #[prost(string, tag = "5")]
     pub role_label: String,
-    /// The label of groups that are told only when asked for.
+    /// The label of groups that are included only on request.
     #[prost(string, tag = "6")]
     pub optional_label: String,
     /// Whether any host with a certificate may read the list of members.
     #[prost(bool, tag = "7")]
     pub member_list: bool,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "8")]
     pub created_ms: u64,
-    /// Cluster time in ms.
+    /// The time of the last modification, as cluster time in ms.
     #[prost(uint64, tag = "9")]
     pub modified_ms: u64,
-    /// Whether a proxy that already has attribute certificates of the VO can get FQANs that these don't name.
+    /// Whether a proxy that already has attribute certificates of the VO can get FQANs that they do not contain.
     #[prost(bool, tag = "10")]
     pub extendable_proxies: bool,
 }
@@ -56,7 +56,7 @@ impl Table for Vos {
     const SINCE: Level = Level::VOMS;
 }
 
-/// A VO by its name, in the whole cluster.
+/// The cluster-wide index of VOs by name.
 #[derive(Clone, Copy, Debug)]
 pub struct VoByName;
 
@@ -73,7 +73,7 @@ impl Index for VoByName {
 
 impl Unique for VoByName {}
 
-/// A VO by its port: every node has a listener for each.
+/// The index of VOs by port. Every node has a listener for each.
 #[derive(Clone, Copy, Debug)]
 pub struct VoByPort;
 
@@ -104,20 +104,20 @@ impl Set for AllVos {
     }
 }
 
-/// The role of a signer in its VO.
+/// The slot that a signer occupies in its VO.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
-    /// It signs.
+    /// The signer in use.
     Current,
-    /// It has a certificate with another name or issuer, and waits until the sites have its `.lsc` file. Or it signed before
-    /// the current one, and can come back.
+    /// A signer whose certificate has a different subject or issuer, and that waits until the sites have its `.lsc`
+    /// file. It can also be the previous signer, which can be switched back to.
     Next,
-    /// A key whose certificate was requested from an authority, and has not come yet.
+    /// A key whose certificate has been requested from a CA and not yet imported.
     Requested,
 }
 
 impl Place {
-    /// All places.
+    /// All slots.
     pub const ALL: [Self; 3] = [Self::Current, Self::Next, Self::Requested];
 
     const fn stored(self) -> u8 {
@@ -136,27 +136,28 @@ impl Key for Place {
 
     fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
         let stored = u8::read(from)?;
-        Self::ALL.into_iter().find(|place| place.stored() == stored).ok_or_else(|| Abort::corrupt("place of a signer"))
+        Self::ALL.into_iter().find(|place| place.stored() == stored).ok_or_else(|| Abort::corrupt("signer slot"))
     }
 }
 
-/// A key, and its certificate once there is one.
+/// A signing key and, once it is issued, its certificate.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct VoSigner {
     /// The private RSA key as PKCS#8, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub private_key: Vec<u8>,
-    /// Certificates in DER: the key's, then those between it and the authority's. Empty: it was requested, and has not come.
+    /// The certificates in DER: the key's own, then the intermediates up to the CA. Empty while the certificate is only
+    /// requested.
     #[prost(bytes = "vec", repeated, tag = "2")]
     pub certificates: Vec<Vec<u8>>,
-    /// When the key came here, cluster time in ms.
+    /// When the key was generated or imported, as cluster time in ms.
     #[prost(uint64, tag = "3")]
     pub created_ms: u64,
-    /// When the certificate came here, cluster time in ms; zero: there is none yet.
+    /// When the certificate was imported, as cluster time in ms; zero if there is none yet.
     #[prost(uint64, tag = "4")]
     pub certified_ms: u64,
-    /// When another signer took its place, cluster time in ms; zero: it signs, or never did.
+    /// When another signer replaced this one, as cluster time in ms; zero if it is current or never was.
     #[prost(uint64, tag = "5")]
     pub replaced_ms: u64,
 }
@@ -167,7 +168,7 @@ impl std::fmt::Debug for VoSigner {
     }
 }
 
-/// Signers by realm, VO and place.
+/// Signers by realm, VO and slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoSigners;
 

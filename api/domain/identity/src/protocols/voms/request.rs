@@ -1,4 +1,4 @@
-//! Asking an authority for a certificate.
+//! Creates certificate signing requests for a VO's signer.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::Value;
@@ -12,7 +12,7 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, VoName};
 use crate::{Decided, refuse};
 
-/// A key that no VO has yet.
+/// A newly generated key that belongs to no VO yet.
 #[derive(Clone)]
 pub struct NewKey(Zeroizing<Vec<u8>>);
 
@@ -23,22 +23,23 @@ impl std::fmt::Debug for NewKey {
 }
 
 impl NewKey {
-    /// Makes one. Takes a few hundred ms: not for a thread that serves requests.
+    /// Generates a key. This takes a few hundred ms, so do not call it on a thread that serves requests.
     ///
     /// # Errors
-    /// When the generator fails.
+    /// When key generation fails.
     pub fn generate() -> Result<Self, KeyFault> {
         SigningKey::generate()?.to_pkcs8().map(Self)
     }
 }
 
-/// A certificate request in PEM. It is for the new key, which waits for its certificate from then on, in place of one that
-/// waited before. Without one it is for the key that waits, or else for the one that signs now.
+/// Returns a certificate signing request in PEM. With `new`, the request is for that key, which then awaits its
+/// certificate and replaces any key that was waiting. Otherwise it is for the waiting key, or else for the current
+/// signer's key.
 ///
-/// Without a subject the request has that of the present certificate, or the VO's host name.
+/// The subject defaults to that of the current certificate, or else to the VO's host name.
 ///
 /// # Errors
-/// Inner: see [`VoError`]; nothing is written then.
+/// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn request(
     tx: &mut Tx<'_>,
     realm: &RealmId,

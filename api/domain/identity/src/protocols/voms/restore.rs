@@ -1,4 +1,4 @@
-//! Signers after a restore: the last ones known.
+//! Brings VO signers up to the last known state after a restore.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -6,11 +6,11 @@ use super::record::{Place, VoSigners};
 use super::signer::signer;
 use crate::ids::{RealmId, VoName};
 
-/// Gives the VOs of a realm the signers that they had last. Names those for which that changed anything.
+/// Gives the VOs of a realm their signers from the last state. Returns the VOs whose signers changed.
 pub(crate) fn take_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<Vec<VoName>, Abort> {
     let mut changed = Vec::new();
     for vo in super::list(tx)?.into_iter().filter(|vo| vo.key.0 == *realm) {
-        // A VO that was deleted after the point comes back with the signer of the point.
+        // A VO that was deleted after the restore point comes back with the signer that it had at that point.
         if super::get(last, realm, &vo.key.1)?.is_none() {
             continue;
         }

@@ -1,28 +1,28 @@
-//! Chooses the FQANs of a certificate, and their order.
+//! Selects the FQANs of an attribute certificate, and their order.
 
 use std::collections::BTreeSet;
 
 use super::fqan::{Fqan, Kind};
 
-/// The groups and roles that a client asks for.
+/// The groups and roles that a client requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Asked {
-    /// FQANs, in the order in which they are wanted, as the client spells them.
+    /// The requested FQANs, in the requested order and as the client spells them.
     pub fqans: Vec<String>,
-    /// Whether every group and role is wanted.
+    /// Whether all groups and roles are requested.
     pub all: bool,
-    /// FQANs that go first if they are told at all. Naming one here does not ask for it.
+    /// FQANs that go first if they are included at all. Listing one here does not request it.
     pub order: Vec<String>,
-    /// The groups and roles in the attribute certificates of the client's proxy; `None`: it has none. Without the VO's
-    /// permission a renewed certificate has no others.
+    /// The groups and roles in the attribute certificates of the client's proxy; `None` if it has none. A renewed
+    /// certificate contains no others, unless the VO allows that.
     pub held: Option<BTreeSet<Fqan>>,
 }
 
-/// Chooses from what somebody has, which is sorted by group: what was asked for, then all compulsory groups. Sites take the
-/// first one as primary.
+/// Selects from a user's FQANs, which are sorted by group: first those requested, then all compulsory groups. Sites
+/// treat the first one as primary.
 ///
 /// # Errors
-/// The text that was asked for, and is not theirs.
+/// Returns the text of a requested FQAN that the user does not have.
 pub(super) fn select<'a>(theirs: &'a [(Fqan, Kind)], asked: &Asked) -> Result<Vec<&'a Fqan>, String> {
     let (mut chosen, mut seen) = (Vec::new(), BTreeSet::new());
     let mut add = |fqan: &'a Fqan| {

@@ -4,50 +4,51 @@ use super::record::Vo;
 use crate::realm::HostName;
 use crate::text;
 
-/// Bounds of settings.
+/// The limits of a VO's settings.
 pub mod limits {
-    /// The shortest longest life of an attribute certificate, s: less would end while a job waits for its first file.
+    /// The lowest allowed maximum lifetime of an attribute certificate, in seconds. A shorter one would expire while a
+    /// job waits for its first file.
     pub const MIN_LONGEST: u32 = 600;
-    /// The longest, s: eight days. An attribute certificate can't be revoked, so that a suspension counts at sites only when
-    /// the last one has ended.
+    /// The highest allowed maximum lifetime, in seconds: eight days. An attribute certificate cannot be revoked, so a
+    /// suspension takes effect at sites only once the last one has expired.
     pub const MAX_LONGEST: u32 = 8 * 24 * 3600;
-    /// Characters of a label's name.
+    /// The maximum number of characters in a label's name.
     pub const LABEL: usize = 64;
 }
 
 /// A VO's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VoSettings {
-    /// The host that sites know the VO by: it is in `vomses` and names the `.lsc` file.
+    /// The host name by which sites know the VO. It appears in `vomses` and is the name of the `.lsc` file.
     pub host: String,
-    /// The port that clients and sites know.
+    /// The port that clients and sites use.
     pub port: u16,
-    /// The longest life of an attribute certificate, s.
+    /// The maximum lifetime of an attribute certificate, in seconds.
     pub longest_seconds: u32,
     /// Whether FQANs are written without `/Role=NULL/Capability=NULL`. dCache ignores a VO's root group in that form.
     pub short_fqans: bool,
     /// The label that makes a subgroup a role.
     pub role_label: String,
-    /// The label of groups that are told only when asked for.
+    /// The label of groups that are included only on request.
     pub optional_label: String,
     /// Whether any host with a certificate may read the list of members.
     pub member_list: bool,
-    /// Whether a proxy that already has attribute certificates of the VO can get FQANs that these don't name.
+    /// Whether a proxy that already has attribute certificates of the VO can get FQANs that they do not contain.
     pub extendable_proxies: bool,
 }
 
-/// A setting is not as it must be.
+/// The error for an invalid VO setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{field}: {why}")]
 pub struct VoSettingsFault {
-    /// Which one.
+    /// The name of the setting.
     pub field: &'static str,
-    /// What is wrong with it.
+    /// The reason why the value is invalid.
     pub why: &'static str,
 }
 
 impl VoSettings {
-    /// The settings of a new VO.
+    /// Returns the default settings for a new VO at this host and port.
     #[must_use]
     pub fn at(host: &str, port: u16) -> Self {
         Self {
@@ -62,10 +63,10 @@ impl VoSettings {
         }
     }
 
-    /// The same with its host in the one form, if all is as it must be.
+    /// Validates the settings, and returns a copy with the host name normalised.
     pub(super) fn checked(&self) -> Result<Self, VoSettingsFault> {
         let fault = |field, why| Err(VoSettingsFault { field, why });
-        // Java's library takes what follows the last colon for the port.
+        // The Java library treats whatever follows the last colon as the port.
         let Ok(host) = HostName::parse(&self.host) else { return fault("host", "not a host name") };
         if self.host.contains([':', '[']) {
             return fault("host", "must be a name without a port");
@@ -100,7 +101,7 @@ impl VoSettings {
 }
 
 impl Vo {
-    /// Its settings.
+    /// Returns the VO's settings.
     #[must_use]
     pub fn settings(&self) -> VoSettings {
         VoSettings {

@@ -1,4 +1,4 @@
-//! The key that signs for a VO, ready for use.
+//! Loads, stores and caches the signers of VOs.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use woad_attribute_certificates::{Signer, SigningKey};
 use super::record::{Place, VoSigner, VoSigners, Vos};
 use crate::ids::{RealmId, VoName};
 
-/// The record of the signer that a VO has at a place; `None`: there is none.
+/// Returns the record of the signer in one of a VO's slots, or `None` if the slot is empty.
 ///
 /// # Errors
 /// When storage fails.
@@ -18,18 +18,18 @@ pub fn signer(read: &impl Read, vo: &Stored<Vos>, place: Place) -> Result<Option
     read.get::<VoSigners>(&(vo.key.0.clone(), vo.key.1.clone(), place))
 }
 
-/// The opened key of a signer.
+/// Unseals a signer's private key.
 pub(super) fn key(read: &impl Read, stored: &Stored<VoSigners>) -> Result<SigningKey, Abort> {
     let key = read.open::<VoSigners>(&stored.key, &Sealed(stored.row.private_key.clone()))?;
     SigningKey::from_pkcs8(&key).map_err(|_| Abort::corrupt("key of a VO"))
 }
 
-/// A signer that has its certificate.
+/// Loads a signer that has its certificate.
 pub(super) fn ready(read: &impl Read, stored: &Stored<VoSigners>) -> Result<Signer, Abort> {
     Signer::of(stored.row.certificates.clone(), key(read, stored)?).map_err(|_| Abort::corrupt("signer of a VO"))
 }
 
-/// Writes a signer with this key to a place.
+/// Writes a signer with this key to a slot.
 pub(super) fn put(
     tx: &mut Tx<'_>,
     vo: &Stored<Vos>,
@@ -45,16 +45,16 @@ pub(super) fn put(
     Ok(())
 }
 
-/// The signers of VOs, kept between requests: reading an RSA key costs more than a signature. Every use reads the record
-/// first, so that a signer that was replaced is never used from here.
+/// A cache of VO signers between requests, because parsing an RSA key costs more than a signature. Every use reads the
+/// record first, so a replaced signer is never served from the cache.
 #[derive(Debug, Default)]
 pub struct SignerCache(RwLock<BTreeMap<(RealmId, VoName), Kept>>);
 
-/// A signer, and the revision of the record that it was made of.
+/// A signer, and the revision of the record from which it was loaded.
 type Kept = (Revision, Arc<Signer>);
 
 impl SignerCache {
-    /// The signer that a VO has now; `None`: it has none yet.
+    /// Returns a VO's current signer, or `None` if it has none yet.
     ///
     /// # Errors
     /// When storage fails, or this node is sealed.

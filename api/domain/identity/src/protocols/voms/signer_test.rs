@@ -1,4 +1,4 @@
-//! Signers of a VO from the first request to their replacement.
+//! Tests of a VO's signers, from the first certificate request to their replacement.
 
 use std::sync::OnceLock;
 
@@ -15,7 +15,7 @@ use crate::testing::{START, World, root, vo as realm};
 
 const HOST: &str = "voms.example.org";
 
-/// An authority, and two keys that it certifies. Made once, because RSA keys take long.
+/// Returns a CA's key, and two keys that it certifies. They are generated once, because RSA key generation is slow.
 fn keys() -> &'static [KeyPair; 3] {
     static KEYS: OnceLock<[KeyPair; 3]> = OnceLock::new();
     KEYS.get_or_init(|| [(); 3].map(|()| KeyPair::generate_for(&PKCS_RSA_SHA256).unwrap()))
@@ -33,7 +33,7 @@ fn sound(params: &mut CertificateParams, public_key: &[u8]) {
     params.key_identifier_method = KeyIdMethod::PreSpecified(id.as_ref().to_vec());
 }
 
-/// A certificate for one of the keys, from the authority with this name. `host` is also its common name.
+/// Issues a certificate for one of the keys, from the CA with this name. `host` is also its common name.
 fn certified(key: usize, by: &str, host: &str) -> String {
     let mut params = CertificateParams::new(vec![host.to_owned()]).unwrap();
     params.distinguished_name = rcgen::DistinguishedName::new();
@@ -42,7 +42,7 @@ fn certified(key: usize, by: &str, host: &str) -> String {
     params.signed_by(&keys()[key], &authority(by)).unwrap().pem()
 }
 
-/// The authority's answer to a request, a certificate that ends in this year.
+/// Signs a request as the CA would, with a certificate that expires in `year`.
 fn answered(request: &str, by: &str, year: i32) -> String {
     let mut request = CertificateSigningRequestParams::from_pem(request).unwrap();
     let public_key = rcgen::PublicKeyData::der_bytes(&request.public_key).to_vec();
@@ -54,14 +54,14 @@ fn answered(request: &str, by: &str, year: i32) -> String {
 struct Cms(World);
 
 impl Cms {
-    /// With the VO `cms`, which has no signer yet.
+    /// Creates the VO `cms`, without a signer.
     fn new() -> Self {
         let world = World::new();
         world.decided(|tx| create(tx, &realm(), &name("cms"), &VoSettings::at(HOST, 15000), &root())).unwrap();
         Self(world)
     }
 
-    /// With the certificate and key of an older server.
+    /// Creates the VO with the certificate and key of a previous server.
     fn moved() -> Self {
         let cms = Self::new();
         let imported = cms.import(&certified(1, "CA 1", HOST), Some(&keys()[1].serialize_pem()));
@@ -90,7 +90,7 @@ impl Cms {
         Place::ALL.map(|place| self.0.store.look(|view| signer(view, &self.vo(), place)).unwrap().is_some())
     }
 
-    /// Subject and issuer of the one that signs; empty: none does.
+    /// Returns the subject and issuer of the current signer, or an empty string if there is none.
     fn signs(&self) -> String {
         let cache = SignerCache::default();
         let found = self.0.store.look(|view| cache.current(view, &self.vo())).unwrap();
@@ -111,7 +111,7 @@ fn a_new_vo_signs_when_the_authority_has_answered() {
     assert_eq!(cms.request(None).as_ref(), Ok(&text), "the request can be had again");
     assert_eq!(cms.import(&answered(&text, "CA 1", 2030), None), Ok(Place::Current));
     assert_eq!((cms.there(), cms.signs()), ([true, false, false], by("CA 1")));
-    // A renewal for the same key counts at once.
+    // A renewal for the same key takes effect immediately.
     let renewal = answered(&cms.request(None).unwrap(), "CA 1", 2031);
     assert_eq!(cms.import(&renewal, None), Ok(Place::Current));
     assert_eq!(cms.import(&renewal, None), Ok(Place::Current), "twice is once");
@@ -125,7 +125,7 @@ fn one_with_another_issuer_waits_until_it_is_switched_to() {
     assert_eq!((cms.signs(), cms.switch()), (by("CA 1"), Err(VoError::NothingWaits)));
     assert_eq!(cms.import(&certified(1, "CA 2", HOST), None), Ok(Place::Next));
     assert_eq!((cms.signs(), cms.there()), (by("CA 1"), [true, true, false]));
-    // Renewals of both are told apart by their issuers, also with a new key.
+    // Renewals of the two signers are distinguished by their issuers, even with a new key.
     let other_key = keys()[2].serialize_pem();
     assert_eq!(cms.import(&certified(2, "CA 1", HOST), Some(&other_key)), Ok(Place::Current));
     assert_eq!(cms.import(&certified(2, "CA 2", HOST), None), Ok(Place::Next));

@@ -1,4 +1,4 @@
-//! Changing to the signer that waits.
+//! Switches a VO to its next signer.
 
 use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::json;
@@ -10,10 +10,11 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, VoName};
 use crate::{Decided, refuse};
 
-/// Makes the waiting signer the current one. The one before waits in its place, so that the same call goes back.
+/// Makes the next signer the current one. The previous signer moves to the next slot, so that calling this again
+/// switches back.
 ///
 /// # Errors
-/// Inner: see [`VoError`]; nothing is written then.
+/// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn switch(tx: &mut Tx<'_>, realm: &RealmId, name: &VoName, caller: &Caller) -> Decided<(), VoError> {
     let allowed = access::may(tx, realm, caller, Right::Operate)?;
     let Some(vo) = super::get(tx, realm, name)? else { return refuse(VoError::NotFound) };

@@ -1,4 +1,4 @@
-//! Who is told what, as tables.
+//! Table-driven tests of which attributes each user gets.
 
 use proptest::prelude::*;
 use prost::Message as _;
@@ -20,8 +20,8 @@ pub(super) fn name(text: &str) -> VoName {
     VoName::parse(text).unwrap()
 }
 
-/// A realm with the VO `cms` and the groups of [`Scene::plain`]: Alice is in `cms`, and in `cms/uscms` and `cms/ALARM`, which are
-/// optional. Below `cms` are also `prod` (4) with the role `pilot` (5), and the role `VO-Admin` (6).
+/// A realm with the VO `cms` and the groups of [`Scene::plain`]. Alice is in `cms`, and in the optional groups
+/// `cms/uscms` and `cms/ALARM`. Also under `cms` are `prod` (4) with the role `pilot` (5), and the role `VO-Admin` (6).
 pub(super) struct VoScene(Scene);
 
 impl std::ops::Deref for VoScene {
@@ -72,7 +72,7 @@ impl VoScene {
         self.store.look(|view| attributes(view, &vo, &holder, asked)).unwrap()
     }
 
-    /// What Alice is told in the short form, in one line.
+    /// Returns Alice's FQANs in the short form on one line, or the denial message.
     fn told(&self, fqans: &str, all: bool, order: &str) -> String {
         let split = |text: &str| text.split_whitespace().map(str::to_owned).collect();
         match self.ask("CN=Alice,O=Lab", &Asked { fqans: split(fqans), all, order: split(order), held: None }) {
@@ -100,7 +100,7 @@ fn what_was_asked_for_comes_first_and_compulsory_groups_always() {
         ("/cms/ALARM /cms/Role=VO-Admin /cms/ALARM", false, "", "/cms/ALARM /cms/Role=VO-Admin /cms /cms/prod"),
         ("/Role=pilot", false, "", "/cms/prod/Role=pilot /cms /cms/prod"),
         ("", true, "", "/cms /cms/prod /cms/ALARM /cms/uscms /cms/Role=VO-Admin /cms/prod/Role=pilot"),
-        // An order moves what is told anyway, and asks for nothing.
+        // An order only rearranges FQANs that are included anyway, and requests none.
         ("/cms", false, "/cms/prod", "/cms/prod /cms"),
         ("", false, "/cms/uscms /cms/prod:pilot", "/cms /cms/prod"),
         (
@@ -127,7 +127,7 @@ fn what_is_not_theirs_fails_the_whole_request() {
         "/cms/Role=VO-Admin",
         "/cms/prod/Role=pilot",
         "/Role=pilot",
-        // A group of another VO, one that does not exist, one with a name like a role.
+        // A group of another VO, a group that does not exist, and a group named like a role.
         "/atlas",
         "/cms/nope",
         "/cms/Role=fake",
@@ -204,7 +204,7 @@ fn a_proxy_gets_nothing_that_it_does_not_have_yet() {
     assert_eq!(ask(false, &["/cms"], &[pilot], &[pilot]), told("/cms", 2, false));
     assert_eq!(ask(false, &["/cms", long], &[pilot], &[pilot]), told("/cms/prod/Role=pilot /cms", 1, true));
     assert_eq!(ask(false, &["/cms", "/cms/uscms"], &["/cms/uscms"], &[]), told("/cms/uscms /cms", 1, true));
-    // What the proxy names and the person has no more does not come back.
+    // An FQAN that the proxy contains, but that the user has lost, is not issued again.
     let lost = "/cms/Role=VO-Admin";
     assert_eq!(ask(false, &["/cms", lost], &[lost], &[]), Err(Refused::NotTheirs(lost.to_owned())));
     assert_eq!(ask(false, &[lost], &[], &[]), Err(Refused::NotInProxy));

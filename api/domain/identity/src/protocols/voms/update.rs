@@ -1,4 +1,4 @@
-//! Changing a VO's settings, and removing a VO.
+//! Updates and deletes VOs.
 
 use raft_store_core::{Read, Revision, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -12,11 +12,11 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, VoName};
 use crate::{Decided, refuse};
 
-/// Changes settings. `edit` gets those that count in this transaction, so that of two operators who change different ones
-/// at once both succeed.
+/// Updates a VO's settings. `edit` receives the settings as of this transaction, so that two operators who concurrently
+/// change different settings both succeed.
 ///
 /// # Errors
-/// Inner: see [`VoError`]; nothing is written then.
+/// Returns [`VoError`] as the inner error, in which case nothing is written.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -56,10 +56,10 @@ pub fn update(
     Ok(TxDecision::Commit(Ok(Stored::uncommitted(vo.key, row))))
 }
 
-/// Removes a VO with its keys. The groups stay.
+/// Deletes a VO with its keys. Its groups are kept.
 ///
 /// # Errors
-/// Inner: [`VoError::NotFound`], [`VoError::Changed`].
+/// Returns [`VoError::NotFound`] or [`VoError::Changed`] as the inner error.
 pub fn delete(
     tx: &mut Tx<'_>,
     realm: &RealmId,

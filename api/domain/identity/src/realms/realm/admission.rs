@@ -1,23 +1,23 @@
-//! How people get an account for which they apply.
+//! The registration mode of a realm.
 
 use raft_store_core::Abort;
 
-/// How people get an account for which they apply.
+/// The way in which users who register get an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission {
-    /// Nobody can apply.
+    /// Registration is disabled.
     Off,
-    /// Somebody decides on each application.
+    /// Each registration request must be approved.
     Approval,
-    /// Whoever proves an e-mail address gets one.
+    /// Anyone who verifies an email address gets an account.
     Open,
 }
 
 impl Admission {
-    /// All of them.
+    /// All modes.
     pub const ALL: [Self; 3] = [Self::Off, Self::Approval, Self::Open];
 
-    /// Its name in the administration API.
+    /// Returns the mode's name in the admin API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {

@@ -1,4 +1,4 @@
-//! Making a realm.
+//! Creates realms.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 use serde_json::json;
@@ -15,55 +15,55 @@ use crate::keys::{self, GeneratedKey, KeyState, SigningAlg};
 use crate::text::{self, TextFault};
 use crate::{Decided, policy, refuse};
 
-/// Host names one realm may have: each is an index entry.
+/// The maximum number of host names of one realm. Each is an index entry.
 pub const MAX_HOSTS: usize = 32;
-/// Longest display name, in characters.
+/// The maximum number of characters in a display name.
 pub(super) const MAX_DISPLAY_NAME: usize = 256;
 
 /// The realm to create.
 #[derive(Clone, Debug)]
 pub struct NewRealm {
-    /// Its id, which never changes.
+    /// The realm's ID, which never changes.
     pub id: RealmId,
-    /// Its issuer.
+    /// The realm's issuer.
     pub issuer: Issuer,
-    /// The host names it serves; the issuer's host must be among them.
+    /// The host names that the realm serves. The issuer's host must be among them.
     pub hosts: Vec<HostName>,
-    /// Name shown to users; may be empty.
+    /// The name shown to users; may be empty.
     pub display_name: String,
-    /// How it behaves.
+    /// The realm's settings.
     pub settings: Settings,
 }
 
-/// Why no realm was made.
+/// An error from creating a realm.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateRealmError {
-    /// There is a realm with this id.
-    #[error("the realm exists")]
+    /// A realm with this ID already exists.
+    #[error("the realm already exists")]
     Exists,
     /// Another realm has this issuer.
     #[error("another realm has this issuer")]
     IssuerTaken,
-    /// Another realm answers under one of these names.
-    #[error("another realm answers under one of these host names")]
+    /// Another realm serves one of these host names.
+    #[error("another realm already uses one of these host names")]
     HostTaken,
     /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
     #[error("the issuer's host is not among the host names")]
     IssuerHostMissing,
-    /// No host name, too many, or one twice.
-    #[error("between 1 and {MAX_HOSTS} different host names are needed")]
+    /// The list of host names is empty, too long, or has duplicates.
+    #[error("a realm needs 1 to {MAX_HOSTS} distinct host names")]
     Hosts,
-    /// The display name.
+    /// The display name is invalid.
     #[error("display name: {0}")]
     DisplayName(TextFault),
-    /// A setting lies outside its limits.
+    /// A setting is outside its limits.
     #[error(transparent)]
     Setting(SettingFault),
-    /// Nodes of the release before would name endpoints below the issuer's path.
+    /// The issuer has a path, and nodes of the previous release would publish endpoints under that path.
     #[error("an issuer can have a path once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     PathTooEarly,
-    /// Not exactly one key for each algorithm was given.
-    #[error("a realm begins with one key for each algorithm")]
+    /// The keys are not exactly one for each algorithm.
+    #[error("a new realm needs exactly one key for each algorithm")]
     Keys,
 }
 
@@ -82,11 +82,11 @@ impl Refusal for CreateRealmError {
     }
 }
 
-/// Makes a realm with its first keys and secrets. `keys` holds one of [`keys::generate`] for each of [`SigningAlg::FIRST`],
-/// `client_secret_key` is fresh randomness.
+/// Creates a realm with its initial keys and secrets. `keys` holds one key from [`keys::generate`] for each of
+/// [`SigningAlg::FIRST`], and `client_secret_key` is fresh random data.
 ///
 /// # Errors
-/// Inner: see [`CreateRealmError`]; nothing is written then.
+/// Returns [`CreateRealmError`] as the inner error, in which case nothing is written.
 pub fn create(
     tx: &mut Tx<'_>,
     new: &NewRealm,
@@ -135,7 +135,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(row)))
 }
 
-/// Whether a realm may have these host names.
+/// Returns whether the host names are distinct and their number is within the limits.
 pub(super) fn are_different(given: &[HostName]) -> bool {
     let mut hosts = given.to_vec();
     hosts.sort();

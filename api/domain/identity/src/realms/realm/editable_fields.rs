@@ -1,17 +1,17 @@
-//! What people change of their own profile: the setting `editable_fields`.
+//! The profile fields that users can change themselves: the setting `editable_fields`.
 
 use super::profile_fields::ProfileField;
 use super::record::Realm;
 use crate::user::{Attribute, Provenance, User, UserPatch};
 
-/// Declares the parts of a profile that [`ProfileField`] lacks, since every person has them or nobody is asked for them.
+/// Declares the profile fields that [`ProfileField`] lacks, because every user has them or they are never requested.
 macro_rules! parts {
     ($($(#[$about:meta])* $part:ident $name:literal,)+) => {
-        /// A part of a profile that people can be allowed to change themselves.
+        /// A profile field that users can be allowed to change themselves.
         #[derive(Clone, Debug, PartialEq, Eq)]
         pub enum EditableField {
             $($(#[$about])* $part,)+
-            /// One that realms can ask for.
+            /// A field that realms can also request from users.
             Asked(ProfileField),
         }
 
@@ -19,7 +19,7 @@ macro_rules! parts {
             fn parse(name: &str) -> Option<Self> {
                 match name.to_ascii_lowercase().as_str() {
                     $($name => Some(Self::$part),)+
-                    // INDIGO IAM has the two parts of a name apart.
+                    // INDIGO IAM treats the two parts of a name separately.
                     "surname" => Some(Self::Name),
                     _ => ProfileField::parse(name).map(Self::Asked),
                 }
@@ -28,19 +28,19 @@ macro_rules! parts {
     };
 }
 parts! {
-    /// The parts of the name, and the one that is shown.
+    /// The parts of the name, and the display name.
     Name "name",
-    /// Pictures.
+    /// The photos.
     Picture "picture",
-    /// Language and time zone.
+    /// The language and time zone.
     Language "language",
-    /// In their own words.
+    /// The gender, in the user's own words.
     Gender "gender",
-    /// The e-mail address that counts. Nobody changes it by a patch: they first show that the new one is theirs.
+    /// The primary email address. Users cannot change it with a patch: they must first verify the new address.
     Email "email",
 }
 
-/// What people may change where a realm says nothing: none of it identifies the account or gives rights.
+/// The fields that users may change by default. None of them identifies the account or grants permissions.
 const USUAL: [EditableField; 10] = [
     EditableField::Name,
     EditableField::Picture,
@@ -53,10 +53,10 @@ const USUAL: [EditableField; 10] = [
     EditableField::Asked(ProfileField::Website),
     EditableField::Asked(ProfileField::Birthdate),
 ];
-/// The word for "nothing".
+/// The keyword for "no fields".
 const NOTHING: &str = "none";
 
-/// The parts of their own profile that a realm's people change themselves.
+/// The profile fields that a realm's users can change themselves.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EditableFields(Vec<EditableField>);
 
@@ -66,18 +66,20 @@ impl Default for EditableFields {
     }
 }
 
-/// A word that names no field which people could change.
+/// The error for a word that names no editable field.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "`{0}` is none of name, picture, language, gender, email, phone, address, affiliation, attribute:NAME and the like"
+    "unknown field `{0}`: expected name, picture, language, gender, email, phone, address, affiliation, \
+     attribute:NAME or another profile field"
 )]
 pub struct InvalidEditable(pub String);
 
 impl EditableFields {
-    /// Reads words such as `name picture attribute:orcid`; `none`: nothing; no word: the usual fields.
+    /// Parses a list such as `name picture attribute:orcid`. `none` means no fields, and an empty list means the
+    /// default fields.
     ///
     /// # Errors
-    /// When one of them is unknown.
+    /// When a field name is unknown.
     pub fn parse(text: &str) -> Result<Self, InvalidEditable> {
         let words: Vec<&str> =
             text.split(|c: char| c.is_whitespace() || c == ',').filter(|word| !word.is_empty()).collect();
@@ -91,18 +93,19 @@ impl EditableFields {
         }
     }
 
-    /// Whether people may change this themselves.
+    /// Returns whether users may change this field themselves.
     #[must_use]
     pub fn has(&self, field: &EditableField) -> bool {
         self.0.contains(field)
     }
 
-    /// The fields that realms can ask for and that people may change, in the order in which the realm names them.
+    /// Iterates over the editable fields that realms can also request, in the order of the setting.
     pub fn asked(&self) -> impl Iterator<Item = &ProfileField> {
         self.0.iter().filter_map(|field| if let EditableField::Asked(field) = field { Some(field) } else { None })
     }
 
-    /// What is left of a patch without the parts that people may change themselves, and those that would stay as they are.
+    /// Returns what remains of a patch after removing the fields that users may change themselves, and those that would
+    /// not change.
     pub(crate) fn rest_of(&self, patch: &UserPatch, before: &User) -> UserPatch {
         let mut rest = patch.clone();
         for field in USUAL.iter().chain(&self.0) {
@@ -118,7 +121,8 @@ impl EditableFields {
         rest
     }
 
-    /// Whether people may change each attribute by which two lists differ, and there is one that they may change at all.
+    /// Returns whether at least one attribute is editable, and users may change every attribute in which the two lists
+    /// differ.
     fn has_all_changed(&self, old: &[Attribute], new: &[Attribute]) -> bool {
         let own: Vec<&str> = self.asked().filter_map(ProfileField::attribute).collect();
         let same =
@@ -129,7 +133,8 @@ impl EditableFields {
 }
 
 impl EditableField {
-    /// Moves this part out of a patch. Attributes stay: a patch sets all of them together. So do addresses: see [`Self::Email`].
+    /// Moves this field out of a patch. Attributes stay, because a patch sets them all together. So do email addresses;
+    /// see [`Self::Email`].
     fn take_from(&self, patch: &mut UserPatch) -> UserPatch {
         let mut part = UserPatch::default();
         match self {
@@ -161,7 +166,7 @@ impl EditableField {
 }
 
 impl UserPatch {
-    /// Whether a person's record would be the same afterwards.
+    /// Returns whether applying the patch would leave the user's record unchanged.
     fn changes_nothing(&self, before: &User) -> bool {
         let mut after = before.clone();
         self.apply(&mut after, Provenance::Themselves).is_ok() && after == *before
@@ -169,10 +174,10 @@ impl UserPatch {
 }
 
 impl Realm {
-    /// What its people change of their own profile.
+    /// Returns the profile fields that the realm's users can change themselves.
     #[must_use]
     pub fn editable_fields(&self) -> EditableFields {
-        // Checked when it was set.
+        // The setting was validated when it was set.
         EditableFields::parse(&self.editable_fields).unwrap_or_default()
     }
 }
@@ -198,7 +203,7 @@ mod tests {
         assert_eq!(rest("", &patch, &nobody), UserPatch { title: patch.title.clone(), ..named.clone() });
         assert_eq!(rest("Gender, TITLE", &patch, &nobody), named);
         assert_eq!(rest("none", &patch, &nobody), patch);
-        // Forms send fields back that nobody has changed.
+        // Forms also send back unchanged fields.
         let same = User { gender: "other".into(), ..nobody };
         assert_eq!(rest("title", &patch, &same), named);
         assert!(EditableFields::parse("name surname picture").is_ok(), "INDIGO IAM's words");

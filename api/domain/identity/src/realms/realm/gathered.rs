@@ -6,22 +6,22 @@ use super::record::{Realm, Realms};
 use crate::client::IdTokenAlg;
 use crate::ids::RealmId;
 
-/// Notes that a client asks for an algorithm, so that the key set names a key for it.
+/// Records that a client requests an algorithm, so that the key set lists a key for it.
 pub(crate) fn note_id_token_alg(tx: &mut Tx<'_>, realm: &RealmId, alg: IdTokenAlg) -> Result<(), Abort> {
     if alg.is_rsa_variant() { add(tx, realm, alg) } else { Ok(()) }
 }
 
-/// Adds an algorithm to those of the realm.
+/// Adds an ID token algorithm to the realm.
 pub(crate) fn add(tx: &mut Tx<'_>, realm: &RealmId, alg: IdTokenAlg) -> Result<(), Abort> {
     change(tx, realm, alg, true)
 }
 
-/// Takes one away.
+/// Removes an ID token algorithm from the realm.
 pub(crate) fn remove(tx: &mut Tx<'_>, realm: &RealmId, alg: IdTokenAlg) -> Result<(), Abort> {
     change(tx, realm, alg, false)
 }
 
-/// Notes the names of the realm's own scopes that a path follows.
+/// Records the names of the realm's custom scopes that take a path.
 pub(crate) fn set_path_scopes(tx: &mut Tx<'_>, realm: &RealmId, path_scopes: Vec<String>) -> Result<(), Abort> {
     let Some(stored) = tx.get::<Realms>(realm)? else { return Ok(()) };
     if stored.row.path_scopes == path_scopes {

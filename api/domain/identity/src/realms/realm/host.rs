@@ -1,24 +1,24 @@
-//! Host names under which a realm answers.
+//! The host names that a realm serves.
 
 use url::Host;
 
-/// Longest host name with port: 253 of DNS, and `:65535`.
+/// The maximum length of a host name with a port: 253 characters for DNS, plus `:65535`.
 const MAX_HOST: usize = 259;
 
-/// A `Host` header's value: name or address, and the port unless it is 443; lower case.
+/// The value of a `Host` header in lower case: a name or IP address, and the port unless it is 443.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HostName(String);
 
-/// Text that is no `host[:port]`.
+/// The error for text that is not `host[:port]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a host name with an optional port")]
 pub struct InvalidHost;
 
 impl HostName {
-    /// Parses and normalises.
+    /// Parses and normalises a host name.
     ///
     /// # Errors
-    /// When it is not `host[:port]` in ASCII: international names come in their `xn--` form.
+    /// When the text is not `host[:port]` in ASCII. Internationalised names must be in their `xn--` form.
     pub fn parse(text: &str) -> Result<Self, InvalidHost> {
         if text.is_empty() || text.len() > MAX_HOST {
             return Err(InvalidHost);
@@ -31,7 +31,7 @@ impl HostName {
             return Err(InvalidHost);
         }
         let host = Host::parse(name).map_err(|_| InvalidHost)?.to_string();
-        // The parser reads `0x7f.1` as an address: a name must come out as it went in.
+        // The parser reads `0x7f.1` as an IP address, so require that a name is unchanged by parsing.
         if !bracketed && host != name {
             return Err(InvalidHost);
         }
@@ -41,14 +41,14 @@ impl HostName {
         }))
     }
 
-    /// The same host at another port.
+    /// Returns the same host with another port.
     #[must_use]
     pub fn at_port(&self, port: u16) -> Self {
         let name = split(&self.0).map_or(self.0.as_str(), |(name, _)| name);
         Self(if port == 443 { name.to_owned() } else { format!("{name}:{port}") })
     }
 
-    /// The text.
+    /// Returns the host name, with its port if it has one.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -136,7 +136,7 @@ mod tests {
     }
 
     proptest! {
-        /// A host that passes is one name in one form, and reads as the same host everywhere.
+        /// An accepted host has one canonical form, and is parsed as the same host everywhere.
         #[test]
         fn any_text_is_a_host_in_one_form_or_refused(
             text in prop_oneof![".*", "[a-zA-Z0-9.:\\[\\]@/%_-]{0,40}", "[A-Za-z0-9-]{1,20}(\\.[A-Za-z0-9-]{1,20}){0,3}(:[0-9]{1,6})?"],

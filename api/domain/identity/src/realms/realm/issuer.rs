@@ -4,35 +4,36 @@ use url::{Host, Url};
 
 use super::host::HostName;
 
-/// Longest issuer: it travels in every token.
+/// The maximum length of an issuer, which is included in every token.
 const MAX_ISSUER: usize = 255;
 
-/// An issuer: an `https` URL, or `http` on loopback. A path is only a name: endpoints are at the host's root all the same.
+/// An issuer: an `https` URL, or an `http` URL on loopback. A path is only part of the name: the endpoints are still at
+/// the host's root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Issuer {
     text: String,
     host: HostName,
 }
 
-/// Why an issuer was refused.
+/// An error from parsing an issuer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidIssuer {
-    /// No absolute URL of a host, too long, or not written in its normal form.
-    #[error("the issuer is not a URL of a host")]
+    /// The text is not an absolute URL with a host, is too long, or is not in normal form.
+    #[error("the issuer must be an absolute URL with a host, in normal form")]
     NotAUrl,
-    /// Neither `https` nor `http` on a loopback address.
+    /// The URL is neither `https`, nor `http` on a loopback address.
     #[error("the issuer must be https (http only on loopback)")]
     NotHttps,
-    /// It has user info, query or fragment.
+    /// The URL has user info, a query or a fragment.
     #[error("the issuer must not have user info, query or fragment")]
     Extra,
-    /// Its path has an empty part, or other characters than letters, digits, `-`, `_` and `.`.
-    #[error("the parts of the issuer's path must be of letters, digits, `-`, `_` and `.`")]
+    /// The path has an empty segment, or characters other than letters, digits, `-`, `_` and `.`.
+    #[error("the segments of the issuer's path must consist of letters, digits, `-`, `_` and `.`")]
     Path,
 }
 
 impl Issuer {
-    /// Checks an issuer; the text is kept as it is, with or without a final `/`.
+    /// Validates an issuer. The text is kept unchanged, with or without a trailing `/`.
     ///
     /// # Errors
     /// See [`InvalidIssuer`].
@@ -63,7 +64,8 @@ impl Issuer {
         if !path.split('/').skip(1).all(is_plain) {
             return Err(InvalidIssuer::Path);
         }
-        // Relying parties compare bytes: what a parser would write differently is a mistake now rather than later.
+        // Relying parties compare issuers byte for byte, so reject text that a parser would rewrite now, rather than
+        // fail later.
         if url.as_str().trim_end_matches('/') != text.strip_suffix('/').unwrap_or(text) {
             return Err(InvalidIssuer::NotAUrl);
         }
@@ -72,19 +74,19 @@ impl Issuer {
         Ok(Self { text: text.to_owned(), host })
     }
 
-    /// The issuer as configured.
+    /// Returns the issuer as configured.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.text
     }
 
-    /// Whether something follows the host.
+    /// Returns whether the issuer has a path after the host.
     #[must_use]
     pub fn has_path(&self) -> bool {
         self.text.trim_end_matches('/').matches('/').count() > 2
     }
 
-    /// The host under which its endpoints are found.
+    /// Returns the host that serves the issuer's endpoints.
     #[must_use]
     pub const fn host(&self) -> &HostName {
         &self.host

@@ -1,28 +1,28 @@
-//! The picture beside a realm's name. In a record of its own: the realm's is read by every request.
+//! The logo shown beside a realm's name. It has its own record, because every request reads the realm's record.
 
 use raft_store_core::{Abort, Read, Stored, Table, TableId, Tx};
 
 use crate::ids::RealmId;
 use crate::tables;
 
-/// Largest picture: pages show it at 64 pixels' height, and it is replicated with everything else.
+/// The maximum size of a logo. Pages show it 64 pixels high, and it is replicated with all other data.
 pub const MAX_LOGO_BYTES: usize = 64 * 1024;
-/// Longest side in pixels: browsers unpack the whole of it.
+/// The maximum width and height in pixels, because browsers decode the whole image.
 pub const MAX_LOGO_SIDE: u32 = 2048;
-/// How a PNG file begins: its signature, and the header chunk's length and name.
+/// The start of a PNG file: its signature, and the length and name of the header chunk.
 const PNG: &[u8; 16] = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR";
 
-/// Why a logo was refused.
+/// An error from validating a logo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LogoFault {
-    /// More than [`MAX_LOGO_BYTES`].
+    /// The file is larger than [`MAX_LOGO_BYTES`].
     #[error("larger than {MAX_LOGO_BYTES} bytes")]
     TooLarge,
-    /// A side is empty or more than [`MAX_LOGO_SIDE`].
-    #[error("a side is longer than {MAX_LOGO_SIDE} pixels, or none")]
+    /// The width or height is zero or greater than [`MAX_LOGO_SIDE`].
+    #[error("width and height must be 1 to {MAX_LOGO_SIDE} pixels")]
     Side,
-    /// No PNG file.
-    #[error("not a PNG picture")]
+    /// The file is not a PNG image.
+    #[error("not a PNG image")]
     NotPng,
 }
 
@@ -47,7 +47,7 @@ impl Table for Logos {
     const NAME: &'static str = "realm logos";
 }
 
-/// The realm's logo, if it has one; its revision tells whether it changed.
+/// Returns the realm's logo, if it has one. Its revision shows whether it has changed.
 ///
 /// # Errors
 /// When storage fails.
@@ -55,7 +55,7 @@ pub fn logo(read: &impl Read, realm: &RealmId) -> Result<Option<Stored<Logos>>, 
     read.get::<Logos>(realm)
 }
 
-/// Sets the logo, or removes it when `png` is empty; says whether that changed anything.
+/// Sets the logo, or removes it if `png` is empty. Returns whether anything changed.
 pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result<bool, LogoFault>, Abort> {
     if png.is_empty() {
         return Ok(Ok(tx.delete::<Logos>(realm)?));
@@ -66,12 +66,12 @@ pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result
     if logo(tx, realm)?.is_some_and(|stored| stored.row.png == png) {
         return Ok(Ok(false));
     }
-    // The table has no unique index, so there is nothing that could be taken.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Logos>(realm.clone(), Logo { png: png.to_vec() })?;
     Ok(Ok(true))
 }
 
-/// Whether a picture can be a logo.
+/// Checks that an image can be used as a logo.
 ///
 /// # Errors
 /// See [`LogoFault`].

@@ -1,4 +1,4 @@
-//! Realms: one cluster serves many organisations, each with an issuer, host names, keys and settings of its own.
+//! Realms. One cluster serves many organisations, each with its own issuer, host names, keys and settings.
 
 mod admission;
 mod create;
@@ -44,7 +44,7 @@ pub(crate) use gathered::{add as add_id_token_alg, note_id_token_alg, remove as 
 
 use crate::ids::RealmId;
 
-/// The realm with this id.
+/// Returns the realm with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -52,7 +52,7 @@ pub fn get(read: &impl Read, id: &RealmId) -> Result<Option<Stored<Realms>>, Abo
     read.get::<Realms>(id)
 }
 
-/// The realm that answers under this host name.
+/// Finds the realm that serves this host name.
 ///
 /// # Errors
 /// When storage fails.
@@ -60,7 +60,7 @@ pub fn by_host(read: &impl Read, host: &HostName) -> Result<Option<Stored<Realms
     read.find::<RealmByHost>(&host.as_str().to_owned())
 }
 
-/// Every realm, by id.
+/// Lists all realms in order of ID.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,28 +1,28 @@
-//! What a realm wants to know of its people, beside the names and the e-mail address that everybody gives: the setting
-//! `profile_fields`.
+//! The profile fields that a realm requests from its users, besides the names and email address that every user gives:
+//! the setting `profile_fields`.
 
 use super::record::Realm;
 use crate::user::{Address, Attribute, InvalidUser, Phone, Provenance, User, UserPatch};
 
-/// Fields that a realm can name: each stands on the form on which people apply.
+/// The maximum number of fields that a realm can list. Each appears on the registration form.
 const MAX_FIELDS: usize = 30;
 
-/// Whether a field has to be filled in.
+/// Whether a profile field must be filled in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// People have to fill it in. Members who lack it are asked for it when they next sign in.
+    /// Users must fill in the field. Existing users who lack it are asked for it at their next sign-in.
     Mandatory,
-    /// They may.
+    /// Users may fill in the field.
     Optional,
-    /// They are not asked for it.
+    /// Users are not asked for the field.
     Hidden,
 }
 
 impl Need {
-    /// All of them.
+    /// All variants.
     pub const ALL: [Self; 3] = [Self::Mandatory, Self::Optional, Self::Hidden];
 
-    /// Its name in the setting.
+    /// Returns the name used in the setting.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -33,22 +33,23 @@ impl Need {
     }
 }
 
-/// Declares the fields with their names, so that none is missing from the list.
+/// Declares the fields together with their names, so that none can be omitted from the list.
 macro_rules! fields {
     ($($(#[$about:meta])* $field:ident $name:literal,)+) => {
-        /// A field of people's profiles that a realm can ask for.
+        /// A profile field that a realm can request.
         #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum ProfileField {
             $($(#[$about])* $field,)+
-            /// An attribute of the realm's own, by its whole name here: `attribute:orcid`.
+            /// A custom attribute of the realm, by its prefixed name, such as `attribute:orcid`.
             Attribute(String),
         }
 
         impl ProfileField {
-            /// Those that every realm has.
+            /// The standard fields, which every realm has.
             pub const USUAL: &'static [Self] = &[$(Self::$field),+];
 
-            /// Its name in the setting, in forms and in the API: `affiliation`, `attribute:orcid`.
+            /// Returns the name used in the setting, in forms and in the API, such as `affiliation` or
+            /// `attribute:orcid`.
             #[must_use]
             pub fn name(&self) -> &str {
                 match self {
@@ -60,27 +61,27 @@ macro_rules! fields {
     };
 }
 fields! {
-    /// Their institute.
+    /// The user's institution.
     Affiliation "affiliation",
     /// A telephone number.
     Phone "phone",
-    /// A postal address, of several lines.
+    /// A postal address, which may have several lines.
     Address "address",
-    /// "Dr.", "Professor", or what they do.
+    /// A title such as "Dr." or "Professor", or a job title.
     Title "title",
-    /// What they are usually called.
+    /// The user's nickname.
     Nickname "nickname",
-    /// A page of theirs.
+    /// The user's website.
     Website "website",
-    /// As 2000-12-31.
+    /// The date of birth, such as 2000-12-31.
     Birthdate "birthdate",
 }
 
-/// How the names of attributes begin.
+/// The prefix of the field names of custom attributes.
 const ATTRIBUTE: &str = "attribute:";
 
 impl ProfileField {
-    /// The field with this name. Case counts in names of attributes alone.
+    /// Returns the field with this name. Only attribute names are case-sensitive.
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
         let usual = Self::USUAL.iter().find(|field| field.name().eq_ignore_ascii_case(name));
@@ -93,20 +94,20 @@ impl ProfileField {
         usual.cloned().or_else(attribute)
     }
 
-    /// The attribute's own name, `orcid`, if it is one.
+    /// Returns the attribute's name without the prefix, such as `orcid`, if the field is a custom attribute.
     #[must_use]
     pub fn attribute(&self) -> Option<&str> {
         if let Self::Attribute(name) = self { name.strip_prefix(ATTRIBUTE) } else { None }
     }
 
-    /// Its value; empty: the person has none.
+    /// Returns the field's value for a user, which is empty if they have none.
     #[must_use]
     pub fn value<'a>(&self, person: &'a User) -> &'a str {
         match self {
             Self::Affiliation => &person.affiliation,
             Self::Phone => person.phones.first().map_or("", |phone| &phone.value),
             Self::Address => person.addresses.first().map_or("", |address| {
-                // Provisioning services may send the parts alone.
+                // Provisioning services may send only the parts of an address.
                 let parts = [&address.formatted, &address.street, &address.locality];
                 parts.into_iter().find(|part| !part.is_empty()).map_or("", |part| part)
             }),
@@ -122,7 +123,7 @@ impl ProfileField {
     }
 }
 
-/// Which fields a realm asks for.
+/// The profile fields that a realm requests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProfileFields {
     fields: Vec<(ProfileField, Need)>,
@@ -136,17 +137,18 @@ impl Default for ProfileFields {
     }
 }
 
-/// A word that names no field, or not what is to become of it.
+/// The error for an entry that lacks a valid field name or requirement.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` is not like affiliation=mandatory, phone=optional, attribute:orcid=mandatory or notes=hidden")]
+#[error("invalid entry `{0}`: expected a form such as affiliation=mandatory, phone=optional, \
+    attribute:orcid=mandatory or notes=hidden")]
 pub struct InvalidFields(pub String);
 
 impl ProfileFields {
-    /// Reads words such as `affiliation=mandatory phone=optional notes=hidden`. Fields that are not named are hidden, but for the
-    /// notes, which are mandatory.
+    /// Parses a list such as `affiliation=mandatory phone=optional notes=hidden`. Unlisted fields are hidden, except
+    /// for the notes, which are mandatory.
     ///
     /// # Errors
-    /// When a word says nothing, or names a field for the second time.
+    /// When an entry is malformed, or lists a field for the second time.
     pub fn parse(text: &str) -> Result<Self, InvalidFields> {
         let mut all = Self::default();
         let mut seen: Vec<String> = Vec::new();
@@ -178,35 +180,36 @@ impl ProfileFields {
         Ok(all)
     }
 
-    /// The fields that people are asked for, in the order in which the realm names them; none is hidden.
+    /// Iterates over the fields that are not hidden, in the order of the setting.
     pub fn iter(&self) -> impl Iterator<Item = (&ProfileField, Need)> {
         self.fields.iter().map(|(field, need)| (field, *need)).filter(|(_, need)| *need != Need::Hidden)
     }
 
-    /// Whether applicants say why they want to join. It belongs to their application, and to nobody's profile.
+    /// Returns whether applicants must say why they want to join. The notes belong to the registration request, not to
+    /// a profile.
     #[must_use]
     pub const fn notes(&self) -> Need {
         self.notes
     }
 
-    /// Whether applicants present a certificate. Members without one are not asked for it.
+    /// Returns whether applicants must present a certificate. Existing users without one are not asked for it.
     #[must_use]
     pub const fn certificate(&self) -> Need {
         self.certificate
     }
 
-    /// The mandatory fields that a person has not filled in.
+    /// Returns the mandatory fields that a user has not filled in.
     #[must_use]
     pub fn missing(&self, person: &User) -> Vec<ProfileField> {
         let mandatory = self.iter().filter(|(_, need)| *need == Need::Mandatory);
         mandatory.map(|(field, _)| field).filter(|field| field.value(person).is_empty()).cloned().collect()
     }
 
-    /// Sets a value that a person or applicant gave, trimmed and checked; an empty one unsets the field. Attributes are added to
-    /// those in the patch: for somebody who has some, begin with theirs.
+    /// Trims, validates and sets a value that a user or applicant entered. An empty value unsets the field. Attributes
+    /// are added to those in the patch, so for a user who has attributes, start the patch with them.
     ///
     /// # Errors
-    /// When the value is none for this field. The patch is as it was then.
+    /// When the value is invalid for this field. The patch is then unchanged.
     pub fn set(field: &ProfileField, value: &str, patch: &mut UserPatch) -> Result<(), InvalidUser> {
         let value = value.trim().to_owned();
         let is_set = !value.is_empty();
@@ -218,7 +221,7 @@ impl ProfileFields {
                 new.phones = Some(is_set.then_some(phone).into_iter().collect());
             }
             ProfileField::Address => {
-                // As browsers send lines.
+                // Browsers send line breaks as CRLF.
                 let address = Address { formatted: value.replace("\r\n", "\n"), ..Address::default() };
                 new.addresses = Some(is_set.then_some(address).into_iter().collect());
             }
@@ -242,10 +245,10 @@ impl ProfileFields {
 }
 
 impl Realm {
-    /// What it wants to know of its people.
+    /// Returns the profile fields that the realm requests from its users.
     #[must_use]
     pub fn profile_fields(&self) -> ProfileFields {
-        // Checked when it was set.
+        // The setting was validated when it was set.
         ProfileFields::parse(&self.profile_fields).unwrap_or_default()
     }
 }

@@ -1,4 +1,4 @@
-//! What is stored of a realm.
+//! The stored record of a realm.
 
 use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Unique};
 
@@ -22,28 +22,31 @@ macro_rules! declare {
         #[stored($kind:ident, tag = $tag:tt, $($_limits:tt)+)]
         $name:ident: $type:ty = $_default:expr,
     )*) => {
-        /// A realm's record. Every setting is written out at creation: nothing depends on a default of the reader.
+        /// A realm's record. Every setting is written explicitly at creation, so nothing depends on the defaults of the
+        /// node that reads it.
         #[derive(Clone, PartialEq, Eq, prost::Message)]
         pub struct Realm {
-            /// Published byte for byte.
+            /// The issuer, which is published byte for byte.
             #[prost(string, tag = "1")]
             pub issuer: String,
-            /// Host names under which it answers, normalised.
+            /// The host names that the realm serves, normalised.
             #[prost(string, repeated, tag = "2")]
             pub hosts: Vec<String>,
-            /// For people.
+            /// The name shown to users.
             #[prost(string, tag = "3")]
             pub display_name: String,
-            /// When it was made, cluster time in ms.
+            /// The creation time, as cluster time in ms.
             #[prost(uint64, tag = "4")]
             pub created_ms: u64,
-            /// [`IdTokenAlg`]s that clients have asked for, besides the usual two. EdDSA stands here once an operator allowed it.
+            /// The [`IdTokenAlg`]s that clients have requested, besides the default two. EdDSA is listed once an
+            /// operator has allowed it.
             #[prost(int32, repeated, tag = "32")]
             pub id_token_algs: Vec<i32>,
-            /// Names of the realm's own scopes that a path follows: see [`crate::realm_scope`].
+            /// The names of the realm's custom scopes that take a path; see [`crate::realm_scope`].
             #[prost(string, repeated, tag = "33")]
             pub path_scopes: Vec<String>,
-            /// Whose signature under the realm's rules of use counts; `None`: it has no rules. See [`crate::rules`].
+            /// The terms that decide which AUP signatures are valid; `None` if the realm has no AUP. See
+            /// [`crate::rules`].
             #[prost(message, optional, tag = "53")]
             pub rules: Option<Terms>,
             $(
@@ -57,7 +60,7 @@ macro_rules! declare {
 woad_settings::realm_settings!(declare);
 
 impl Realm {
-    /// Which algorithm signs access tokens.
+    /// Returns the algorithm that signs access tokens.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -65,7 +68,7 @@ impl Realm {
         SigningAlg::from_stored(self.access_token_alg)
     }
 
-    /// The profile of clients that do not choose one.
+    /// Returns the profile of clients that do not choose one.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -73,7 +76,7 @@ impl Realm {
         Profile::from_stored(self.default_profile)
     }
 
-    /// Algorithms besides RS256 and ES256 by which clients can have, or have, their ID tokens signed.
+    /// Returns the algorithms besides RS256 and ES256 that clients use, or may use, for their ID tokens.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -81,7 +84,7 @@ impl Realm {
         self.id_token_algs.iter().map(|alg| IdTokenAlg::from_stored(*alg)).collect()
     }
 
-    /// Who may register clients.
+    /// Returns who may register clients.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -89,7 +92,7 @@ impl Realm {
         Registrants::from_stored(self.client_registration)
     }
 
-    /// How people get an account for which they apply.
+    /// Returns the way in which users who register get an account.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -97,7 +100,7 @@ impl Realm {
         Admission::from_stored(self.registration)
     }
 
-    /// Of whom it requires a second factor.
+    /// Returns which users must have a second factor.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -105,7 +108,7 @@ impl Realm {
         SecondFactorFor::from_stored(self.second_factor_for)
     }
 
-    /// What follows the `@` where tokens say whose member a person is.
+    /// Returns the part after the `@` in token claims that state a user's affiliation.
     #[must_use]
     pub fn affiliation_scope(&self) -> &str {
         if !self.affiliation_scope.is_empty() {
@@ -115,20 +118,20 @@ impl Realm {
         host.split([':', '/']).next().unwrap_or_default()
     }
 
-    /// Whether INDIGO IAM's new dashboard belongs to the realm: it needs to be told of people's authorities.
+    /// Returns whether the realm is used with INDIGO IAM's new dashboard, which needs to receive users' authorities.
     #[must_use]
     pub fn has_indigo_dashboard(&self) -> bool {
         Include::parse(&self.scim_include).is_ok_and(|include| include.authorities)
     }
 
-    /// The grace as a duration.
+    /// Returns the grace period, during which tokens are issued without a quorum.
     #[must_use]
     pub const fn grace(&self) -> std::time::Duration {
         std::time::Duration::from_millis(self.grace_ms)
     }
 }
 
-/// Realms by id.
+/// Realms by ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Realms;
 
@@ -141,7 +144,7 @@ impl Table for Realms {
     const NAME: &'static str = "realms";
 }
 
-/// A realm by a host name it answers under.
+/// The index of realms by host name.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmByHost;
 
@@ -158,7 +161,7 @@ impl Index for RealmByHost {
 
 impl Unique for RealmByHost {}
 
-/// A realm by its issuer.
+/// The index of realms by issuer.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmByIssuer;
 
@@ -203,7 +206,7 @@ impl Set for RealmSettings {
     }
 }
 
-/// Tokens of the realm issued before this was touched are dead.
+/// A marker that invalidates all tokens of the realm that were issued before it was last touched.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmNotBefore;
 

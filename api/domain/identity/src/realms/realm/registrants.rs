@@ -1,23 +1,23 @@
-//! Who may register clients.
+//! The realm setting that decides who may register clients.
 
 use raft_store_core::Abort;
 
-/// Who may register clients in a realm, besides its operators.
+/// The policy on who may register clients in a realm, besides its operators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Registrants {
-    /// Nobody.
+    /// Client registration is disabled.
     Nobody,
-    /// People who are signed in.
+    /// Signed-in users may register clients.
     People,
-    /// Anybody: programs register themselves.
+    /// Anyone may register clients, so that programs can register themselves.
     Anyone,
 }
 
 impl Registrants {
-    /// All of them.
+    /// All policies.
     pub const ALL: [Self; 3] = [Self::Nobody, Self::People, Self::Anyone];
 
-    /// Its name in the administration API.
+    /// Returns the policy's name in the admin API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -27,13 +27,13 @@ impl Registrants {
         }
     }
 
-    /// By its name.
+    /// Returns the policy with this name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|who| who.name() == name)
     }
 
-    /// Zero, as in records from before there was a choice, is [`Self::People`].
+    /// Returns the number stored in records. Zero, the value in records that predate the setting, is [`Self::People`].
     pub(super) const fn stored(self) -> i32 {
         match self {
             Self::People => 0,

@@ -1,28 +1,28 @@
-//! Attributes that a realm adds to each person at `/scim`: INDIGO IAM's `scim.include_…` settings.
+//! The attributes that a realm adds to each user at `/scim`, like INDIGO IAM's `scim.include_…` settings.
 
 use crate::user::{Attribute, Label};
 
-/// The attributes that are added.
+/// The additional attributes that SCIM responses include.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Include {
-    /// `authorities`: whether somebody is an administrator, and the like.
+    /// `authorities`: the user's authorities, such as administrator.
     pub authorities: bool,
-    /// `managed-groups`: the groups that somebody manages.
+    /// `managed-groups`: the groups that the user manages.
     pub managed_groups: bool,
     attributes: Vec<String>,
     labels: Vec<(String, String)>,
 }
 
-/// A word that names nothing that can be shown.
+/// The error for an entry that names nothing that can be included.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("`{0}` is none of authorities, managed-groups, attribute:NAME, label:NAME and label:PREFIX/NAME")]
+#[error("unknown entry `{0}`: expected authorities, managed-groups, attribute:NAME, label:NAME or label:PREFIX/NAME")]
 pub struct InvalidInclude(pub String);
 
 impl Include {
-    /// Reads words such as `authorities attribute:nickname label:hr.cern/status`.
+    /// Parses a list such as `authorities attribute:nickname label:hr.cern/status`.
     ///
     /// # Errors
-    /// When one of them is unknown.
+    /// When an entry is unknown.
     pub fn parse(text: &str) -> Result<Self, InvalidInclude> {
         let mut include = Self::default();
         for word in text.split_whitespace() {
@@ -43,13 +43,13 @@ impl Include {
         Ok(include)
     }
 
-    /// Whether this attribute is shown.
+    /// Returns whether this attribute is included.
     #[must_use]
     pub fn shows_attribute(&self, attribute: &Attribute) -> bool {
         self.attributes.contains(&attribute.name)
     }
 
-    /// Whether this label is shown.
+    /// Returns whether this label is included.
     #[must_use]
     pub fn shows_label(&self, label: &Label) -> bool {
         self.labels.iter().any(|(prefix, name)| *prefix == label.prefix && *name == label.name)

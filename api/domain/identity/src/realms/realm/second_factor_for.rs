@@ -1,25 +1,25 @@
-//! Of whom a realm requires a second factor.
+//! The realm setting that decides which users must have a second factor.
 
 use raft_store_core::Abort;
 
-/// Of whom a realm requires a second factor, beside the members of the groups that it names.
+/// The users who must have a second factor, besides the members of the groups that the realm lists for that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SecondFactorFor {
-    /// Of nobody.
+    /// No users.
     Nobody,
-    /// Of administrators, also those of people or of clients.
+    /// Administrators, including user administrators and client administrators.
     Administrators,
-    /// Of everybody who has a role, also readers and managers of groups.
+    /// All users who have a role, including readers and group managers.
     Roles,
-    /// Of everybody but the accounts of programs that have no role.
+    /// All users, except service accounts that have no role.
     Everybody,
 }
 
 impl SecondFactorFor {
-    /// All of them.
+    /// All variants.
     pub const ALL: [Self; 4] = [Self::Nobody, Self::Administrators, Self::Roles, Self::Everybody];
 
-    /// Its name in the administration API.
+    /// Returns the name used in the admin API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -40,6 +40,6 @@ impl SecondFactorFor {
     }
 
     pub(super) fn from_stored(value: i32) -> Result<Self, Abort> {
-        Self::ALL.into_iter().find(|whom| whom.stored() == value).ok_or_else(|| Abort::corrupt("second factor rule"))
+        Self::ALL.into_iter().find(|whom| whom.stored() == value).ok_or_else(|| Abort::corrupt("MFA requirement"))
     }
 }

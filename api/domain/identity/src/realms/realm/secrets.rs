@@ -1,4 +1,4 @@
-//! Secrets of a realm that no request ever sees.
+//! Secrets of a realm that are never exposed to a request.
 
 use raft_store_core::{Abort, Read, Sealed, Table, TableId, Tx};
 use zeroize::Zeroizing;
@@ -6,14 +6,14 @@ use zeroize::Zeroizing;
 use crate::ids::RealmId;
 use crate::tables;
 
-/// Bytes of the key under which client secrets are hashed.
+/// The number of bytes in the key with which client secrets are hashed.
 pub const CLIENT_SECRET_KEY_LEN: usize = 32;
 
 /// A realm's secrets, sealed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct RealmSecret {
-    /// Key of the HMAC over client secrets.
+    /// The key of the HMAC over client secrets.
     #[prost(bytes = "vec", tag = "1")]
     pub client_secret_key: Vec<u8>,
 }
@@ -39,7 +39,7 @@ impl Table for RealmSecrets {
 
 pub(crate) fn store(tx: &mut Tx<'_>, realm: &RealmId, client_secret_key: &[u8]) -> Result<(), Abort> {
     let Sealed(client_secret_key) = tx.seal::<RealmSecrets>(realm, client_secret_key)?;
-    // The table has no unique index, so there is nothing that could be taken.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<RealmSecrets>(realm.clone(), RealmSecret { client_secret_key })?;
     Ok(())
 }

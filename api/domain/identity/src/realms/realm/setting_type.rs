@@ -1,4 +1,4 @@
-//! What a setting can be: how the realm's record holds it, and how the API writes it.
+//! The types of realm settings, and their representations in the realm's record and in the API.
 
 use raft_store_core::Abort;
 
@@ -8,33 +8,33 @@ use super::second_factor_for::SecondFactorFor;
 use crate::keys::SigningAlg;
 use crate::token::Profile;
 
-/// A type that settings of realms can have.
+/// A type that realm settings can have.
 pub trait SettingType: Sized {
-    /// In the realm's record.
+    /// The representation in the realm's record.
     type Stored;
-    /// In the API.
+    /// The representation in the API.
     type Named;
 
-    /// For the record.
+    /// Converts the value for the record.
     fn to_record(&self) -> Self::Stored;
 
-    /// From the record.
+    /// Converts the value from the record.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
     fn from_record(stored: &Self::Stored) -> Result<Self, Abort>;
 
-    /// For the API.
+    /// Converts the value for the API.
     fn to_named(&self) -> Self::Named;
 
-    /// From the API.
+    /// Converts the value from the API.
     ///
     /// # Errors
-    /// Says what it must be.
+    /// Returns a description of what the value must be.
     fn from_named(named: &Self::Named) -> Result<Self, String>;
 }
 
-/// Types that are the same everywhere.
+/// Implements the trait for types that have the same representation everywhere.
 macro_rules! plain {
     ($($type:ty)*) => {$(
         impl SettingType for $type {
@@ -61,7 +61,8 @@ macro_rules! plain {
 }
 plain!(bool u32 u64 String);
 
-/// Types whose values have a number in the record and a name in the API. The list has those that can be chosen.
+/// Implements the trait for types whose values have a number in the record and a name in the API. The list holds the
+/// values that can be chosen.
 macro_rules! choices {
     ($($type:ident: $choices:expr,)*) => {$(
         impl SettingType for $type {
@@ -88,7 +89,7 @@ macro_rules! choices {
     )*};
 }
 choices! {
-    // Storage systems read what services of grids know.
+    // Only the algorithms that grid services support, because storage systems read these tokens.
     SigningAlg: SigningAlg::FIRST,
     Profile: Profile::ALL,
     Registrants: Registrants::ALL,
@@ -96,7 +97,7 @@ choices! {
     SecondFactorFor: SecondFactorFor::ALL,
 }
 
-/// The names as `a, b or c`.
+/// Formats the names as `a, b or c`.
 fn alternatives(names: &[&str]) -> String {
     match names {
         [others @ .., last] if !others.is_empty() => format!("{} or {last}", others.join(", ")),

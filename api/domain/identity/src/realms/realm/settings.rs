@@ -1,4 +1,5 @@
-//! How a realm behaves: chosen at its creation, changed one by one. `woad_settings::realm_settings!` has the list of all settings.
+//! A realm's settings, which are chosen at creation and can be changed individually. `woad_settings::realm_settings!`
+//! has the list of all settings.
 
 use raft_store_core::{Abort, Level};
 use schemars::JsonSchema;
@@ -19,13 +20,13 @@ use crate::json::given;
 use crate::keys::SigningAlg;
 use crate::token::Profile;
 
-/// A setting outside its limits.
+/// The error for a setting that is outside its limits.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{name} must be {must}")]
 pub struct SettingFault {
-    /// Its name.
+    /// The name of the setting.
     pub name: &'static str,
-    /// What would be right.
+    /// A description of the valid values.
     pub must: String,
 }
 
@@ -43,7 +44,7 @@ macro_rules! declare {
             $($(#[doc = $help])+ pub $name: $type,)*
         }
 
-        /// Settings as the API has them. Those that are `None` stay; in a new realm they have their default.
+        /// The settings of a realm. Omitted settings are unchanged or, in a new realm, have their default.
         #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
         #[schemars(rename = "RealmSettings")]
@@ -68,7 +69,8 @@ macro_rules! declare {
         }
 
         impl SettingsPatch {
-            /// The right that it takes to change these settings: an operator's, if one of them is theirs.
+            /// Returns the permission needed to change these settings: an operator's, if any of them is reserved for
+            /// operators.
             #[must_use]
             pub fn right(&self) -> Right {
                 let each = [$(self.$name.as_ref().map(|_| Right::$right)),*];
@@ -87,7 +89,7 @@ macro_rules! declare {
         }
 
         impl Settings {
-            /// The first setting that lies outside its limits.
+            /// Returns the error of the first setting that is outside its limits.
             pub(super) fn fault(&self) -> Option<SettingFault> {
                 $(if let Err(must) = $limits(&self.$name, self) {
                     return Some(SettingFault { name: stringify!($name), must });
@@ -95,7 +97,8 @@ macro_rules! declare {
                 None
             }
 
-            /// The first setting that the cluster's level is too low for: some nodes would lose or ignore it.
+            /// Returns the first setting for which the cluster level is too low, so that some nodes would lose or
+            /// ignore it.
             fn too_new(&self, level: Level) -> Option<&'static str> {
                 let usual = Self::default();
                 $(if level < Level($since) && self.$name != usual.$name {
@@ -111,7 +114,7 @@ macro_rules! declare {
         }
 
         impl Realm {
-            /// Its settings, all of them.
+            /// Returns all of the realm's settings.
             ///
             /// # Errors
             /// When the record holds a value this version does not know.
@@ -124,13 +127,14 @@ macro_rules! declare {
 woad_settings::realm_settings!(declare);
 
 impl Settings {
-    /// 30 days: revocations are kept until the token's end.
+    /// The maximum lifetime of an access token: 30 days. Revocations are kept until the token expires.
     pub const MAX_ACCESS_TOKEN: u32 = 2_592_000;
 
-    /// Those of a new realm that names these. Storage systems that read WLCG tokens do not all know ES256.
+    /// Returns the settings of a new realm, given those that were specified. The WLCG profile defaults to RS256,
+    /// because not all storage systems that read WLCG tokens support ES256.
     ///
     /// # Errors
-    /// When one of them has an unknown name as its value.
+    /// When a setting has an unknown name as its value.
     pub fn of_new(named: &SettingsPatch) -> Result<Self, SettingFault> {
         let mut settings = named.over(Self::default())?;
         if named.access_token_alg.is_none() && settings.default_profile == Profile::Wlcg {
@@ -139,7 +143,8 @@ impl Settings {
         Ok(settings)
     }
 
-    /// The first setting that can't have its value yet, since older nodes could not read it, or would lose it.
+    /// Returns the error of the first setting that cannot have its value yet, because older nodes could not read it or
+    /// would lose it.
     pub(super) fn fault_below(&self, level: Level) -> Option<SettingFault> {
         if level < Level(2) && !matches!(self.default_profile, Profile::Iam | Profile::Wlcg) {
             let must = "iam or wlcg until the cluster's upgrade is finalised".to_owned();
@@ -149,7 +154,7 @@ impl Settings {
         self.too_new(level).map(|name| SettingFault { name, must: must() })
     }
 
-    /// The first setting that doesn't fit the realm's host names.
+    /// Returns the error of the first setting that does not match the realm's host names.
     pub(super) fn fault_at(&self, hosts: &[String]) -> Option<SettingFault> {
         let named = self.certificate_host.is_empty() || hosts.contains(&self.certificate_host);
         let must = || format!("one of the realm's host names: {}", hosts.join(", "));
@@ -158,13 +163,13 @@ impl Settings {
 }
 
 impl SettingsPatch {
-    /// `settings` with these changed.
+    /// Returns `settings` with this patch applied.
     ///
     /// # Errors
-    /// When one of them has an unknown name as its value.
+    /// When a setting has an unknown name as its value.
     pub fn over(&self, settings: Settings) -> Result<Settings, SettingFault> {
         let mut settings = self.read_over(settings)?;
-        // As the realm's host names are written.
+        // Normalise it like the realm's host names.
         if let Ok(host) = HostName::parse(&settings.certificate_host) {
             host.as_str().clone_into(&mut settings.certificate_host);
         }

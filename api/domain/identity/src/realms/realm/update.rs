@@ -1,4 +1,4 @@
-//! Changing a realm.
+//! Updates realms.
 
 use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision};
 
@@ -15,56 +15,56 @@ use crate::references::settings::bind_realm;
 use crate::text::{self, TextFault};
 use crate::{Decided, factor, last_use, refuse};
 
-/// Changes of a realm. Fields that are `None` stay as they are.
+/// Changes to a realm. Fields that are `None` are unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RealmPatch {
-    /// Name shown to users: the organisation's.
+    /// The organisation's name, which is shown to users.
     pub display_name: Option<String>,
-    /// A PNG picture; empty: none.
+    /// A PNG image. An empty value removes the logo.
     pub logo: Option<Vec<u8>>,
-    /// All host names under which it answers; the issuer's must be among them.
+    /// All host names that the realm serves. The issuer's host must be among them.
     pub hosts: Option<Vec<HostName>>,
-    /// How it behaves.
+    /// Changes to the realm's settings.
     pub settings: SettingsPatch,
 }
 
 impl RealmPatch {
-    /// The right that it takes to make these changes. An organisation's administrators look after its name, its looks and its people;
-    /// `woad_settings::realm_settings!` says it for each setting.
+    /// Returns the permission needed for these changes. An organisation's administrators manage its name, its branding
+    /// and its users; `woad_settings::realm_settings!` specifies the permission for each setting.
     #[must_use]
     pub fn right(&self) -> Right {
         if self.hosts.is_some() { Right::Operate } else { self.settings.right() }
     }
 }
 
-/// Why a realm was not changed.
+/// An error from updating a realm.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UpdateRealmError {
-    /// There is no such realm.
+    /// The realm does not exist.
     #[error("no such realm")]
     NotFound,
-    /// Somebody changed it since the revision named.
-    #[error("the realm was changed meanwhile")]
+    /// The realm has been modified since the given revision.
+    #[error("the realm has been modified since it was read")]
     Changed,
-    /// The display name.
+    /// The display name is invalid.
     #[error("display name: {0}")]
     DisplayName(TextFault),
-    /// The logo.
+    /// The logo is invalid.
     #[error("logo: {0}")]
     Logo(LogoFault),
-    /// No host name, too many, or one twice.
-    #[error("between 1 and {MAX_HOSTS} different host names are needed")]
+    /// The list of host names is empty, too long, or has duplicates.
+    #[error("a realm needs 1 to {MAX_HOSTS} distinct host names")]
     Hosts,
-    /// Another realm answers under one of these names.
-    #[error("another realm answers under one of these host names")]
+    /// Another realm serves one of these host names.
+    #[error("another realm already uses one of these host names")]
     HostTaken,
     /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
     #[error("the issuer's host is not among the host names")]
     IssuerHostMissing,
-    /// A setting lies outside its limits.
+    /// A setting is outside its limits.
     #[error(transparent)]
     Setting(SettingFault),
-    /// Every administrator would have to add a second factor before they get in again.
+    /// Every administrator would have to add a second factor before they could sign in again.
     #[error("no administrator has a second factor yet: one of them has to add one first, on their account page")]
     ShutsOutAdministrators,
 }
@@ -83,11 +83,11 @@ impl Refusal for UpdateRealmError {
     }
 }
 
-/// Changes a realm. `Revision::UNCOMMITTED` in the answer means that this transaction wrote the realm: its revision is then
-/// the commit's.
+/// Updates a realm. `Revision::UNCOMMITTED` in the result means that this transaction wrote the realm, so its revision
+/// will be that of the commit.
 ///
 /// # Errors
-/// Inner: see [`UpdateRealmError`]; nothing is written then.
+/// Returns [`UpdateRealmError`] as the inner error, in which case nothing is written.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -156,7 +156,7 @@ pub fn update(
     let answer = if row == stored.row {
         stored
     } else {
-        // The issuer stays, so only a host name can be taken.
+        // The issuer is unchanged, so only a host name can conflict.
         if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
             return refuse(UpdateRealmError::HostTaken);
         }
@@ -169,7 +169,7 @@ pub fn update(
     Ok(TxDecision::Commit(Ok(answer)))
 }
 
-/// Checks new MFA rules.
+/// Validates changed MFA rules.
 fn check_factor_rules(
     tx: &Tx<'_>,
     before: &Stored<Realms>,
@@ -178,13 +178,13 @@ fn check_factor_rules(
     if row.second_factor_groups != before.row.second_factor_groups {
         let (_, unknown) = row.second_factor_groups().find(tx, &before.key)?;
         if let Some(word) = unknown.first() {
-            let must = format!("groups that exist, and there is no {word}");
+            let must = format!("a list of existing groups, but {word} does not exist");
             return Ok(Err(UpdateRealmError::Setting(SettingFault { name: "second_factor_groups", must })));
         }
     }
     let are_new = row.second_factor_for != before.row.second_factor_for
         || row.second_factor_groups != before.row.second_factor_groups;
-    // Where they are shut out already, a rule may be the way back.
+    // If the administrators are already locked out, a rule change may be how they regain access.
     let shuts_out = |rules: &Realm| factor::shuts_out_administrators(tx, &before.key, rules);
     let is_refused = are_new && shuts_out(row)? && !shuts_out(&before.row)?;
     Ok(if is_refused { Err(UpdateRealmError::ShutsOutAdministrators) } else { Ok(()) })

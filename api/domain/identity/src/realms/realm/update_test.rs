@@ -9,7 +9,7 @@ use crate::ids::GroupId;
 use crate::testing::{World, root, vo};
 use crate::token::Profile;
 
-/// The beginning of a PNG file of this width and height.
+/// Returns the header of a PNG file with this width and height.
 fn png(width: u32, height: u32) -> Vec<u8> {
     let mut png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR".to_vec();
     png.extend_from_slice(&width.to_be_bytes());

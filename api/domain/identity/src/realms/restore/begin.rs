@@ -9,13 +9,13 @@ use crate::access::Caller;
 use crate::event;
 use crate::ids::RealmId;
 
-/// A restore, for the audit log.
+/// The details of a restore, for the audit log.
 #[derive(Clone, Debug)]
 pub struct Restored {
-    /// The incarnation that begins. It must be above that of every life whose tokens may still be about, also of one
-    /// that began after the point.
+    /// The incarnation that begins. It must be higher than every incarnation whose tokens may still be in use,
+    /// including any that began after the restore point.
     pub life: u64,
-    /// The tag of its access tokens.
+    /// The tag of the new incarnation's access tokens.
     pub tag: IncarnationTag,
     /// The revision of the state that was restored.
     pub point: Revision,
@@ -23,20 +23,21 @@ pub struct Restored {
     pub point_time: Timestamp,
     /// The name of the backup.
     pub backup: String,
-    /// Whether browser sessions go on. Otherwise people sign in again.
+    /// Whether browser sessions stay valid. Otherwise users must sign in again.
     pub sessions_go_on: bool,
-    /// Authors whose later changes were not repeated.
+    /// The authors whose later changes were not reapplied.
     pub left_out: Vec<String>,
-    /// The operator.
+    /// The operator who runs the restore.
     pub by: Caller,
 }
 
-/// Ends what was issued after the point, and writes the restore into the cluster's audit chain.
+/// Revokes everything issued after the restore point, and records the restore in the cluster's audit chain.
 ///
-/// The cluster's level must be [`Level::BACKUPS`](raft_store_core::Level::BACKUPS) at least.
+/// The cluster level must be at least [`Level::BACKUPS`](raft_store_core::Level::BACKUPS).
 ///
 /// # Errors
-/// When storage fails; when `life` is not above the point's, or more than some 500 above it.
+/// When storage fails, or when the new incarnation is not higher than that of the restore point, or is more than about
+/// 500 higher.
 pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
     let past = life_of(restored.point);
     if restored.life <= past {
@@ -50,7 +51,7 @@ pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
         backup: restored.backup.clone(),
         next_revision: tx.revision().0 + 1,
     };
-    // Lives that began after the point are lost whole.
+    // Incarnations that began after the restore point are lost entirely.
     for lost in past + 1..restored.life {
         put(tx, lost, PastLife { last_revision: 0, sessions_go_on: false, ..row.clone() })?;
     }
@@ -66,7 +67,7 @@ pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
     event::record(tx, &Chain::Cluster, "cluster.restore", &restored.backup, changes, &restored.by)
 }
 
-/// Writes the restore into a realm's audit chain, from which its administrators and event subscriptions learn of it.
+/// Records the restore in a realm's audit chain, from which its administrators and event subscriptions learn of it.
 pub(super) fn record_in_realm(tx: &mut Tx<'_>, realm: &RealmId, restored: &Restored) -> Result<(), Abort> {
     let changes = json!({ "backup": restored.backup, "point_ms": restored.point_time.0 });
     event::record(tx, &Chain::Realm(realm.to_string()), "realm.restore", realm.as_str(), changes, &restored.by)

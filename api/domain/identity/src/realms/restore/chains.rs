@@ -7,10 +7,10 @@ use super::collect::{ShippedEvent, withdrawals};
 use super::withdrawal::Withdrawals;
 use crate::{audit, realm};
 
-/// Audit events read at once.
+/// The number of audit events read at a time.
 const EVENTS: usize = 1000;
 
-/// The events of one chain that came after the restore point, and whether some of them have been pruned.
+/// Returns the events of one chain after the restore point, and whether some of them have been pruned.
 fn events(past: &View<'_>, last: &View<'_>, chain: &Chain) -> Result<(Vec<StoredEvent>, bool), Abort> {
     let name = chain.name();
     let (from, end) = (past.audit_head(name)?.count, last.audit_head(name)?.count);
@@ -27,7 +27,7 @@ fn events(past: &View<'_>, last: &View<'_>, chain: &Chain) -> Result<(Vec<Stored
     Ok((all, kept_after > from))
 }
 
-/// The [`withdrawals`] in the chains of the cluster and of each realm that exists at the restore point.
+/// Returns the [`withdrawals`] in the audit chains of the cluster and of each realm that exists at the restore point.
 ///
 /// # Errors
 /// When storage fails, or an event is malformed.

@@ -1,4 +1,4 @@
-//! Reads the audit events after the point.
+//! Collects revocations from the audit events after the restore point.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,21 +25,21 @@ use crate::token::Jti;
 use crate::token::revoked::RevokedTokens;
 use crate::{client, realm, user};
 
-/// An audit event. An empty body stands for events that are not kept any more: what such a realm has lost is found by
-/// comparing the two states, though not who took it.
+/// An audit event. An empty body stands for events that have been pruned. The revocations in such a realm are found by
+/// comparing the two states, which does not reveal their authors.
 #[derive(Clone, Copy, Debug)]
 pub struct ShippedEvent<'a> {
-    /// Its chain: a realm's id, or nothing for the cluster's.
+    /// The event's chain: a realm's ID, or empty for the cluster's chain.
     pub chain: &'a str,
-    /// Its body.
+    /// The event's body.
     pub body: &'a [u8],
-    /// The index of its log entry.
+    /// The index of the event's log entry.
     pub revision: Revision,
-    /// That entry's stamp.
+    /// The timestamp of that log entry.
     pub stamp: Timestamp,
 }
 
-/// Collects what was taken away after the point.
+/// A collector of the access that was revoked after the restore point.
 pub struct Collector<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
@@ -47,19 +47,19 @@ pub struct Collector<'a> {
     side_effects: SideEffects<'a>,
     histories: ChangeHistories,
     password_resets: Vec<PasswordReset>,
-    /// The realms that events named, and whether they exist at the point.
+    /// The realms that events referred to, and whether they exist at the restore point.
     realms: BTreeMap<Arc<str>, Option<RealmId>>,
-    /// Each author's name once.
+    /// The interned names of authors.
     authors: BTreeSet<Arc<str>>,
-    /// Chains that have lost events from after the point.
+    /// The chains that have lost events from after the restore point.
     incomplete: BTreeSet<String>,
 }
 
-/// Revocations, suspensions and the like from after the point that still stand. `past` is the state at the point,
-/// `last` the last one known; `events` are those between them, in their order.
+/// Returns the revocations, suspensions and similar changes after the restore point that are still in effect. `past` is
+/// the state at the restore point, `last` is the last known state, and `events` are the events between them, in order.
 ///
 /// # Errors
-/// When storage fails, or an event is no event.
+/// When storage fails, or an event is malformed.
 pub fn withdrawals<'e>(
     past: &View<'_>,
     last: &View<'_>,
@@ -70,17 +70,18 @@ pub fn withdrawals<'e>(
     collector.finish()
 }
 
-/// Whether an event about a role matters, which has this end at the point; `None`: it is not held then.
+/// Returns whether an event about a role is relevant. `ends_ms` is the role's expiry at the restore point, or `None` if
+/// the role was not held then.
 const fn role_matters(one: &mut Withdrawal, ends_ms: Option<u64>) -> bool {
     let Some(ends_ms) = ends_ms else { return one.gives_back };
-    // A grant takes something away if the role would have lasted longer.
+    // A grant counts as a revocation if the role would otherwise have lasted longer.
     let end = if ends_ms == 0 { u64::MAX } else { ends_ms };
     one.gives_back = one.gives_back && one.end_ms >= end;
     true
 }
 
 impl<'a> Collector<'a> {
-    /// See [`withdrawals`], for events that come piece by piece.
+    /// Creates a collector that works like [`withdrawals`], for events that arrive incrementally.
     #[must_use]
     pub fn new(past: &'a View<'a>, last: &'a View<'a>) -> Self {
         let (realms, authors, incomplete) = (BTreeMap::new(), BTreeSet::new(), BTreeSet::new());
@@ -97,10 +98,10 @@ impl<'a> Collector<'a> {
         }
     }
 
-    /// Takes the next event.
+    /// Processes the next event.
     ///
     /// # Errors
-    /// When storage fails, or it is no event.
+    /// When storage fails, or the event is malformed.
     pub fn add(&mut self, event: &ShippedEvent<'_>) -> Result<(), Abort> {
         if event.revision <= self.past.revision() {
             return Ok(());
@@ -111,7 +112,7 @@ impl<'a> Collector<'a> {
         }
         let body = match serde_json::from_slice::<Said<'_>>(event.body) {
             Ok(body) => body,
-            // The store's own events, about nodes and keys, take no rights away.
+            // The store's own events, about nodes and keys, revoke no permissions.
             Err(_) if event.chain.is_empty() => return Ok(()),
             Err(_) => return Err(Abort::corrupt("audit event")),
         };
@@ -129,7 +130,7 @@ impl<'a> Collector<'a> {
         for kind in kinds {
             let object = match Object::parse(kind, &body.object, &body.changes) {
                 Some(object) => object,
-                // What somebody took from themselves who was erased since.
+                // A self-service revocation by a user who has since been erased.
                 None if body.changes.is_null() => continue,
                 None => return Err(Abort::corrupt("object of an audit event")),
             };
@@ -155,7 +156,7 @@ impl<'a> Collector<'a> {
                 one.end_ms = end.map_or(u64::MAX, |end| end.max(1));
             }
             if matches!(kind, Kind::Role | Kind::GroupRole | Kind::AppRole | Kind::GroupAppRole) {
-                // Zero: it was given for ever, or taken.
+                // Zero means that the role was granted permanently, or revoked.
                 let end = body.changes.get("ends_ms").and_then(Value::as_u64).unwrap_or_default();
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
             }
@@ -167,7 +168,8 @@ impl<'a> Collector<'a> {
         Ok(())
     }
 
-    /// Whether an event changes anything that exists at the point. Marks whether an end of an account or role is an earlier one.
+    /// Returns whether an event changes anything that exists at the restore point. Also records whether a new expiry of
+    /// an account or role is earlier than the old one.
     fn matters(&self, one: &mut Withdrawal, realm: Option<&RealmId>, event: &Said<'_>) -> Result<bool, Abort> {
         let (past, last) = (self.past, self.last);
         if let Object::Event(number) = one.object {
@@ -184,7 +186,7 @@ impl<'a> Collector<'a> {
                         true
                     }
                     _ if one.gives_back => true,
-                    // The identity source can lift its own suspension, so a later one must be repeated on top of it.
+                    // The identity source can lift its own suspension, so a later one must be reapplied on top of it.
                     Kind::Suspension => !person.row.is_suspended_locally(),
                     Kind::Administrator => person.row.administrator,
                     Kind::Reader => person.row.reader,
@@ -196,11 +198,11 @@ impl<'a> Collector<'a> {
                 client.is_some_and(|client| one.gives_back || one.kind != Kind::ClientSuspension || client.row.active)
             }
             Object::Approval(of) => user::get(past, realm, of.0)?.is_some(),
-            // A code that was used twice need not have a refresh token.
+            // An authorization code that was used twice need not have a refresh token.
             Object::Grant(id) => {
                 !event.what.starts_with("refresh.") || past.get::<RefreshFamilies>(&(realm.clone(), *id))?.is_some()
             }
-            // Tokens issued after the point end anyway.
+            // Tokens issued after the restore point are revoked anyway.
             Object::Token(jti) => {
                 Jti::parse(jti).is_ok_and(|jti| jti.revision <= past.revision())
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
@@ -231,7 +233,7 @@ impl<'a> Collector<'a> {
         })
     }
 
-    /// The realm of a chain, and its id if it exists at the point.
+    /// Returns the realm name of a chain, and the realm's ID if it exists at the restore point.
     fn realm(&mut self, chain: &str) -> Result<(Arc<str>, Option<RealmId>), Abort> {
         if let Some((name, id)) = self.realms.get_key_value(chain) {
             return Ok((Arc::clone(name), id.clone()));
@@ -242,7 +244,7 @@ impl<'a> Collector<'a> {
         Ok((name, id))
     }
 
-    /// The author as `woadctl audit list` shows them: their kind, and their name or else their id.
+    /// Returns the author as `woadctl audit list` shows them: their kind, and their name or else their ID.
     fn author(&mut self, realm: Option<&RealmId>, actor: &Actor<'_>) -> Result<Arc<str>, Abort> {
         let mut name = None;
         if let (Some(realm), Ok(id)) = (realm, UserId::parse(&actor.id)) {
@@ -273,19 +275,19 @@ impl<'a> Collector<'a> {
         new
     }
 
-    /// Adds the losses of a realm that no event has reported.
+    /// Adds those losses of access in a realm that no event has reported.
     fn add_losses(&mut self, realm: &RealmId, losses: Vec<Loss>) -> Result<(), Abort> {
         if losses.is_empty() {
             return Ok(());
         }
         let name = self.realm(realm.as_str())?.0;
-        // Where an event was found, it is used and not the comparison: it also tells who did it.
+        // Prefer an event to the comparison, because it also identifies the author.
         let of_chain = self.found.iter().filter(|one| one.realm == name);
         let latest: BTreeMap<_, bool> = of_chain.map(|one| ((one.kind, one.object.clone()), !one.gives_back)).collect();
         let touched: BTreeSet<Object> = latest.keys().map(|(_, object)| object.clone()).collect();
         for loss in losses {
             let is_told = latest.get(&(loss.kind, loss.object.clone())).is_some_and(|takes| *takes);
-            // Many events end tokens as well.
+            // Many events also revoke tokens.
             let follows = matches!(loss.kind, Kind::UserTokens | Kind::ClientTokens) && touched.contains(&loss.object);
             if !is_told && !follows {
                 self.add_without_event(realm, loss)?;
@@ -311,7 +313,8 @@ impl<'a> Collector<'a> {
         Ok(())
     }
 
-    /// The withdrawals that still stand. Withdrawn signing keys and used invitations are found by comparing the states.
+    /// Returns the revocations that are still in effect. Revoked signing keys and used invitations are found by
+    /// comparing the states.
     ///
     /// # Errors
     /// When storage fails.
@@ -322,7 +325,7 @@ impl<'a> Collector<'a> {
             }
         }
         for realm in realm::list(self.past)? {
-            // A registration uses up an invitation without an event that names it.
+            // A registration consumes an invitation without an event that refers to it.
             self.add_losses(&realm.key, ended_invitations(self.past, self.last, &realm.key)?)?;
             for key in keys::list(self.past, &realm.key)? {
                 let is_retired = |state| state == KeyState::Retired;

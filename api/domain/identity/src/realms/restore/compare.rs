@@ -1,4 +1,4 @@
-//! Finds withdrawals by comparing the two states, where their audit events have been pruned.
+//! Finds revocations by comparing the two states, for realms whose audit events have been pruned.
 
 use std::collections::BTreeSet;
 
@@ -22,14 +22,14 @@ use crate::token::{ConsentNotBefore, EndedGrants, Jti};
 use crate::user::{self, Status, User, UserNotBefore, Users};
 use crate::{client, erasure, factor, invitation};
 
-/// Rows read at once.
+/// The number of rows read at a time.
 const PIECE: usize = 1_000;
 
-/// Something that the first state has and the last one lacks.
+/// Access that exists at the restore point but not in the last state.
 pub(super) struct Loss {
     pub(super) kind: Kind,
     pub(super) object: Object,
-    /// The end of an account or role that was brought forward.
+    /// The new expiry of an account or role, if it was brought forward.
     pub(super) end_ms: u64,
 }
 
@@ -37,7 +37,7 @@ fn loss(kind: Kind, object: Object) -> Loss {
     Loss { kind, object, end_ms: 0 }
 }
 
-/// Calls `take` with each record below a prefix.
+/// Calls `take` with each record under a prefix.
 fn each<T: Table>(
     view: &View<'_>,
     prefix: &impl Key,
@@ -52,7 +52,7 @@ fn each<T: Table>(
     }
 }
 
-/// Adds what the clients of a realm have lost.
+/// Adds the access that a realm's clients have lost.
 fn clients_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId, found: &mut Vec<Loss>) -> Result<(), Abort> {
     let point = Some(past.revision());
     each::<Clients>(past, realm, |Stored { key, row: before, .. }| {
@@ -75,7 +75,7 @@ fn clients_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId, found: &mut V
     })
 }
 
-/// Everything that people and clients of a realm have lost.
+/// Returns all access that a realm's users and clients have lost.
 pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
     let point = Some(past.revision());
     let mut found = definitions_and_owners_lost(past, last, realm)?;
@@ -85,7 +85,7 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
     each::<Users>(past, realm, |Stored { key, row: before, .. }| {
         let lost = |kind| loss(kind, Object::User(key.1));
         let Some(now) = last.get::<Users>(&key)? else {
-            // Who was erased does not come back at all.
+            // An erased user is not restored at all.
             if !erasure::is_erased(last, realm, key.1)? {
                 found.push(lost(Kind::Deletion));
             }
@@ -115,7 +115,7 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         Ok(())
     })?;
     each::<RevokedTokens>(last, realm, |Stored { key, .. }| {
-        // Tokens issued after the point end anyway.
+        // Tokens issued after the restore point are revoked anyway.
         if past.get::<RevokedTokens>(&key)?.is_none() && Jti::parse(&key.1).is_ok_and(|jti| Some(jti.revision) <= point)
         {
             found.push(loss(Kind::AccessToken, Object::Token(key.1)));
@@ -157,7 +157,7 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         Ok(())
     })?;
     each::<EndedGrants>(last, realm, |Stored { key, revision, .. }| {
-        // Where there is still a refresh token, only the access tokens before it ended.
+        // If the refresh token still exists, only the earlier access tokens were revoked.
         if Some(revision) > point && last.get::<RefreshFamilies>(&key)?.is_none() {
             found.push(loss(Kind::Grant, Object::Grant(key.1)));
         }
@@ -166,7 +166,8 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
     Ok(found)
 }
 
-/// Application roles that were deleted or include less, and owners who were removed, of clients that still exist.
+/// Returns the application roles that were deleted or now include fewer roles, and the owners who were removed, for
+/// clients that still exist.
 fn definitions_and_owners_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
     let mut found = Vec::new();
     each::<RoleCatalogues>(past, realm, |Stored { key: (_, application), row, .. }| {
@@ -194,7 +195,8 @@ fn definitions_and_owners_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId
     Ok(found)
 }
 
-/// Whether the link of an invitation at the point was revoked, used or replaced. One that has expired stays expired anyway.
+/// Returns whether the link of an invitation that exists at the restore point was revoked, used or replaced. An expired
+/// one stays expired anyway.
 pub(super) fn is_invitation_ended(
     past: &View<'_>,
     last: &View<'_>,
@@ -206,7 +208,7 @@ pub(super) fn is_invitation_ended(
     Ok(has_another_link && before.row.ends_ms > last.now().0)
 }
 
-/// All such invitations of a realm.
+/// Returns all invitations of a realm whose links were revoked, used or replaced.
 pub(super) fn ended_invitations(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
     let mut found = Vec::new();
     for Stored { key: (_, id), .. } in invitation::list(past, realm)? {
@@ -217,7 +219,7 @@ pub(super) fn ended_invitations(past: &View<'_>, last: &View<'_>, realm: &RealmI
     Ok(found)
 }
 
-/// Adds the roles of applications that were taken, or end earlier. Answers with the groups that have one.
+/// Adds the application roles that were revoked or expire earlier. Returns the groups that have an application role.
 fn app_roles_lost(
     past: &View<'_>,
     last: &View<'_>,
@@ -245,7 +247,8 @@ fn app_roles_lost(
     Ok(groups)
 }
 
-/// Who is in a group no more, though the group, the person and their time there last.
+/// Returns the memberships that were removed from a group, although the group and the user still exist and the
+/// membership has not expired.
 fn members_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId, group: GroupId) -> Result<Vec<Loss>, Abort> {
     let at = (realm.clone(), group);
     let mut found = Vec::new();
@@ -271,13 +274,13 @@ fn of_person(before: &User, now: &User) -> Result<Vec<Kind>, Abort> {
     Ok(kinds.into_iter().filter_map(|(lost, kind)| lost.then_some(kind)).collect())
 }
 
-/// Whether an active user was suspended, or a local suspension was added to that of the identity source.
+/// Returns whether an active user was suspended, or a local suspension was added to that of the identity source.
 pub(super) fn was_suspended(before: &User, now: &User) -> Result<bool, Abort> {
     Ok((before.status()? == Status::Active && now.status()? != Status::Active)
         || (!before.is_suspended_locally() && now.is_suspended_locally()))
 }
 
-/// The fields of a client that prove who it is.
+/// Returns the fields with which a client authenticates.
 fn proof(client: &Client) -> impl PartialEq + use<'_> {
     let certificate = (client.certificate_name_kind, &client.certificate_name);
     (&client.secrets, &client.jwk, &client.jwks_uri, client.token_endpoint_auth_method, certificate)

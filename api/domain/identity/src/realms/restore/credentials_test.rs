@@ -1,4 +1,4 @@
-//! Passwords, secrets, keys and tokens after a restore: the last ones count.
+//! Tests that the latest passwords, secrets, keys and tokens are the valid ones after a restore.
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
@@ -28,7 +28,7 @@ fn set_key_state(world: &World, kid: &str, state: KeyState) {
     });
 }
 
-/// What was replaced because it had leaked must not be valid again.
+/// A credential that was replaced because it had leaked must not become valid again.
 #[test]
 fn the_new_password_secret_and_key_work_and_the_old_ones_are_refused() {
     let last = world();
@@ -175,7 +175,7 @@ fn neither_a_link_nor_a_successor_of_a_client_lets_a_left_out_author_plant_a_cre
     let secret = ClientSecret::from_random(&[2; 64]);
     last.decided(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, SecretEnds::Secret, &root())).unwrap();
     last.decided(|tx| client::delete(tx, &vo(), &id("robot"), &sync())).unwrap();
-    // The successor has the secret `SECRET`.
+    // The recreated client has the secret `SECRET`.
     last.client("robot", "openid", ClientPatch::default());
 
     let mut withdrawals = found(&past, &last);

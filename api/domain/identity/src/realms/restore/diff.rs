@@ -8,7 +8,8 @@ use raft_store_core::{Abort, Key, KeyReader, Read as _, Stored, Table, View};
 use super::walk::Walk;
 use crate::ids::RealmId;
 
-/// A record that was written, deleted or has expired after the restore point. Its fields may be equal in both states.
+/// A record that was written, was deleted or has expired after the restore point. Its fields may be equal in both
+/// states.
 pub(crate) struct RowChange<T: Table> {
     pub(super) key: T::Key,
     /// The record at the restore point.
@@ -17,12 +18,12 @@ pub(crate) struct RowChange<T: Table> {
     pub(super) after: Option<T::Row>,
 }
 
-/// The realm that an encoded key begins with; `None` for a table of the cluster.
+/// Returns the realm that an encoded key begins with, or `None` for a cluster-wide table.
 pub(super) fn realm_of(key: &[u8]) -> Option<RealmId> {
     RealmId::read(&mut KeyReader::new(key)).ok()
 }
 
-/// A table in key order, with a look at the next record.
+/// A reader of a table in key order, which can peek at the next record.
 struct Records<'a, T: Table> {
     view: &'a View<'a>,
     walk: Walk<T>,

@@ -1,4 +1,4 @@
-//! The credentials of the last state that a left-out author may have chosen. A restore must not copy them.
+//! The credentials in the last state that an excluded author may have chosen. A restore must not copy them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(super) struct PasswordReset {
 }
 
 impl PasswordReset {
-    /// The user, if the event is of this kind.
+    /// Returns the affected user, if the event is of this kind.
     pub(super) fn user_of(event: &Said<'_>) -> Option<UserId> {
         let fields = event.changes.get("fields").and_then(Value::as_array);
         let changes_emails =
@@ -31,7 +31,7 @@ impl PasswordReset {
     }
 }
 
-/// Credentials by kind, realm and holder.
+/// The distrusted credentials, by kind, realm and holder.
 #[derive(Clone, Debug, Default)]
 pub(super) struct DistrustedCredentials(BTreeSet<(Kind, Arc<str>, Object)>);
 
@@ -40,7 +40,7 @@ impl DistrustedCredentials {
     pub(super) fn add_author(&mut self, author: &str, withdrawals: &[Withdrawal], resets: &[PasswordReset]) {
         for one in withdrawals {
             match one.kind {
-                // Who created a successor with the same client ID is not known.
+                // It is not known who recreated a client with the same ID.
                 Kind::ClientDeletion => self.add(&[Kind::ClientDeletion, Kind::ClientSecret], &one.realm, &one.object),
                 _ if *one.author != *author => {}
                 // With the password, the author could add a second factor in the user's name.
@@ -58,7 +58,7 @@ impl DistrustedCredentials {
         self.0.extend(kinds.iter().map(|kind| (*kind, Arc::clone(realm), holder.clone())));
     }
 
-    /// Whether repeating this withdrawal would copy a distrusted credential.
+    /// Returns whether reapplying this revocation would copy a distrusted credential.
     pub(super) fn contains(&self, one: &Withdrawal) -> bool {
         !self.0.is_empty() && self.0.contains(&(one.kind, Arc::clone(&one.realm), one.object.clone()))
     }

@@ -11,15 +11,15 @@ use crate::group::{Membership, Memberships, ROOT};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Status, Users};
 
-/// Mutations that one transaction of [`hold_end_dates`] makes at most, of the 512 that it may.
+/// Maximum number of mutations in one [`hold_end_dates`] transaction. The store allows 512.
 const MOST_MUTATIONS: usize = 400;
 
-/// A date to hold.
+/// An end date after the restore point that is to be held.
 #[derive(Clone, Debug)]
 pub struct EndDate {
-    /// The record that ends.
+    /// The record that expires on this date.
     pub(super) record: ExpiringRecord,
-    /// The end date that applies while it is held; zero: none.
+    /// The end date that applies while this one is held; zero if there is none.
     extended_ms: u64,
 }
 
@@ -28,9 +28,9 @@ pub struct EndDate {
 pub(super) enum ExpiringRecord {
     Account {
         user: (RealmId, UserId),
-        /// Cluster time in ms.
+        /// The account's end date, cluster time in ms.
         end_ms: u64,
-        /// How many mutations holding it makes.
+        /// The number of mutations needed to hold the date.
         mutations: usize,
     },
     Membership(Stored<Memberships>),
@@ -44,7 +44,7 @@ impl EndDate {
     const fn mutations(&self) -> usize {
         match self.record {
             ExpiringRecord::Account { mutations, .. } => mutations,
-            // The record, its index entry, two sets, and what is held.
+            // The record, its index entry, two sets, and the held date.
             ExpiringRecord::Membership(_) => 5,
         }
     }
@@ -56,8 +56,8 @@ impl EndDate {
         }
     }
 
-    /// The date to hold if the record must not last longer than it did in the `last` state. `None` if it was not extended there:
-    /// the date then applies as it is.
+    /// Returns the date to hold if the record must not outlast its end date in the `last` state. Returns `None` if the
+    /// record was not extended there, in which case the date applies unchanged.
     pub(super) fn extended_to(self, last: &View<'_>) -> Result<Option<Self>, Abort> {
         let (end_ms, newest_ms) = match &self.record {
             ExpiringRecord::Account { user, end_ms, .. } => {
@@ -75,7 +75,7 @@ impl EndDate {
     }
 }
 
-/// Finds the end dates that lie after the point.
+/// A scan for the end dates that fall after the restore point.
 pub struct EndDates<'a> {
     past: &'a View<'a>,
     people: Walk<Users>,
@@ -84,23 +84,24 @@ pub struct EndDates<'a> {
 }
 
 impl<'a> EndDates<'a> {
-    /// `past` is the state at the point. Its time must be that of the point: memberships that have ended are not seen.
+    /// Creates a scanner over `past`, the state at the restore point. The view's time must be that of the restore
+    /// point, because expired memberships are not visible.
     #[must_use]
     pub const fn new(past: &'a View<'a>) -> Self {
         Self { past, people: Walk::new(), memberships: Walk::new(), found: VecDeque::new() }
     }
 
-    /// Only those of accounts.
+    /// Creates a scanner for the end dates of accounts only.
     pub(super) fn of_accounts(past: &'a View<'a>) -> Self {
         Self { memberships: Walk::skipped(), ..Self::new(past) }
     }
 
-    /// Only those of memberships.
+    /// Creates a scanner for the end dates of memberships only.
     pub(super) fn of_memberships(past: &'a View<'a>) -> Self {
         Self { people: Walk::skipped(), ..Self::new(past) }
     }
 
-    /// The dates for the next transaction with [`hold_end_dates`]; `None`: there are no more.
+    /// Returns the dates for the next [`hold_end_dates`] transaction, or `None` if there are no more.
     ///
     /// # Errors
     /// When storage fails.
@@ -121,7 +122,7 @@ impl<'a> EndDates<'a> {
         }
     }
 
-    /// Reads the next rows; `false` after the last.
+    /// Reads the next page of rows. Returns `false` after the last page.
     fn look_further(&mut self) -> Result<bool, Abort> {
         let now = self.past.now().0;
         if let Some(people) = self.people.next(self.past)? {
@@ -130,7 +131,7 @@ impl<'a> EndDates<'a> {
             self.found.extend(ending.map(|one| {
                 EndDate::new(ExpiringRecord::Account {
                     end_ms: one.row.end_time_ms,
-                    // The record, the set of administrators, one set for each address, and what is held.
+                    // The record, the set of administrators, one set for each email address, and the held date.
                     mutations: 3 + one.row.emails.len(),
                     user: one.key,
                 })
@@ -144,8 +145,8 @@ impl<'a> EndDates<'a> {
     }
 }
 
-/// Moves these dates to the list. One that was changed in the meantime, as by a repeated withdrawal, stays. Says how
-/// many it moved.
+/// Moves these dates to the list of held dates and returns how many were moved. Skips a date that has changed in the
+/// meantime, for example through a repeated revocation.
 ///
 /// # Errors
 /// When storage fails.
@@ -170,7 +171,7 @@ fn hold_account(tx: &mut Tx<'_>, at: &(RealmId, UserId), end_ms: u64, extended_m
     hold(tx, (at.0.clone(), at.1, ROOT), end_ms, extended_ms)
 }
 
-/// Writes the membership again, since it may have expired between the point and now.
+/// Writes the membership again, since it may have expired between the restore point and now.
 fn hold_membership(tx: &mut Tx<'_>, stored: &Stored<Memberships>, extended_ms: u64) -> Result<bool, Abort> {
     let now = tx.get::<Memberships>(&stored.key)?;
     if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {

@@ -1,8 +1,8 @@
-//! End dates that wait for an operator after a restore.
+//! End dates that are held after a restore until an operator decides on them.
 //!
-//! The end of an account or of a membership that lies after the point may have been put off in what was lost. If it
-//! counted, people would lose their access on a date that nobody means any more. So it is moved to a list, and an operator
-//! puts it back or drops it. Roles have a list of their own ([`HeldRoleEnds`]).
+//! An account's or membership's end date after the restore point may have been extended by the changes that were lost.
+//! If it applied, users would lose their access on an outdated date. It is therefore moved to a list, from which an
+//! operator applies or drops it. Roles have their own list ([`HeldRoleEnds`]).
 //!
 //! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if they were
 //! extended after the restore point, and the extension applies meanwhile.
@@ -18,16 +18,16 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Provenance, StatusError};
 use crate::{Decided, refuse};
 
-/// Why a date stays on the list.
+/// An error from applying or dropping a held end date. The date stays on the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HeldError {
-    /// It is not on the list.
+    /// The date is not on the list.
     #[error("no such end date is held")]
     NotHeld,
-    /// The account can't end.
+    /// The account's end date cannot be set.
     #[error(transparent)]
     Account(#[from] StatusError),
-    /// The membership can't end.
+    /// The membership's end date cannot be set.
     #[error(transparent)]
     Membership(#[from] MemberError),
 }
@@ -42,11 +42,11 @@ impl Refusal for HeldError {
     }
 }
 
-/// Puts a held date back, and says whether it did: it does not when the account or the membership is gone, or got
-/// another end in the meantime. A date that has passed ends it at once.
+/// Applies a held end date. Returns `false` if the account or membership no longer exists, or was given another end
+/// date in the meantime. A date in the past ends the account or membership immediately.
 ///
 /// # Errors
-/// Inner: see [`HeldError`]; nothing is written then.
+/// Inner error: see [`HeldError`]. Nothing is written in that case.
 pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> Decided<bool, HeldError> {
     let (realm, user, group) = (&key.0, key.1, key.2);
     access::may(tx, realm, caller, Right::Administer)?;
@@ -76,7 +76,7 @@ pub struct HeldStatus {
     pub is_superseded: bool,
 }
 
-/// The current status of the account or membership of a held date.
+/// Returns the current status of the account or membership of a held date.
 pub(crate) fn held_end_date_status(read: &impl Read, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
     let (realm, user, group) = &held.key;
     Ok(if *group == ROOT {
@@ -106,10 +106,10 @@ fn end_membership(
     Ok(group::add_member(tx, realm, *user, *group, span, Provenance::Administrator, caller)?.into_inner().map(drop))
 }
 
-/// Takes a date off the list for good: the account or membership keeps the end date that it has now, if any.
+/// Removes a date from the list permanently. The account or membership keeps its current end date, if any.
 ///
 /// # Errors
-/// Inner: [`HeldError::NotHeld`].
+/// Inner error: [`HeldError::NotHeld`].
 pub fn drop_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> Decided<(), HeldError> {
     access::may(tx, &key.0, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
@@ -117,7 +117,7 @@ pub fn drop_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Cal
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// At most `limit` held dates of a realm, or of one person in it, after `after`.
+/// Lists at most `limit` held dates of a realm, or of one user in it, starting after the key `after`.
 ///
 /// # Errors
 /// When storage fails.
@@ -133,7 +133,7 @@ pub(crate) fn held_end_dates(
     }
 }
 
-/// How many end dates are held in all realms together, counted up to `most`.
+/// Counts the held end dates of all realms, up to `most`.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Dates of before a restore end nothing until an operator lets them.
+//! Tests that end dates from before a restore take effect only when an operator applies them.
 
 use raft_store_core::{Read, TxDecision};
 
@@ -30,7 +30,7 @@ fn join(world: &World, ends_ms: u64) {
     join_group(world, ATLAS, ends_ms);
 }
 
-/// Anna's account and her membership in `atlas` end in ten days.
+/// Creates a realm in which Anna's account and her membership in `atlas` expire in ten days.
 fn world() -> World {
     let world = World::new();
     person(&world, ANNA, "anna", None);
@@ -47,7 +47,7 @@ fn held(world: &World) -> Vec<(GroupId, u64)> {
     all.iter().map(|held| (held.key.2, held.row.end_ms)).collect()
 }
 
-/// Restores the world as it was, `days` later, and holds the dates.
+/// Restores the state `past` after `days` days, and holds its end dates.
 fn restored(past: &World, days: u64) -> World {
     let new = begin(past, 1);
     new.pass(days * DAY);
@@ -63,7 +63,7 @@ fn restored(past: &World, days: u64) -> World {
     new
 }
 
-/// Whether she may sign in, and is in `atlas`.
+/// Returns whether Anna may sign in, and whether she is a member of `atlas`.
 fn has_access(world: &World) -> (bool, bool) {
     let look = |view: &raft_store_core::View<'_>| {
         let person = user::get(view, &vo(), ANNA)?.unwrap();
@@ -81,7 +81,7 @@ fn an_end_that_was_put_off_after_the_point_ends_nothing() {
     let last = world();
     let past = point(&last);
     end_at(&last, Some(at(100)));
-    // The date has passed when the restore is made, or passes afterwards.
+    // The date passes either before or after the restore.
     for days in [20, 5] {
         let new = restored(&past, days);
         new.pass(20 * DAY);
@@ -204,7 +204,7 @@ fn a_new_end_in_the_parent_group_does_not_renew_a_subgroup() {
     }
 }
 
-/// The console's "Undo" sets each of the changed memberships back.
+/// The console's "Undo" resets each of the changed memberships.
 #[test]
 fn dates_stay_held_when_a_new_end_is_removed_again() {
     let last = world();
@@ -231,7 +231,8 @@ fn a_membership_without_an_end_always_gets_its_date_back() {
 
 #[test]
 fn an_extension_from_after_the_restore_point_is_never_taken_for_a_renewal() {
-    // It is specified again, as by an import; or it is cut by the parent's end, and that is undone.
+    // The extension is set again, for example by an import; or the parent's end date shortens it, and that change is
+    // undone.
     for steps in [&[(MUONS, 8)][..], &[(ATLAS, 7), (MUONS, 8)], &[(ATLAS, 7), (ATLAS, 10), (MUONS, 8)]] {
         let world = world();
         join_new_subgroup(&world, MUONS, ATLAS, at(8));
@@ -300,7 +301,7 @@ fn the_last_administrator_stays_and_so_does_the_date() {
     assert_eq!(held(&new).len(), 1);
 }
 
-/// More people than one transaction may hold, and realms side by side.
+/// Uses more users than fit into one transaction, and several realms.
 #[test]
 fn many_dates_are_held_in_bounded_steps() {
     const PEOPLE: u16 = 250;

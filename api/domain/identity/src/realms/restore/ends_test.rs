@@ -1,4 +1,4 @@
-//! Ends of accounts, roles and memberships after a restore: what was cut short does not last longer again.
+//! Tests that accounts, roles and memberships that were shortened after the restore point stay shortened.
 
 use raft_store_core::{Chain, TxDecision};
 
@@ -38,7 +38,7 @@ fn only_an_earlier_end_of_an_account_is_repeated() {
     }
 }
 
-/// What becomes of a role: it is withdrawn, or given until a day, or for ever.
+/// The term of a role: revoked, granted until a given day, or granted permanently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Term {
     None,
@@ -87,7 +87,7 @@ fn a_role_that_was_given_an_earlier_end_does_not_come_back_for_longer() {
         let new = begin(&past, 1);
         repeat_all(&new, &last, &found(&past, &last));
         assert_eq!(ends(&new), expected, "{at_the_point:?} {later:?}");
-        // A later restore of the same state knows what this one repeated.
+        // A later restore of the same state also finds the revocations that this one repeated.
         let second = begin(&past, 2);
         repeat_all(&second, &new, &found(&past, &new));
         assert_eq!(ends(&second), expected, "{at_the_point:?} {later:?}, restored twice");
@@ -130,7 +130,8 @@ fn a_role_of_an_application_that_was_withdrawn_does_not_come_back() {
     assert!(!has(&new));
 }
 
-/// Whoever is taken out of a group loses its role. All other memberships are data.
+/// A user who is removed from a group loses the group's role. All other memberships are ordinary data and are rolled
+/// back.
 #[test]
 fn who_was_taken_out_of_a_group_with_a_role_or_manages_it_no_more_does_not_return() {
     const DESK: GroupId = GroupId([7; 16]);
@@ -177,7 +178,7 @@ fn who_was_taken_out_of_a_group_with_a_role_or_manages_it_no_more_does_not_retur
     }
 }
 
-/// An earlier end counts, also where the one of the point waits for an operator.
+/// An earlier end date applies even if the one from the restore point is held for an operator.
 #[test]
 fn a_repeated_end_counts_whether_dates_are_held_before_or_after() {
     const DAY: u64 = 24 * 3_600;

@@ -11,16 +11,16 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables::LIFECYCLES;
 use crate::{group, realm};
 
-/// The names of the tables that have records in a realm which an extract does not write.
+/// The names of the tables that have records in a realm but are omitted from an extract.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ExtractOmissions {
-    /// In the extract of a user.
+    /// The tables omitted from the extract of a user.
     pub user: Vec<&'static str>,
-    /// In the extract of a group, which includes its members.
+    /// The tables omitted from the extract of a group, which includes the group's members.
     pub group: Vec<&'static str>,
 }
 
-/// The omissions of each realm, by its id.
+/// Returns the omitted tables of each realm, by realm id.
 ///
 /// # Errors
 /// When storage fails.
@@ -57,7 +57,7 @@ pub struct LaterRestriction {
     pub repeated: bool,
 }
 
-/// The later restrictions in all realms. `past` is the state at the restore point.
+/// Lists the later restrictions in all realms. `past` is the state at the restore point.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +89,7 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
     Ok(all)
 }
 
-/// The entries for a revocation: one for each of its groups, and none if it can't change an extract.
+/// Returns the entries for a revocation: one for each of its groups, and none if it cannot affect an extract.
 fn describe(past: &View<'_>, withdrawal: &Withdrawal, repeated: bool) -> Result<Vec<LaterRestriction>, Abort> {
     let Ok(realm) = RealmId::parse(&withdrawal.realm) else { return Ok(Vec::new()) };
     let change = match withdrawal.kind {

@@ -8,33 +8,35 @@ use crate::group::ROOT;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
 
-/// An end date that does not count for now.
+/// An end date that is held after a restore, and does not apply until an operator decides.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct HeldEndDate {
-    /// The date, cluster time in ms.
+    /// The held end date, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub end_ms: u64,
-    /// Since when it does not count, cluster time in ms.
+    /// When the date was held, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// An extension from after the restore point, which applies meanwhile; zero: none. Release 0.3 ignores it, so it is set only from
-    /// cluster level 4 on.
+    /// An extension from after the restore point, which applies meanwhile; zero if there is none. Release 0.3 ignores
+    /// this field, so it is set only at cluster level 4 or higher.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
-    /// The end that the membership last inherited from a parent group; zero: none. It is set at every cluster level: release 0.3
-    /// ignores it and takes an inherited end for a renewal, as it would without this field.
+    /// The end date that the membership last inherited from a parent group; zero if there is none. It is set at every
+    /// cluster level: release 0.3 ignores it and treats an inherited end date as a renewal, as it would without this
+    /// field.
     #[prost(uint64, tag = "4")]
     pub inherited_ms: u64,
 }
 
 impl HeldEndDate {
-    /// Whether the date still applies to a membership that now ends at `ends_ms`, which means that this end is not a renewal.
+    /// Returns whether the held date still applies to a membership that now ends at `ends_ms`, that is, whether this
+    /// end date is not a renewal.
     pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
         [0, self.extended_ms, self.inherited_ms].contains(&ends_ms)
     }
 }
 
-/// Held dates by realm, person and group. The group is [`ROOT`] for the end of the account itself.
+/// Held end dates by realm, user and group. The group is [`ROOT`] for the end date of the account itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HeldEndDates;
 
@@ -48,7 +50,7 @@ impl Table for HeldEndDates {
     const SINCE: Level = Level::BACKUPS;
 }
 
-/// A person's held dates, under one guard.
+/// A user's held end dates, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldDatesOfUser;
 
@@ -63,7 +65,7 @@ impl Set for HeldDatesOfUser {
     }
 }
 
-/// Removes at most `limit` held dates of a person who is being deleted; answers how many.
+/// Removes at most `limit` held dates of a user who is being deleted, and returns the number removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     if tx.level() < HeldDatesOfUser::SINCE {
         return Ok(0);
@@ -87,7 +89,7 @@ pub(super) fn record(
     Allowed::proven(realm, caller).record(tx, what, &user.to_string(), changes)
 }
 
-/// Deletes a held date and audits that. The caller must have been authorized.
+/// Deletes a held date and records an audit event. The caller must have been authorized.
 pub(crate) fn delete_held_date(tx: &mut Tx<'_>, held: &Stored<HeldEndDates>, caller: &Caller) -> Result<(), Abort> {
     record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
     tx.delete::<HeldEndDates>(&held.key).map(drop)

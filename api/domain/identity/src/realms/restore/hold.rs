@@ -1,4 +1,5 @@
-//! Deadlines that must not act on changes which the restore has lost, such as an extension or the answers of a review.
+//! Holds deadlines that must not take effect because the restore has lost related changes, such as an extension or the
+//! answers to an access review.
 
 use raft_store_core::{Abort, Read as _, Table as _, View};
 
@@ -17,10 +18,10 @@ use crate::review::{Review, Reviews};
 use crate::role::{self, Holder};
 use crate::user::{self, UserNotBefore, Users};
 
-/// How the deadlines of a table are held.
+/// The rule for holding the deadlines of one table.
 #[derive(Clone, Copy)]
 pub(crate) struct HoldRule {
-    /// Explains it to the operator, after the number of records.
+    /// The explanation for the operator, printed after the number of records.
     pub(super) text: &'static str,
     pub(super) plan: fn(&Comparison<'_>) -> Result<Holds, Abort>,
 }
@@ -30,7 +31,8 @@ pub(crate) struct HoldRule {
 pub(super) struct Holds {
     pub(super) count: usize,
     pub(super) steps: Vec<RestoreStep<'static>>,
-    /// Access that had expired in the last state, and that holding its deadline gives back; and extensions that are not kept.
+    /// The restrictions to report: access that had expired in the last state and is restored by holding its deadline,
+    /// and extensions that are not kept.
     pub(super) listed: Vec<Restriction>,
 }
 
@@ -84,11 +86,11 @@ pub(crate) const REVIEWS: HoldRule = HoldRule {
 pub(crate) const REGISTRATIONS: HoldRule =
     HoldRule { text: "self-registered clients that were used since are not removed as unused", plan: registrations };
 
-pub(crate) const MESSAGES: &str = "emails and logouts that were waiting are in doubt (woadctl mail list)";
-pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are off until woadctl receiver on; SCIM targets then \
-                                        deactivate the users who were created since";
+pub(crate) const MESSAGES: &str = "queued emails and logout notifications are in doubt (woadctl mail list)";
+pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are disabled until you run woadctl receiver on; SCIM \
+    targets then deactivate the users who were created since";
 pub(crate) const ENDINGS: &str = "notice periods before a suspension or removal start again";
-pub(crate) const LAST_USES: &str = "the time for which an account or client is unused counts from the restore";
+pub(crate) const LAST_USES: &str = "the inactivity period of accounts and clients starts again at the restore";
 
 fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, Abort> {
     let mut holds = Holds::default();
@@ -127,7 +129,8 @@ fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, 
     Ok(holds)
 }
 
-/// Whether a user has an administrative or an application role, directly or through a group, now or from a later time on.
+/// Returns whether a user has an administrative or an application role, directly or through a group, now or starting
+/// later.
 fn has_role(view: &View<'_>, (realm, id): (&RealmId, UserId)) -> Result<bool, Abort> {
     let groups: Vec<_> = group::memberships_of(view, realm, id)?.iter().map(|membership| membership.key.2).collect();
     Ok(user::get(view, realm, id)?.is_some_and(|user| role::in_record(&user.row).next().is_some())
@@ -137,8 +140,8 @@ fn has_role(view: &View<'_>, (realm, id): (&RealmId, UserId)) -> Result<bool, Ab
         || !app_role::held::of_groups(view, realm, &groups)?.is_empty())
 }
 
-/// The account, if it has expired in the last state and is in no grace period. Holding its end date must not revive its tokens: even
-/// an extension that was never saved would have revoked them.
+/// Returns the account if it has expired in the last state and is not in a grace period. Holding its end date must not
+/// revive its tokens: even an extension that was never saved would have revoked them.
 fn expired_account(last: &View<'_>, date: &EndDate) -> Result<Option<(RealmId, UserId)>, Abort> {
     let has_passed = |end_ms: u64| (1..=last.now().0).contains(&end_ms);
     let ExpiringRecord::Account { user: account, end_ms, .. } = &date.record else { return Ok(None) };
@@ -190,7 +193,8 @@ fn registrations(states: &Comparison<'_>) -> Result<Holds, Abort> {
             && before.ends_ms != 0
             && (after.ends_ms == 0 || after.ends_ms > before.ends_ms)
         {
-            // No end means that an owner keeps the client, who may be gone after the restore. Its next use decides again.
+            // No end date means that the client has an owner, who may no longer exist after the restore. The client's
+            // next use sets the date again.
             let ends_ms = if after.ends_ms == 0 { states.last.now().plus_ms(IDLE_MS).0 } else { after.ends_ms };
             postponed.push((change.key, Registration { ends_ms: ends_ms.max(before.ends_ms), ..before }));
         }

@@ -7,14 +7,14 @@ use super::past_life::life_of;
 use crate::tables;
 use crate::token::Jti;
 
-/// In an incarnation without a tag, how far a token's revision may be ahead of the state that checks it. A transaction may run on a
-/// follower that lags.
+/// The number of revisions by which a token may be ahead of the state that checks it, in an incarnation without a tag.
+/// A transaction may run on a lagging follower.
 const MAX_LAG: u64 = 16_000;
 
 /// Random bytes that a restore or recovery generates. The random part of each `jti` that the new cluster issues begins with them.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct IncarnationTag {
-    /// Four bytes. They are no secret: the signature protects the `jti`.
+    /// Four bytes. They are not secret: the signature protects the `jti`.
     #[prost(bytes = "vec", tag = "1")]
     pub prefix: Vec<u8>,
 }
@@ -63,7 +63,8 @@ pub fn tag_incarnation(tx: &mut Tx<'_>, incarnation: u64, tag: &IncarnationTag) 
     Ok(())
 }
 
-/// Reads nothing for the first incarnation, so a cluster that was never restored or recovered pays nothing.
+/// Loads the tag of an incarnation. Reads nothing for the first incarnation, so there is no cost for a cluster that was
+/// never restored or recovered.
 fn tag_of(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, Abort> {
     if incarnation == 0 || read.level() < IncarnationTags::SINCE {
         return Ok(None);
@@ -71,12 +72,12 @@ fn tag_of(read: &impl Read, incarnation: u64) -> Result<Option<IncarnationTag>, 
     Ok(read.get::<IncarnationTags>(&incarnation)?.map(|stored| stored.row))
 }
 
-/// The tag for a token that is issued now.
+/// Returns the tag for a token that is issued now.
 pub(crate) fn current_tag(read: &impl Read) -> Result<Option<IncarnationTag>, Abort> {
     tag_of(read, life_of(read.revision()))
 }
 
-/// Whether a token was issued by another restore or recovery of this cluster's data.
+/// Returns whether a token was issued by another restore or recovery of this cluster's data.
 pub(crate) fn is_of_other_cluster(read: &impl Read, jti: &Jti) -> Result<bool, Abort> {
     let incarnation = life_of(jti.revision);
     if incarnation > life_of(read.revision()) {

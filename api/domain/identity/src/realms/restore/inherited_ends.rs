@@ -1,4 +1,4 @@
-//! Keeps held end dates in step with memberships, which pass their ends on to each other along the group tree.
+//! Keeps held end dates consistent with memberships, which inherit end dates from each other along the group tree.
 
 use raft_store_core::{Abort, Read as _, Set as _, Stored, Tx};
 
@@ -7,7 +7,8 @@ use crate::access::Caller;
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
 
-/// The held date of a membership that now ends at `ends_ms`, unless the membership was given an end of its own since the restore.
+/// Returns the held date of a membership that now ends at `ends_ms`, unless the membership was given its own end date
+/// since the restore.
 pub(crate) fn pending_held_date(
     tx: &Tx<'_>,
     key: &(RealmId, UserId, GroupId),
@@ -16,15 +17,15 @@ pub(crate) fn pending_held_date(
     Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.applies_to(ends_ms)))
 }
 
-/// A change of a membership's end to that of the membership in the parent group; zero: no end.
+/// A change of a membership's end date to that of the membership in the parent group. Zero means no end date.
 pub(crate) struct InheritedEnd {
     pub(crate) group: GroupId,
     pub(crate) old_ms: u64,
     pub(crate) new_ms: u64,
 }
 
-/// Keeps the held dates of these memberships pending. Otherwise `apply_held` would take an inherited end for a renewal, and
-/// the membership would last as long as the parent's.
+/// Keeps the held dates of these memberships pending. Otherwise `apply_held` would treat an inherited end date as a
+/// renewal, and the membership would last as long as the parent's.
 pub(crate) fn keep_held_dates(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -45,8 +46,8 @@ pub(crate) fn keep_held_dates(
     Ok(())
 }
 
-/// Holds the date of the membership in a moved group also for the memberships that the move has created in `new_parents`. Without
-/// the restore they would end on that date.
+/// Copies the held date of the membership in a moved group to the memberships that the move has created in
+/// `new_parents`. Without the restore they would end on that date.
 pub(crate) fn copy_held_date(
     tx: &mut Tx<'_>,
     moved: &(RealmId, UserId, GroupId),

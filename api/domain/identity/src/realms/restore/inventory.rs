@@ -1,4 +1,4 @@
-//! Counts the records of a restored state, and checks that they refer to each other correctly.
+//! Counts the records of a restored state, and checks their referential integrity.
 
 use raft_store_core::{Abort, Index as _, Read as _, Stored, View};
 use serde::Serialize;
@@ -13,23 +13,23 @@ use crate::role::{GivenRoles, Holder};
 use crate::user::{UserByName, Users};
 use crate::{group, realm, voms};
 
-/// Faults that are told at most. A broken state has one for each record.
+/// Maximum number of errors reported. A corrupt state can have one for every record.
 const MOST_FAULTS: usize = 20;
 
-/// How many records there are, and what is wrong with them.
+/// The record counts of a state, and the inconsistencies found in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Inventory {
-    /// Realms.
+    /// The number of realms.
     pub realms: u64,
-    /// People of all realms.
+    /// The number of users in all realms.
     pub people: u64,
-    /// Groups.
+    /// The number of groups.
     pub groups: u64,
-    /// Memberships in groups.
+    /// The number of group memberships.
     pub memberships: u64,
-    /// Clients.
+    /// The number of clients.
     pub clients: u64,
-    /// The first records that contradict others.
+    /// Descriptions of the first inconsistent records.
     pub faults: Vec<String>,
 }
 
@@ -41,8 +41,8 @@ impl Inventory {
     }
 }
 
-/// Reads all realms, people, groups, memberships, managers, roles, clients and VOs, and checks that each record names only others that
-/// exist, that people are found by their names, and that every realm can sign tokens.
+/// Reads all realms, users, groups, memberships, group managers, roles, clients and VOs. Checks that every reference
+/// points to an existing record, that users can be found by name, and that every realm can sign tokens.
 ///
 /// # Errors
 /// When storage fails.
@@ -78,7 +78,7 @@ pub fn inventory(view: &View<'_>) -> Result<Inventory, Abort> {
             let person_is_there = view.get::<Users>(&(of.clone(), person))?.is_some();
             if !person_is_there || view.get::<Clients>(&(of.clone(), client.clone()))?.is_none() {
                 found.fault(|| {
-                    format!("client {client} of realm {of} is owned by {person}: one of them does not exist")
+                    format!("client {client} of realm {of} is owned by user {person}, but one of them does not exist")
                 });
             }
         }
@@ -99,10 +99,10 @@ fn people(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
         for person in some {
             found.people += 1;
             let (of, id) = &person.key;
-            in_realm(view, of, found, || format!("person {id}"))?;
+            in_realm(view, of, found, || format!("user {id}"))?;
             for name in UserByName::keys(&person.key, &person.row) {
                 if view.find::<UserByName>(&name)?.is_none_or(|named| named.key != person.key) {
-                    found.fault(|| format!("person {id} of realm {of} is not found by their name"));
+                    found.fault(|| format!("user {id} of realm {of} cannot be found by name"));
                 }
             }
         }
@@ -120,7 +120,7 @@ fn groups(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
             if let Some(parent) = one.row.parent()
                 && group::get(view, of, parent)?.is_none()
             {
-                found.fault(|| format!("group {id} of realm {of} lies below a group that does not exist"));
+                found.fault(|| format!("group {id} of realm {of} has a parent group that does not exist"));
             }
         }
     }
@@ -142,7 +142,7 @@ fn groups(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
             };
             let is_managed = role.group().map(|id| group::get(view, &of, id)).transpose()?;
             if !holder_is_there || is_managed.is_some_and(|group| group.is_none()) {
-                found.fault(|| format!("the role {role} of {holder} in realm {of} names somebody who does not exist"));
+                found.fault(|| format!("the role {role} of {holder} in realm {of} refers to a user or group that does not exist"));
             }
         }
     }
@@ -156,7 +156,8 @@ fn groups(view: &View<'_>, found: &mut Inventory) -> Result<(), Abort> {
     Ok(())
 }
 
-/// A deleted person or group is removed in steps, so leftovers of one are no contradiction.
+/// Checks that the user and the group of a record exist. Users and groups are deleted in steps, so the remains of one
+/// are not an inconsistency.
 fn belongs(
     view: &View<'_>,
     found: &mut Inventory,
@@ -164,11 +165,11 @@ fn belongs(
     (of, person, id): (&RealmId, UserId, GroupId),
 ) -> Result<(), Abort> {
     if view.get::<Users>(&(of.clone(), person))?.is_none() {
-        found.fault(|| format!("{what} of group {id} of realm {of} names person {person}, who does not exist"));
+        found.fault(|| format!("{what} of group {id} of realm {of} refers to user {person}, who does not exist"));
     }
     let is_there = group::get(view, of, id)?.is_some() || view.get::<GroupRemains>(&(of.clone(), id))?.is_some();
     if !is_there {
-        found.fault(|| format!("{what} of person {person} of realm {of} names group {id}, which does not exist"));
+        found.fault(|| format!("{what} of user {person} of realm {of} refers to group {id}, which does not exist"));
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! What an inventory counts, and which contradictions it names.
+//! Tests the record counts and the inconsistencies that an inventory reports.
 
 use super::{inventory, signing_faults};
 use crate::client::ClientPatch;

@@ -1,4 +1,4 @@
-//! The audit events that take rights away or give them back.
+//! Classifies the audit events that revoke or reinstate access.
 
 use serde_json::Value;
 
@@ -6,7 +6,7 @@ use crate::client::CertificateName;
 
 macro_rules! kinds {
     ($($(#[$doc:meta])* $kind:ident $name:literal $text:literal,)+) => {
-        /// What was taken away.
+        /// The kind of access that was revoked.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Kind {
             $($(#[$doc])* $kind,)+
@@ -15,7 +15,7 @@ macro_rules! kinds {
         impl Kind {
             const ALL: &[Self] = &[$(Self::$kind),+];
 
-            /// Its name in events, which never changes.
+            /// Returns the name used in audit events, which never changes.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -23,7 +23,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// What it means, for a list behind a number.
+            /// Returns the description that follows the count in a summary.
             #[must_use]
             pub const fn text(self) -> &'static str {
                 match self {
@@ -37,78 +37,78 @@ macro_rules! kinds {
 kinds! {
     /// An access token was revoked.
     AccessToken "access-token" "access tokens revoked",
-    /// A refresh token was revoked, or it, its code or its device code was used twice.
-    Grant "grant" "refresh tokens ended",
-    /// A person took back what they had allowed a client.
-    Approval "approval" "approvals of clients taken back",
-    /// A person was suspended.
-    Suspension "suspension" "people suspended",
-    /// A person was deleted.
-    Deletion "deletion" "people deleted, who come back suspended",
-    /// An account got an earlier end.
-    EndTime "end-time" "accounts given an earlier end",
-    /// A person ceased to be an administrator.
-    Administrator "administrator" "administrators who ceased to be one",
-    /// A person ceased to be a reader.
-    Reader "reader" "readers who ceased to be one",
-    /// Another role was taken from a person.
-    Role "role" "roles taken from people, or given an earlier end",
-    /// A role was taken from a group.
-    GroupRole "group-role" "roles taken from groups, or given an earlier end",
-    /// A role of an application was taken from a person.
-    AppRole "app-role" "roles of applications taken from people, or given an earlier end",
-    /// The same from a group.
-    GroupAppRole "group-app-role" "roles of applications taken from groups, or given an earlier end",
+    /// A refresh token was revoked, or a refresh token, authorization code or device code was reused.
+    Grant "grant" "refresh tokens revoked",
+    /// A user revoked their consent to a client.
+    Approval "approval" "consents revoked",
+    /// A user was suspended.
+    Suspension "suspension" "users suspended",
+    /// A user was deleted.
+    Deletion "deletion" "users deleted, who are restored as suspended",
+    /// An account was given an earlier end date.
+    EndTime "end-time" "accounts given an earlier end date",
+    /// A user's administrator role was revoked.
+    Administrator "administrator" "administrator roles revoked",
+    /// A user's reader role was revoked.
+    Reader "reader" "reader roles revoked",
+    /// Another administrative role was revoked from a user.
+    Role "role" "user roles revoked or given an earlier end date",
+    /// An administrative role was revoked from a group.
+    GroupRole "group-role" "group roles revoked or given an earlier end date",
+    /// An application role was revoked from a user.
+    AppRole "app-role" "application roles of users revoked or given an earlier end date",
+    /// An application role was revoked from a group.
+    GroupAppRole "group-app-role" "application roles of groups revoked or given an earlier end date",
     /// An application role was deleted.
     AppRoleDeletion "app-role-deletion" "application roles deleted",
-    /// An application role ceased to include another.
+    /// An application role no longer includes another role.
     AppRoleIncludes "app-role-includes" "application roles that include fewer roles",
-    /// A person was taken out of a group that has a role.
-    Member "member" "people taken out of groups that have a role",
-    /// A person ceased to manage a group.
-    Manager "manager" "managers of groups who ceased to be one",
-    /// An invitation's link ceased to be valid.
+    /// A user was removed from a group that has a role.
+    Member "member" "users removed from groups that have a role",
+    /// A user was removed as a group manager.
+    Manager "manager" "group managers removed",
+    /// An invitation's link became invalid.
     Invitation "invitation" "invitations revoked, used or sent again",
     /// A password was replaced or removed.
     Password "password" "passwords replaced or removed",
     /// A second factor was added or removed, or a recovery code used.
-    Factors "factors" "people whose second factors changed",
-    /// A certificate, an SSH key or an account elsewhere was taken from a person.
-    Identity "identity" "people who lost a certificate, an SSH key or a linked account",
-    /// A person's sessions and tokens were ended.
-    UserTokens "user-tokens" "people whose tokens were ended",
+    Factors "factors" "users whose second factors changed",
+    /// A certificate, an SSH key or a linked account was removed from a user.
+    Identity "identity" "users who lost a certificate, an SSH key or a linked account",
+    /// A user's sessions and tokens were revoked.
+    UserTokens "user-tokens" "users whose tokens were revoked",
     /// A client was disabled.
     ClientSuspension "client-suspension" "clients disabled",
     /// A client was deleted.
-    ClientDeletion "client-deletion" "clients deleted, which come back disabled",
-    /// A client's secret or keys were replaced, or the way in which it proves who it is.
+    ClientDeletion "client-deletion" "clients deleted, which are restored as disabled",
+    /// A client's secret, keys or authentication method were replaced.
     ClientSecret "client-secret" "client secrets replaced",
     /// An owner was removed from a client.
     ClientOwner "client-owner" "owners removed from clients",
-    /// A client's tokens were ended.
-    ClientTokens "client-tokens" "clients whose tokens were ended",
-    /// All tokens of a realm were ended.
-    RealmTokens "realm-tokens" "realms whose tokens were ended",
-    /// A signing key was withdrawn.
-    SigningKey "signing-key" "signing keys withdrawn",
-    /// What an audit event says was erased.
+    /// A client's tokens were revoked.
+    ClientTokens "client-tokens" "clients whose tokens were revoked",
+    /// All tokens of a realm were revoked.
+    RealmTokens "realm-tokens" "realms whose tokens were revoked",
+    /// A signing key was revoked.
+    SigningKey "signing-key" "signing keys revoked",
+    /// The content of an audit event was erased.
     ErasedEvent "erased-event" "audit events erased",
 }
 
 impl Kind {
-    /// By its name in events.
+    /// Returns the kind that has this name in audit events.
     pub(super) fn by_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
-    /// Whether an event that may be of this kind is.
+    /// Returns whether an event that can be of this kind actually is, given its changes.
     fn applies(self, changes: &Value) -> bool {
         let authority = |name: &str| changes.get("authority").is_some_and(|given| given == name);
         match self {
             Self::Administrator => authority("ROLE_ADMIN"),
             Self::Reader => authority("ROLE_READER"),
             Self::ClientTokens => changes.get("tokens_ended") == Some(&Value::Bool(true)),
-            // A new secret, or an update of what the client proves itself with.
+            // A new secret, or an update of the client's credentials.
             Self::ClientSecret => {
                 let names = CertificateName::ALL.iter().map(|name| name.name());
                 let fields =
@@ -120,25 +120,26 @@ impl Kind {
     }
 }
 
-/// The effect of an event on somebody's rights.
+/// The effect of an audit event on access.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Effect {
-    /// Takes it away.
+    /// Revokes access of these kinds.
     Takes(&'static [Kind]),
-    /// Gives back what an earlier event took.
+    /// Reinstates access that an earlier event revoked.
     GivesBack(&'static [Kind]),
-    /// As an earlier restore repeated it: the event says of which kind it is.
+    /// A revocation that an earlier restore repeated. The event specifies its kind.
     Repeats,
-    /// May narrow access, and is not repeated: comparing the two states finds it, and the restore lists it.
+    /// May narrow access, but is not repeated: comparing the two states finds the change, and the restore lists it.
     Listed,
-    /// Takes no access away, or only what a restore ends or takes from the last state anyway.
+    /// Revokes no access, or only access that a restore invalidates or copies from the last state anyway.
     Harmless,
 }
 
 use Effect::{GivesBack, Harmless, Listed, Repeats, Takes};
 
-/// Every event of this crate. Groups, policies and settings count as data, and so do members of groups without a role: they return
-/// as they were at the point, because that is what a restore is for, and are listed. Sessions end anyway.
+/// The effect of every event of this crate. Groups, policies and settings are treated as data, and so are memberships
+/// in groups without a role: they are rolled back to the restore point, which is the purpose of a restore, and are
+/// listed. Sessions are terminated anyway.
 const EVENTS: &[(&str, Effect)] = &[
     ("app_role.define", Takes(&[Kind::AppRoleIncludes])),
     ("app_role.delete", Takes(&[Kind::AppRoleDeletion])),
@@ -170,7 +171,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("device_code.deny", Harmless),
     ("device_code.reuse", Takes(&[Kind::Grant])),
     ("ending.approve", Harmless),
-    // The suspension or deletion that comes with it has an event of its own.
+    // The accompanying suspension or deletion has its own event.
     ("ending.stage", Harmless),
     ("group.add_manager", GivesBack(&[Kind::Manager])),
     ("group.add_member", Listed),
@@ -198,7 +199,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("held_end_date.drop", Harmless),
     ("held_end_date.drop_role", Harmless),
     ("held_end_date.hold", Harmless),
-    // No SCIM key counts after a restore.
+    // No SCIM key is valid after a restore.
     ("idm.add_key", Harmless),
     ("idm.agree", Harmless),
     ("idm.create", Harmless),
@@ -218,7 +219,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("invitation.send_again", Takes(&[Kind::Invitation])),
     ("invitation.turn_down", Listed),
     ("invitation.withdraw", Takes(&[Kind::Invitation])),
-    // Which keys were withdrawn is found by comparing the states.
+    // Revoked keys are found by comparing the states.
     ("key.activate", Harmless),
     ("key.allow_eddsa", Harmless),
     ("key.import", Harmless),
@@ -228,7 +229,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("letter.reset", Harmless),
     ("letter.set", Harmless),
     ("link.create", Harmless),
-    // The same transaction sets a password, which ends all links of the person.
+    // The same transaction sets a password, which invalidates all of the user's links.
     ("link.redeem", Harmless),
     ("message.drop", Harmless),
     ("message.retry", Harmless),
@@ -286,11 +287,11 @@ const EVENTS: &[(&str, Effect)] = &[
     ("sign_in.delayed", Harmless),
     ("sign_in.incomplete", Harmless),
     ("token.revoke", Takes(&[Kind::AccessToken])),
-    // It takes from the password that it is enough.
+    // Adding a factor narrows access: the password is no longer sufficient.
     ("user.add_factor", Takes(&[Kind::Factors])),
     ("user.create", Harmless),
     ("user.delete", Takes(&[Kind::Deletion])),
-    // Who was erased is erased again: see `crate::erasure`.
+    // Erased users are erased again: see `crate::erasure`.
     ("user.erase", Harmless),
     ("user.erased", Harmless),
     ("user.expire", Harmless),
@@ -327,18 +328,18 @@ const EVENTS: &[(&str, Effect)] = &[
     ("vo.update", Listed),
 ];
 
-/// The name of every event of this crate.
+/// Returns the name of every event of this crate.
 #[cfg(test)]
 pub(crate) fn events() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().map(|(name, _)| *name)
 }
 
-/// The names of the events that can narrow access. A restore repeats or lists each of them.
+/// Returns the names of the events that can narrow access. A restore repeats or lists each of them.
 pub fn restricting_events() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().filter(|(_, effect)| matches!(effect, Takes(_) | Listed)).map(|(name, _)| *name)
 }
 
-/// The kinds of what an event took away, or (`true`) gave back.
+/// Returns the kinds of access that an event affects, and `true` if it reinstates rather than revokes them.
 pub(super) fn of_event<'a>(what: &str, changes: &'a Value) -> (impl Iterator<Item = Kind> + use<'a>, bool) {
     let effect = EVENTS.iter().find(|(known, _)| *known == what).map_or(Harmless, |(_, effect)| *effect);
     let repeated = || changes.get("kind").and_then(Value::as_str).and_then(Kind::by_name);
@@ -360,11 +361,11 @@ mod tests {
 
     use super::*;
 
-    /// Texts that look like names of events in files that record some, and are none.
+    /// String literals in files that record events which look like event names, but are not.
     const OTHERS: &[&str] =
         &["certificates.display", "lifecycle.status", "linked.issuer", "linked.kind", "linked.subject", "wlcg.groups"];
 
-    /// The code of every file that records events, without tests.
+    /// Appends to `out` the source of every file that records events, without its tests.
     fn recording(folder: &Path, records: &Regex, out: &mut String) {
         for entry in std::fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
@@ -381,7 +382,7 @@ mod tests {
         }
     }
 
-    /// A new event must be told to take power away, or not.
+    /// Every new event must be classified as revoking access or not.
     #[test]
     fn the_table_has_every_event_of_the_domain_and_no_other() {
         let mut code = String::new();

@@ -1,4 +1,4 @@
-//! Records that a restore takes from the last state, because other systems or users already rely on them.
+//! Records that a restore copies from the last state, because other systems or users already rely on them.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::ids::RealmId;
 use crate::receiver::{self, Receivers, SentPeople};
 use crate::{erasure, realm, user};
 
-/// Records that one transaction writes. Each is a few of the mutations that a transaction may hold.
+/// The number of records that one transaction writes. Each uses a few of the mutations that a transaction may hold.
 const STEP: usize = 50;
 
 type Steps<'a> = Result<Vec<RestoreStep<'a>>, Abort>;
@@ -22,7 +22,7 @@ fn realm_ids(past: &View<'_>) -> Result<BTreeSet<RealmId>, Abort> {
     Ok(realm::list(past)?.into_iter().map(|realm| realm.key).collect())
 }
 
-/// The steps that write these records.
+/// Returns the steps that write these records.
 pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreStep<'static>> {
     let step = |records: &[(T::Key, T::Row)]| -> RestoreStep<'static> {
         let records = records.to_vec();
@@ -52,7 +52,7 @@ pub(super) fn records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) -> Step
 pub(crate) fn sent_people<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let mut ledgers = BTreeSet::new();
     for target in past.scan::<Receivers>(&(), None, usize::MAX)? {
-        // The ids that another server has assigned would name the wrong accounts at this one.
+        // Ids that another server has assigned would identify the wrong accounts at this one.
         if last.get::<Receivers>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
             ledgers.insert((target.key.0.clone(), receiver::ledger(&target)));
         }
@@ -69,26 +69,26 @@ pub(crate) fn sent_people<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> 
     Ok(put_steps::<SentPeople>(&records))
 }
 
-/// See [`take_signing_keys`].
+/// Returns a [`take_signing_keys`] step for each realm.
 pub(crate) fn signing_keys<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| take_signing_keys(tx, last, &realm).map(drop)) };
     Ok(realm_ids(past)?.into_iter().map(step).collect())
 }
 
-/// See [`take_vo_signers`].
+/// Returns a [`take_vo_signers`] step for each realm.
 pub(crate) fn vo_signers<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| take_vo_signers(tx, last, &realm)) };
     Ok(realm_ids(past)?.into_iter().map(step).collect())
 }
 
-/// See [`keep_audit_events`].
+/// Returns a [`keep_audit_events`] step for the cluster's audit chain and for each realm's.
 pub(crate) fn retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let step = |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_audit_events(tx, last, &chain).map(drop)) };
     let realms = realm_ids(past)?.into_iter().map(|realm| Chain::Realm(realm.to_string()));
     Ok([Chain::Cluster].into_iter().chain(realms).map(step).collect())
 }
 
-/// See [`take_refresh_families`].
+/// Returns the [`take_refresh_families`] steps for the families that were used after the restore point.
 pub(crate) fn refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let (mut families, mut steps) = (UsedFamilies::new(past, last), Vec::<RestoreStep<'a>>::new());
     while let Some(keys) = families.next_step()? {
@@ -97,7 +97,7 @@ pub(crate) fn refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps
     Ok(steps)
 }
 
-/// Erases again the users who were erased after the restore point.
+/// Returns the steps that repeat the erasure of users who were erased after the restore point.
 pub(crate) fn erasures<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
     let mut steps = Vec::<RestoreStep<'a>>::new();
     for realm in realm_ids(past)? {

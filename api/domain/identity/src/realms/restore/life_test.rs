@@ -1,4 +1,4 @@
-//! What counts after a restore, and after several.
+//! Tests which tokens and sessions are valid after one or more restores.
 
 use prost::Message;
 use raft_store_core::{Level, Read as _, Revision, StoreError};
@@ -19,7 +19,7 @@ fn world() -> World {
     world
 }
 
-/// Changes something, so that the next token has a later revision.
+/// Commits a write, so that the next token has a later revision.
 fn write(world: &World) {
     world.commit(|tx| tx.touch::<realm::RealmNotBefore>(&crate::RealmId::parse("elsewhere").unwrap()));
 }
@@ -55,7 +55,7 @@ fn each_of_several_restores_ends_what_it_lost() {
     for (token, counts) in [(&one, true), (&two, true), (&lost_of_first, false), (&lost_of_second, false)] {
         assert_eq!(third.active(token), counts);
     }
-    // A restore to before the first one: the whole second life is lost.
+    // A restore to a point before the first restore loses the entire second incarnation.
     let again = begin(&at_the_point, 2);
     for (token, counts) in [(&one, true), (&two, false), (&lost_of_first, false), (&lost_of_second, false)] {
         assert_eq!(again.active(token), counts);

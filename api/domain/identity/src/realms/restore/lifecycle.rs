@@ -13,29 +13,32 @@ use crate::tables::OfPeople;
 /// A transaction of the restored cluster.
 pub type RestoreStep<'a> = Box<dyn Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a>;
 
-/// Returns the steps that take records from the last state (second argument) into the state at the restore point (first).
+/// A function that returns the steps that copy records from the last state (second argument) into the state at the
+/// restore point (first argument).
 pub(crate) type LatestPlanner = for<'a> fn(&View<'_>, &'a View<'a>) -> Result<Vec<RestoreStep<'a>>, Abort>;
 
-/// Describes how a record's change after the restore point narrowed access; `None` if it did not, or if the restore repeats it.
+/// A function that describes how a record's change after the restore point narrowed access. It returns `None` if the
+/// change did not, or if the restore repeats it.
 pub(crate) type Comparator<T> = fn(&Comparison<'_>, &RowChange<T>) -> Result<Option<Narrowing>, Abort>;
 
 /// An action of a restore on a table. Unless an action says otherwise, records are as they were at the restore point.
 pub(crate) enum OnRestore<T: Table> {
-    /// Rolled back and nothing else. Only for tables whose changes never take access away.
+    /// Records are only rolled back. Use this only for tables whose changes never revoke access.
     RollBack,
-    /// Audit events that took access away are repeated; `kind.rs` lists them.
+    /// Audit events that revoked access are repeated; `kind.rs` lists them.
     Repeat,
     /// Changes that narrowed access and are not repeated are listed for the operator.
     List(Comparator<T>),
     /// Records that were written after the restore point are copied from the last state. Keys must begin with the realm.
     KeepLatest,
-    /// The same, by a function that chooses or adapts the records.
+    /// Like [`Self::KeepLatest`], with a function that selects or adapts the records.
     KeepLatestBy(LatestPlanner),
     /// Deadlines are rewritten so that they do not act on changes that the restore has lost.
     Hold(HoldRule),
-    /// Held by the code that reads the table, which checks for a restore. The text explains it to the operator.
+    /// Deadlines are held by the code that reads the table, which checks for a restore. The text explains this to the
+    /// operator.
     HoldOnRead(&'static str),
-    /// Ended by the code that reads the table, which rejects records from before a restore.
+    /// Records are invalidated by the code that reads the table, which rejects those from before a restore.
     End,
 }
 
@@ -56,11 +59,11 @@ pub(crate) enum OnScrub<T: Table> {
 pub(crate) enum OnExtract {
     /// The records of the extracted users and groups are written.
     Written,
-    /// Has records of users, and perhaps of groups, that are not written. Every extract names the table.
+    /// The table has records of users, and perhaps of groups, that are not written. Every extract reports the table.
     OmittedForUsers,
-    /// Has records of groups that are not written. The extract of a group names the table.
+    /// The table has records of groups that are not written. The extract of a group reports the table.
     OmittedForGroups,
-    /// Has nothing that belongs to a user or a group.
+    /// The table has no records that belong to a user or a group.
     Unrelated,
 }
 
@@ -89,7 +92,7 @@ pub(crate) enum RestoreAction {
     End,
 }
 
-/// The declaration of table `T`.
+/// The lifecycle declaration of table `T`.
 pub(crate) struct Lifecycle<T: Table> {
     restore: &'static [OnRestore<T>],
     scrub: OnScrub<T>,
@@ -97,7 +100,7 @@ pub(crate) struct Lifecycle<T: Table> {
 }
 
 impl<T: Table> Lifecycle<T> {
-    /// Evaluated at compile time, so an inconsistent declaration does not compile.
+    /// Creates a declaration. This is evaluated at compile time, so an inconsistent declaration does not compile.
     pub(crate) const fn new(
         of_people: OfPeople,
         restore: &'static [OnRestore<T>],
@@ -107,7 +110,7 @@ impl<T: Table> Lifecycle<T> {
         assert!(
             !matches!(of_people, OfPeople::Themselves | OfPeople::Removed(..))
                 || matches!(extract, OnExtract::Written | OnExtract::OmittedForUsers),
-            "an extract must write the records of a user, or name the table"
+            "an extract must write the records of a user, or report the table as omitted"
         );
         Self { restore, scrub, extract }
     }
@@ -122,11 +125,11 @@ pub(crate) trait TableLifecycle {
     fn on_restore(&self) -> Vec<RestoreAction>;
     fn on_scrub(&self) -> ScrubAction;
     fn on_extract(&self) -> OnExtract;
-    /// Whether the table has a live record, in one realm or in any.
+    /// Returns whether the table has a live record, in one realm or in any.
     fn has_records(&self, view: &View<'_>, realm: Option<&RealmId>) -> Result<bool, Abort>;
-    /// The changes that [`OnRestore::List`] finds.
+    /// Returns the changes that [`OnRestore::List`] finds.
     fn restrictions(&self, comparison: &Comparison<'_>) -> Result<Vec<Restriction>, Abort>;
-    /// The steps of [`OnScrub::Rewrite`], and the number of records that they rewrite.
+    /// Returns the steps of [`OnScrub::Rewrite`], and the number of records that they rewrite.
     fn scrub_steps(&self, view: &View<'_>) -> Result<(Vec<RestoreStep<'static>>, u64), Abort>;
 }
 

@@ -1,31 +1,34 @@
-//! Tokens, sessions, people and clients after a restore.
+//! Tokens, sessions, users and clients after a restore.
 //!
-//! A restore builds the state as it was at a point in time, and begins a new life of the cluster with it. Two states are
-//! at hand then: the one at the *point*, which goes on living, and the *last* one known of the old life.
+//! A restore rebuilds the state as it was at a point in time, and starts a new incarnation of the cluster with it. Two
+//! states are then available: the one at the *restore point*, which the cluster continues from, and the *last* known
+//! state of the old incarnation.
 //!
 //! # Tokens
 //!
-//! A token carries the revision of the state that it was issued from. Those issued up to the point go on counting, later
-//! ones end ([`begin_life`]). What remains, because a revision is no time:
+//! A token carries the revision of the state from which it was issued. Tokens issued up to the restore point stay
+//! valid, and later ones are revoked ([`begin_life`]). Because a revision is not a time, these gaps remain:
 //!
-//! - A token issued after the point from a state that is not newer than the point's goes on counting: while nobody
-//!   wrote anything, or by a node that lagged behind or had lost the quorum, for the realm's grace at most.
-//! - Where the point was named by a time, tokens issued within that last second may fall on either side of it: the
-//!   revision decides, not `iat`.
-//! - ID tokens, and what travels with a browser during a sign-in, have no revision. They open nothing, and end by their
-//!   own time. Tokens of another issuer, if they are ever accepted, would have to be judged by `iat` against
-//!   [`PastLife::point_ms`].
-//! - Programs that verify tokens offline know nothing of all this.
+//! - A token that was issued after the restore point from a state no newer than the point stays valid. That happens
+//!   while nothing was written, or on a node that lagged behind or had lost the quorum, for at most the realm's grace
+//!   period.
+//! - If the restore point was specified as a time, tokens issued within that last second may fall on either side of it:
+//!   the revision decides, not `iat`.
+//! - ID tokens, and the values that a browser carries during a sign-in, have no revision. They grant no access, and
+//!   expire on their own. Tokens of another issuer, if they are ever accepted, would have to be checked by comparing
+//!   `iat` with [`PastLife::point_ms`].
+//! - Programs that verify tokens offline know nothing about any of this.
 //!
-//! # Access that was taken away
+//! # Revoked access
 //!
-//! [`withdrawals_since`] reads the audit events after the point, [`summary`] lists the revocations that still stand, and
-//! [`Withdrawals::without_author`] leaves out what one author did. A [`RestorePlan`] adds what each table declares in
-//! [`tables`](mod@crate::tables): the restrictions that are reverted, the deadlines that are held, and the records that come from the last
-//! state. All that is for before anything is written; [`RestorePlan::steps`] are the transactions of the new life.
+//! [`withdrawals_since`] reads the audit events after the restore point, [`summary`] lists the revocations that are
+//! still in effect, and [`Withdrawals::without_author`] excludes the changes of one author. A [`RestorePlan`] adds what
+//! each table declares in [`tables`](mod@crate::tables): the restrictions that are reverted, the deadlines that are put
+//! on hold, and the records that come from the last state. All of this happens before anything is written;
+//! [`RestorePlan::steps`] are the transactions of the new incarnation.
 //!
-//! The state at the point must be viewed at the time of the point, and the last one at its own: what has expired since
-//! would not be seen.
+//! The state at the restore point must be viewed at the time of that point, and the last state at its own time.
+//! Otherwise records that have expired since would not be visible.
 
 mod begin;
 mod chains;

@@ -15,11 +15,12 @@ use crate::tables::LIFECYCLES;
 pub struct HeldDeadlines {
     /// The number of records; `None` if they are not counted.
     pub count: Option<usize>,
-    /// The effect on them, and the command that shows them.
+    /// The effect on the records, and the command that lists them.
     pub text: &'static str,
 }
 
-/// Everything that a restore changes in the state at the restore point, and what it reverts. Making a plan writes nothing.
+/// Everything that a restore changes in the state at the restore point, and the restrictions that it reverts. Creating
+/// a plan writes nothing.
 pub struct RestorePlan {
     /// The revocations that are repeated.
     pub withdrawals: Withdrawals,
@@ -27,9 +28,9 @@ pub struct RestorePlan {
     pub reverted: Vec<Restriction>,
     /// The deadlines that are held.
     pub held: Vec<HeldDeadlines>,
-    /// The names of the tables with records that are taken from the last state.
+    /// The names of the tables with records that are copied from the last state.
     pub kept_latest: Vec<&'static str>,
-    /// The names of the tables with records that end.
+    /// The names of the tables with records that the restore invalidates.
     pub ended: Vec<&'static str>,
     hold_steps: Vec<RestoreStep<'static>>,
 }
@@ -71,7 +72,7 @@ impl RestorePlan {
         Ok(Self { withdrawals, reverted, held, kept_latest, ended, hold_steps })
     }
 
-    /// The transactions of the restored cluster, in order. Its cluster level must be
+    /// Returns the transactions of the restored cluster, in order. The cluster level must be
     /// [`Level::RELEASE_0_4`](raft_store_core::Level::RELEASE_0_4) or higher.
     ///
     /// # Errors
@@ -94,7 +95,7 @@ impl RestorePlan {
         for hold in &self.hold_steps {
             steps.push(Box::new(move |tx| hold(tx)));
         }
-        // Last, so that a revocation overrides whatever was copied or held.
+        // Revocations come last, so that they override any record that was copied or held.
         for withdrawal in self.withdrawals.iter() {
             let copies_credentials = !self.withdrawals.distrusted.contains(withdrawal);
             steps.push(Box::new(move |tx| repeat_with(tx, last, withdrawal, copies_credentials).map(drop)));

@@ -1,4 +1,5 @@
-//! The effects of the tables' declarations on a restore: records from the last state, held deadlines and listed restrictions.
+//! Tests the effects of the tables' declarations on a restore: records from the last state, held deadlines and listed
+//! restrictions.
 
 use raft_store_core::{Read as _, Table, Tx};
 
@@ -40,7 +41,8 @@ fn listed(past: &World, last: &World) -> Vec<String> {
     plan(past, last, found(past, last)).reverted.into_iter().map(|one| one.change).collect()
 }
 
-/// The restrictions listed when a record changes after the restore point; `None`: it is deleted.
+/// Returns the restrictions that are listed when a record changes after the restore point. If `after` is `None`, the
+/// record is deleted.
 fn listed_for<T: Table>(key: &T::Key, before: &T::Row, after: Option<&T::Row>) -> Vec<String> {
     let last = with_anna();
     put::<T>(&last, key, before);
@@ -94,7 +96,7 @@ fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
     assert_eq!(listed(&past, &last), ["the account expired; its tokens stay revoked"]);
 }
 
-/// Whether the restore revokes Anna's tokens from before the restore point.
+/// Returns whether the restore revokes Anna's tokens from before the restore point.
 fn revokes_tokens(past: &World, last: &World, withdrawals: Withdrawals) -> bool {
     let new = restore(past, last, withdrawals);
     new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap() > Some(past.revision())
@@ -124,7 +126,8 @@ fn a_user_in_a_grace_period_keeps_their_tokens() {
 
 #[test]
 fn only_leaving_out_the_cause_of_an_expiry_brings_back_the_tokens() {
-    // The end date at the restore point, who sets the date that passes, and who extends the expired account.
+    // Each case gives the end date at the restore point, the author of the date that passes, and the author who extends
+    // the expired account.
     for (restored_end, expires, extends, stay_revoked) in [
         (Some(START.0 + 1000), None, sync(), true),
         (Some(START.0 + 1000), Some(sync()), sync(), true),

@@ -1,7 +1,7 @@
-//! Refresh tokens after a restore: the last ones known.
+//! Copies the latest refresh tokens into the restored state.
 //!
-//! A refresh replaces the client's token, and no event tells of it. If the state at the point stayed as it is, the
-//! client's token would count as stolen, and the one before it would work again.
+//! A refresh replaces the client's token without an audit event. If the state at the restore point were left unchanged,
+//! the client's current token would be treated as stolen, and the previous token would work again.
 
 use raft_store_core::{Abort, Read, Revision, Tx, View};
 
@@ -10,12 +10,12 @@ use crate::ids::RealmId;
 use crate::refresh::RefreshFamilies;
 use crate::token::{self, EndedGrants, GrantId};
 
-/// Families that one transaction takes over: each is at most three mutations of its 512.
+/// The number of families that one transaction copies. Each uses at most three of its 512 mutations.
 const STEP: usize = 100;
 
 type Key = (RealmId, GrantId);
 
-/// Finds the refresh families of the point whose token was replaced after it.
+/// A scan for the refresh token families that exist at the restore point and whose token was replaced after it.
 pub struct UsedFamilies<'a, L> {
     past: &'a View<'a>,
     last: &'a L,
@@ -24,13 +24,13 @@ pub struct UsedFamilies<'a, L> {
 }
 
 impl<'a, L: Read> UsedFamilies<'a, L> {
-    /// `past` is the state at the point, `last` the last one known.
+    /// Creates a scanner. `past` is the state at the restore point, and `last` is the last known state.
     #[must_use]
     pub const fn new(past: &'a View<'a>, last: &'a L) -> Self {
         Self { past, last, walk: Walk::new(), found: Vec::new() }
     }
 
-    /// The families for the next transaction with [`take_refresh_families`]; `None`: there are no more.
+    /// Returns the families for the next [`take_refresh_families`] transaction, or `None` if there are no more.
     ///
     /// # Errors
     /// When storage fails.
@@ -49,15 +49,17 @@ impl<'a, L: Read> UsedFamilies<'a, L> {
     }
 }
 
-/// When the access tokens of a grant were last ended.
+/// Returns the revision at which the access tokens of a grant were last revoked.
 fn ended(read: &impl Read, key: &Key) -> Result<Option<Revision>, Abort> {
     Ok(read.get::<EndedGrants>(key)?.map(|ended| ended.revision))
 }
 
-/// Takes over these families as they were last, with the end of their older access tokens. Says how many it took.
+/// Copies these families from the last state, including the revocation of their older access tokens. Returns the number
+/// copied.
 ///
-/// Those that exist in only one of the states stay as they are: what ended one is a [`Withdrawal`](super::Withdrawal).
-/// Where that is left out, a client may hold a later token than the one of the point; its user signs in again.
+/// Families that exist in only one of the states are left unchanged: the revocation of a family is a
+/// [`Withdrawal`](super::Withdrawal). If that revocation is left out, a client may hold a newer token than the one at
+/// the restore point, and its user has to sign in again.
 ///
 /// # Errors
 /// When storage fails.

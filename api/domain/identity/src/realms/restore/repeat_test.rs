@@ -1,4 +1,4 @@
-//! What took power away after the point is found, listed and repeated.
+//! Tests that revocations after the restore point are found, listed and repeated.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use crate::testing::{START, World, id, root, vo};
 use crate::user::{self, Authority, LinkedIdentity, Provenance};
 use crate::{Caller, audit, consent, password, session, token};
 
-/// A broken synchronisation is often what a restore is for.
+/// A faulty synchronisation is a common reason for a restore.
 #[test]
 fn without_the_synchronisation_everybody_can_sign_in_and_the_revoked_token_stays_dead() {
     const PEOPLE: u16 = 512;
@@ -51,7 +51,7 @@ fn without_the_synchronisation_everybody_can_sign_in_and_the_revoked_token_stays
     assert!(!(1..=PEOPLE).any(|number| is_active(&with_all, of(number))));
 }
 
-/// What is done after the point, of which kind it is, and what must hold afterwards in the new life.
+/// An action after the restore point, its revocation kind, and the condition that must hold in the restored cluster.
 type Case = (fn(&Scene), Kind, fn(&Scene) -> bool);
 
 const CASES: &[Case] = &[
@@ -143,7 +143,7 @@ fn elsewhere(subject: &str) -> LinkedIdentity {
     LinkedIdentity { kind: 1, issuer: "https://idp.example".into(), subject: subject.into(), ..Default::default() }
 }
 
-/// People and clients, and the refresh token that `web` got at the point.
+/// Users and clients, and the refresh token that `web` holds at the restore point.
 struct Scene {
     flow: Flow,
     held: String,
@@ -180,7 +180,7 @@ fn each_withdrawal_is_found_and_repeated() {
         assert!(!holds(&new), "{kind:?}: it holds before");
         assert_eq!(repeat_all(&new.flow.world, &last.flow.world, &all), 1, "{kind:?}");
         assert!(holds(&new), "{kind:?}");
-        // A restore of the old state, with the new life as the last one known, finds it again.
+        // A restore of the old state, with the new incarnation as the last known state, finds the revocation again.
         let again = found(&past, &new.flow.world);
         assert_eq!((kinds(&again), &again[0].author), (kinds(&all), &all[0].author), "{kind:?}");
     }

@@ -1,12 +1,12 @@
-//! For how long audit events are kept after a restore.
+//! The retention of audit events after a restore.
 
 use raft_store_core::{Abort, Chain, Read, Tx};
 
 use crate::access::Caller;
 use crate::audit::{self, Retentions};
 
-/// Keeps the events of a chain for the longer of the times that were set at the point and last. Otherwise a job would
-/// delete what somebody has since decided to keep. Says whether that changed anything.
+/// Sets a chain's retention to the longer of its values at the restore point and in the last state. Otherwise a job
+/// would delete events that were meant to be kept after a later change. Returns whether the retention changed.
 ///
 /// # Errors
 /// When storage fails.

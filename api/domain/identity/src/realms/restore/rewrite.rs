@@ -1,7 +1,7 @@
-//! How the records of a scrubbed copy are rewritten. Each function gets a record and its serial number in its realm.
+//! Rewrites the records of a scrubbed copy. Each function receives a record and its serial number within its realm.
 //!
-//! Users, groups and clients are built from nothing and take over only the fields that are listed here, so a field that is added
-//! later stays out of the copy by default.
+//! Users, groups and clients are built from scratch and keep only the fields that are listed here, so a field that is
+//! added later stays out of the copy by default.
 #![expect(clippy::unnecessary_wraps, reason = "every rewriter has the same signature")]
 
 use std::collections::BTreeSet;
@@ -21,12 +21,12 @@ use crate::user::{Email, Label, Name, Status, User, Users};
 
 /// The prefix of a new user name. A number follows.
 pub const LOGIN: &str = "person-";
-/// The domain of all new addresses: nobody can have it (RFC 2606 §2).
+/// The domain of all new email addresses. It cannot be registered (RFC 2606 §2).
 const DOMAIN: &str = "example.invalid";
-/// Replaces a text that must not be empty.
+/// The replacement for a text that must not be empty.
 const PLACEHOLDER: &str = "scrubbed";
 
-/// Replaces the paths in scopes that belong to one user: they often name a home directory.
+/// Replaces the paths in scopes that belong to one user, because they often name a home directory.
 fn without_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
     let without_path = |scope: &str| {
         scope.split_once(":/").map_or_else(|| scope.to_owned(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
@@ -68,7 +68,7 @@ pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Resul
 }
 
 pub(crate) fn group(Stored { row: old, .. }: Stored<Groups>, _: u64) -> Result<Group, Abort> {
-    // Which labels a group has decides what tokens carry; what they say may be about people.
+    // The names of a group's labels determine what tokens carry, but their values may be personal data.
     let label = |old: Label| Label { value: String::new(), ..old };
     Ok(Group {
         name: old.name,
@@ -131,11 +131,11 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
 
 pub(crate) fn realm(Stored { row, .. }: Stored<Realms>, _: u64) -> Result<Realm, Abort> {
     Ok(Realm {
-        // The address of a help desk is often a personal one.
+        // The address of a help desk is often a personal address.
         support_mail: String::new(),
         support_url: String::new(),
         requests_mail: String::new(),
-        // No user of the copy has a second factor, or gets the email for their first one.
+        // No user of the copy has a second factor, or can receive the email needed to add the first one.
         second_factor_for: 0,
         second_factor_groups: String::new(),
         passwords_for_administrators_only: false,
@@ -172,7 +172,7 @@ pub(crate) fn catalogue(Stored { mut row, .. }: Stored<RoleCatalogues>, _: u64) 
     Ok(row)
 }
 
-/// The copy has no identity sources, and an email domain can be a single person's.
+/// Scrubs an organisation. The copy has no identity sources, and an email domain can belong to a single individual.
 pub(crate) fn organisation(Stored { row, .. }: Stored<Organisations>, number: u64) -> Result<Organisation, Abort> {
     Ok(Organisation {
         name: format!("Organisation {number}"),

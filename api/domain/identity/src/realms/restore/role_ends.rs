@@ -23,10 +23,10 @@ pub struct HeldRoleEnd {
     /// The end date at the restore point.
     #[prost(uint64, tag = "1")]
     pub end_ms: u64,
-    /// When the restore took place.
+    /// When the restore was performed.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// The end date in the last state, which applies meanwhile; zero: none.
+    /// The end date in the last state, which applies meanwhile; zero if there is none.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
 }
@@ -48,7 +48,7 @@ impl Table for HeldRoleEnds {
     const SINCE: Level = Level::RELEASE_0_4;
 }
 
-/// A role's record in either table.
+/// The record of a granted role, from either of the two role tables.
 #[derive(Clone)]
 enum Grant {
     Administrative(Role, GivenRole),
@@ -74,7 +74,7 @@ impl Grant {
         }
     }
 
-    /// Writes the record with another end date, and the audit event of a grant.
+    /// Writes the record with another end date, and records the audit event of a grant.
     fn put(
         &self,
         tx: &mut Tx<'_>,
@@ -182,11 +182,11 @@ pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort
     Ok(holds)
 }
 
-/// Gives a role its held end date again, which revokes the role if that date has passed. Returns `false` if the role was revoked
-/// or got another end date since the restore; the held date is dropped then.
+/// Reapplies a role's held end date, which revokes the role if that date has passed. Returns `false`, and drops the
+/// held date, if the role was revoked or given another end date since the restore.
 ///
 /// # Errors
-/// Inner: [`HeldError::NotHeld`].
+/// Inner error: [`HeldError::NotHeld`].
 pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> Decided<bool, HeldError> {
     let allowed = access::may(tx, &key.0, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return refuse(HeldError::NotHeld) };
@@ -200,12 +200,12 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
     Ok(TxDecision::Commit(Ok(grant.is_some())))
 }
 
-/// The role of a held date, unless it was revoked or given another end date since the restore.
+/// Returns the role grant of a held date, unless it was revoked or given another end date since the restore.
 fn unchanged_grant(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<Option<Grant>, Abort> {
     Ok(Grant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
 }
 
-/// The current status of the role of a held date.
+/// Returns the current status of the role of a held date.
 pub(crate) fn held_role_end_status(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
     let current_end_ms = Grant::get(read, &held.key)?.map(|grant| grant.ends_ms());
     Ok(HeldStatus { current_end_ms, is_superseded: unchanged_grant(read, held)?.is_none() })
@@ -214,7 +214,7 @@ pub(crate) fn held_role_end_status(read: &impl Read, held: &Stored<HeldRoleEnds>
 /// Drops the held end date of a role, which keeps its extension.
 ///
 /// # Errors
-/// Inner: [`HeldError::NotHeld`].
+/// Inner error: [`HeldError::NotHeld`].
 pub fn drop_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> Decided<(), HeldError> {
     let allowed = access::may(tx, &key.0, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return refuse(HeldError::NotHeld) };
@@ -228,7 +228,7 @@ fn record_drop(tx: &mut Tx<'_>, held: &Stored<HeldRoleEnds>, allowed: &Allowed<'
     allowed.record(tx, "held_end_date.drop_role", &held.key.1.to_string(), changes)
 }
 
-/// At most `limit` held end dates of roles in a realm, or of one user's roles, after `after`.
+/// Lists at most `limit` held end dates of roles in a realm, or of one user's roles, starting after the key `after`.
 pub(crate) fn held_role_ends(
     view: &View<'_>,
     (realm, of): (&RealmId, Option<UserId>),

@@ -1,5 +1,5 @@
-//! What a copy for tests gets anew, because it can't be without: signing keys and secrets of realms, and if wanted a password
-//! for everybody.
+//! Generates the secrets that a scrubbed copy needs: each realm's signing keys and secret, and optionally one password
+//! for all users.
 
 use raft_store_core::{Abort, Chain, Stored, Tx, View};
 use serde_json::json;
@@ -16,7 +16,7 @@ use crate::realm::secrets::{self, CLIENT_SECRET_KEY_LEN};
 use crate::user::{Status, Users};
 use crate::{event, realm};
 
-/// People whose passwords are set by one transaction.
+/// The number of users whose passwords one transaction sets.
 const STEP: usize = 100;
 
 /// The new keys and secret of a realm.
@@ -26,10 +26,10 @@ pub struct FreshSecrets {
     client_secret_key: [u8; CLIENT_SECRET_KEY_LEN],
 }
 
-/// Makes keys and a secret for each realm. `fill` gives random bytes. Takes a second or so for each.
+/// Generates keys and a secret for each realm. `fill` supplies random bytes. Takes about a second per realm.
 ///
 /// # Errors
-/// Inner: when the generator fails. Outer: when storage fails.
+/// The inner result is an error when key generation fails, the outer one when storage fails.
 pub fn fresh_secrets(view: &View<'_>, fill: &dyn Fn(&mut [u8])) -> Result<Result<Vec<FreshSecrets>, KeyError>, Abort> {
     let make = |realm: Stored<Realms>| {
         let eddsa = realm.row.id_token_algs.contains(&IdTokenAlg::EdDsa.stored()).then_some(SigningAlg::EdDsa);
@@ -47,19 +47,19 @@ pub fn fresh_secrets(view: &View<'_>, fill: &dyn Fn(&mut [u8])) -> Result<Result
     Ok(realm::list(view)?.into_iter().map(make).collect())
 }
 
-/// Gives a realm its new keys and secret.
+/// Stores a realm's new keys and secret.
 ///
 /// # Errors
 /// When storage fails.
 pub fn renew(tx: &mut Tx<'_>, fresh: &FreshSecrets) -> Result<(), Abort> {
     for key in &fresh.keys {
         let stored = keys::store(tx, &fresh.realm, key, KeyState::Active)?;
-        stored.map_err(|_| Abort::corrupt("a realm has signing keys before it gets new ones"))?;
+        stored.map_err(|_| Abort::corrupt("a realm already has signing keys before its new ones are stored"))?;
     }
     secrets::store(tx, &fresh.realm, &fresh.client_secret_key)
 }
 
-/// Writes into the cluster's audit chain what this copy is.
+/// Records in the cluster's audit chain that this is a scrubbed copy.
 ///
 /// # Errors
 /// When storage fails.
@@ -69,7 +69,7 @@ pub fn note_scrub(tx: &mut Tx<'_>, backup: &str, scrubbed: Scrubbed) -> Result<(
     event::record(tx, &Chain::Cluster, "cluster.scrub", backup, changes, &Caller::system())
 }
 
-/// People who can have a password, for one transaction each.
+/// Lists the users who can have a password, in batches of one transaction each.
 ///
 /// # Errors
 /// When storage fails.
@@ -83,7 +83,7 @@ pub fn password_steps(view: &View<'_>) -> Result<Vec<Vec<(RealmId, UserId)>>, Ab
     Ok(steps)
 }
 
-/// Gives all of them the same password.
+/// Sets the same password for all of these users.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! The records that a copy for tests keeps.
+//! Selects the records that a scrubbed copy keeps.
 
 use std::collections::HashSet;
 
@@ -8,19 +8,20 @@ use raft_store_core::{Index, Key as _, KeyReader, Set as _};
 use crate::tables::LIFECYCLES;
 use crate::user::{UserByEmail, UsersWithEmail};
 
-/// Tables, indexes and sets with smaller numbers are the store's own. It decides for itself what stays of them.
+/// Tables, indexes and sets with lower ids belong to the store, which decides for itself which of their records to
+/// keep.
 const FIRST: u16 = 100;
-/// Bytes of an entry of the index by expiry before the key of its record: the kind, and the moment.
+/// The number of bytes before the record's key in an expiry index entry: the kind and the timestamp.
 const BEFORE_RECORD: usize = 9;
 
-/// Says of each record whether it goes along.
+/// A filter that decides for each record whether it is copied.
 #[derive(Debug)]
 pub struct Stays {
     /// The tables that are declared as copied, with their indexes and sets.
     tables: HashSet<u16>,
     indexes: HashSet<u16>,
     sets: HashSet<u16>,
-    /// The addresses that people still have, as [`UserByEmail`] names them.
+    /// The email addresses that users still have, as keys of [`UserByEmail`].
     addresses: HashSet<Vec<u8>>,
 }
 
@@ -37,8 +38,8 @@ impl Default for Stays {
 }
 
 impl Stays {
-    /// Whether what the state has under this physical key goes along. Audit events, and the tables of other
-    /// crates, never do. Keys must come in their order.
+    /// Returns whether the entry under this physical key is copied. Audit events and the tables of other crates never
+    /// are. Keys must be passed in order.
     pub fn look(&mut self, key: &[u8]) -> bool {
         let Some(kind) = Kind::of(key) else { return false };
         let id = layout::id_of(key).unwrap_or_default();
@@ -52,8 +53,8 @@ impl Stays {
                 }
                 id < FIRST || self.indexes.contains(&id)
             }
-            // A set without its epoch counts as empty, and an epoch outlives its set: some are named by the hash of an
-            // address that somebody had. All others are named by ids.
+            // A set without its epoch is treated as empty, and an epoch outlives its set. These epochs are keyed by the
+            // hash of an email address, which may be a user's former one. All others are keyed by ids.
             Kind::Epoch if id == UsersWithEmail::ID.0 => self.addresses.contains(layout::typed_part(key)),
             Kind::Epoch => id < FIRST || self.sets.contains(&id),
             Kind::Expiry => key.get(BEFORE_RECORD..).is_some_and(|record| self.look(record)),

@@ -1,4 +1,4 @@
-//! That nothing in a copy for tests tells who people are.
+//! Tests that a scrubbed copy contains nothing that identifies a user.
 
 use raft_store_core::layout::{self, Kind};
 use raft_store_core::{Keyspace, Read as _, TableId};
@@ -31,7 +31,7 @@ use crate::user::{
 };
 use crate::voms::{self, NewKey, VoSettings};
 
-/// Stands in every field that could tell something.
+/// A marker placed in every field that could reveal personal data.
 const MARK: &str = "s3cret";
 const PHYSICS: GroupId = GroupId([9; 16]);
 
@@ -39,7 +39,7 @@ fn mark() -> String {
     MARK.to_owned()
 }
 
-/// Somebody of whom everything is known that can be. `user_name` and what must be unique differ by `number`.
+/// Builds a user with every field set. `user_name` and the fields that must be unique differ by `number`.
 fn somebody(number: u8, user_name: &str) -> User {
     let unique = format!("{MARK}-{number}");
     let role = Role { value: mark(), kind: mark(), display: mark(), primary: true };
@@ -98,7 +98,7 @@ fn world() -> World {
     let key = NewKey::generate().unwrap();
     world.decided(|tx| voms::request(tx, &vo(), &cms, None, Some(&key), &root())).unwrap();
     world.commit(|tx| {
-        // The second one is called as the first one is going to be.
+        // The second user has the name that scrubbing will give to the first.
         for (number, name) in [(1, "s3cret-anna"), (2, "Person-1"), (3, "s3cret-ben")] {
             tx.put::<Users>(user(number), somebody(number, name)).unwrap().unwrap();
             password::put(tx, &vo(), user(number).1, &hash, 0).unwrap();
@@ -210,7 +210,7 @@ fn an_extract_names_the_records_that_it_leaves_out() {
     assert!(!omissions.group.contains(&"second factors"), "the realm has none");
 }
 
-/// Scrubs a world, and says what was found.
+/// Scrubs the fixture's state and returns the counts of rewritten records.
 fn scrubbed(world: &World) -> Scrubbed {
     let last = super::testing::point(world);
     let scrub = |last: &raft_store_core::View<'_>| {

@@ -1,4 +1,4 @@
-//! Signing keys after a restore: the last ones known.
+//! Copies the latest signing keys into the restored state.
 
 use std::collections::BTreeSet;
 
@@ -10,9 +10,9 @@ use crate::ids::RealmId;
 use crate::keys::{self, KeyState, SigningKeys};
 use crate::{realm, voms};
 
-/// Gives a realm the signing keys that it had last, with their states: a key that was withdrawn after the point verifies
-/// nothing, and one that came after it goes on signing. Says whether that changed anything; does nothing for a realm that does
-/// not exist at the point.
+/// Copies a realm's signing keys and their states from the last state: a key that was revoked after the restore point
+/// verifies nothing, and a key that was created after it continues to sign. Returns whether anything changed. Does
+/// nothing for a realm that does not exist at the restore point.
 ///
 /// # Errors
 /// When storage fails.
@@ -26,7 +26,7 @@ pub fn take_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> 
     Ok(changed)
 }
 
-/// Gives the VOs of a realm the signers that they had last, because sites know only those.
+/// Copies the signers of a realm's VOs from the last state, because sites know only those.
 pub(super) fn take_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), Abort> {
     for vo in voms::take_signers(tx, last, realm)? {
         Allowed::proven(realm, &Caller::system()).record(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
@@ -34,7 +34,7 @@ pub(super) fn take_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId
     Ok(())
 }
 
-/// [`take_signing_keys`] without an audit event.
+/// Like [`take_signing_keys`], without an audit event.
 pub(super) fn take(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
     let mut wanted = keys::list(last, realm)?;
     // Without any key the realm could issue nothing.
@@ -47,7 +47,7 @@ pub(super) fn take(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result
     for gone in present.iter().filter(|key| !kids.contains(&key.key.1)) {
         changed |= tx.delete::<SigningKeys>(&gone.key)?;
     }
-    // Only one key of an algorithm may be active: the old one steps back first.
+    // Only one key per algorithm may be active, so the old key is deactivated first.
     wanted.sort_by_key(|key| key.row.state == KeyState::Active.stored());
     for key in wanted {
         if present.iter().any(|known| known.key == key.key && known.row == key.row) {

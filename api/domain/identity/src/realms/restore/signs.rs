@@ -1,4 +1,4 @@
-//! Whether a restored state signs tokens that others can verify.
+//! Checks that a restored state signs tokens that relying parties can verify.
 
 use raft_store_core::{Abort, Stored, View};
 use serde_json::{Value, json};
@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 use crate::keys::KeyCache;
 use crate::realm::{self, Realms};
 
-/// Signs a token with the key of each realm and verifies it with the published one, as a relying party would. Returns what
-/// is wrong, realm by realm. The state's sealed fields have to be open.
+/// Signs a token with each realm's key and verifies it with the published key, as a relying party would. Returns one
+/// error message for each realm that fails. The state's sealed fields must be readable.
 ///
 /// # Errors
-/// When storage fails, or a private key can't be opened.
+/// When storage fails, or a private key cannot be unsealed.
 pub fn signing_faults(view: &View<'_>) -> Result<Vec<String>, Abort> {
     let keys = KeyCache::new();
     let mut faults = Vec::new();

@@ -1,4 +1,4 @@
-//! The withdrawals that are going to be repeated, summed up for operators.
+//! Summarises for operators the revocations that a restore will repeat.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,25 +7,25 @@ use std::sync::Arc;
 use super::kind::Kind;
 use super::withdrawal::Withdrawal;
 
-/// Authors that a line of text names at most; [`Line::authors`] has them all.
+/// Maximum number of authors in a printed line. [`Line::authors`] has all of them.
 const MOST_NAMED: usize = 5;
 
-/// Withdrawals of one kind.
+/// The revocations of one kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// What was taken away.
+    /// The kind of revocation.
     pub kind: Kind,
-    /// How often.
+    /// The number of revocations.
     pub count: usize,
-    /// Who did it, and how often; the busiest first.
+    /// The authors and their numbers of revocations, highest first.
     pub authors: Vec<(Arc<str>, usize)>,
 }
 
-/// A line for each kind. Its text has a number, what it counts, and the authors.
+/// A summary with one line per kind. Each line is displayed as the count, the description of the kind, and the authors.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary(pub Vec<Line>);
 
-/// Counts withdrawals by kind and author.
+/// Counts revocations by kind and author.
 #[must_use]
 pub fn summary(withdrawals: &[Withdrawal]) -> Summary {
     let mut counts: BTreeMap<Kind, BTreeMap<&Arc<str>, usize>> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Restoring a user whom both their identity source and an administrator suspend.
+//! Tests restoring a user who is suspended both by their identity source and by an administrator.
 
 use raft_store_core::{Read as _, View};
 
@@ -31,7 +31,7 @@ fn apply(world: &World, steps: &[Step]) {
     }
 }
 
-/// The state at the restore point, and the last state.
+/// Returns the state at the restore point, and the last state.
 fn states(before: &[Step], after: &[Step]) -> (World, World) {
     let last = world();
     person(&last, ANNA, "anna", None);

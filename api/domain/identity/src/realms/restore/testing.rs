@@ -1,4 +1,4 @@
-//! The states of a restore, for this crate's tests.
+//! Helpers that build the states of a restore, for this crate's tests.
 
 use raft_store_core::{Chain, Read as _, Revision, TxDecision, View};
 
@@ -13,7 +13,7 @@ use crate::password::{self, HashParams, PasswordHash};
 use crate::testing::{World, root, vo};
 use crate::{Caller, audit, user};
 
-/// The state of a world as it is now, which stays as it is while that world goes on.
+/// Forks the fixture's current state. The fork stays unchanged while the fixture continues to change.
 pub(crate) fn point(world: &World) -> World {
     World { store: world.store.fork(Revision(world.revision().0 + 1)), keys: KeyCache::new() }
 }
@@ -22,7 +22,7 @@ pub(crate) fn tag(byte: u8) -> IncarnationTag {
     IncarnationTag::generate(|bytes| bytes.fill(byte))
 }
 
-/// A restore of the state at a point.
+/// Returns the parameters for restoring the state at a restore point.
 pub(crate) fn restored(point: &World, life: u64) -> Restored {
     let point_time = point.store.look(|view| Ok(view.position().clock)).unwrap();
     Restored {
@@ -37,7 +37,7 @@ pub(crate) fn restored(point: &World, life: u64) -> Restored {
     }
 }
 
-/// Begins a new life with the state at a point.
+/// Begins a new incarnation from the state at a restore point.
 pub(crate) fn begin(point: &World, life: u64) -> World {
     begin_with(point, &restored(point, life))
 }
@@ -48,7 +48,7 @@ pub(crate) fn begin_with(point: &World, restored: &Restored) -> World {
     world
 }
 
-/// What stands of what took power away after a point.
+/// Returns the revocations after the restore point that are still in effect.
 pub(crate) fn found(past: &World, last: &World) -> Withdrawals {
     let chains = [("", Chain::Cluster), ("vo", Chain::Realm("vo".to_owned()))].map(|(name, chain)| {
         let events = last.store.look(|view| {
@@ -64,7 +64,7 @@ pub(crate) fn found(past: &World, last: &World) -> Withdrawals {
     past.store.look(|past| Ok(last.store.look(|last| withdrawals(past, last, shipped)).unwrap())).unwrap()
 }
 
-/// The plan for restoring the state `past`.
+/// Returns the plan for restoring the state `past`.
 pub(crate) fn plan(past: &World, last: &World, withdrawals: Withdrawals) -> RestorePlan {
     past.store.look(|past| Ok(last.store.look(|last| RestorePlan::new(past, last, withdrawals)))).unwrap().unwrap()
 }
@@ -84,10 +84,10 @@ pub(crate) fn restore(past: &World, last: &World, withdrawals: Withdrawals) -> W
     new
 }
 
-/// Repeating one withdrawal is a small transaction.
+/// Repeating one revocation must be a small transaction.
 const MOST_MUTATIONS: usize = 16;
 
-/// Repeats withdrawals in a new life, and says how many changed anything.
+/// Repeats revocations in a new incarnation, and returns how many of them changed anything.
 pub(crate) fn repeat_all(new: &World, last: &World, withdrawals: &[Withdrawal]) -> usize {
     let changes = |withdrawal: &&Withdrawal| {
         let decide = |changed| if changed { TxDecision::Commit(true) } else { TxDecision::NoWrite(false) };
@@ -98,12 +98,12 @@ pub(crate) fn repeat_all(new: &World, last: &World, withdrawals: &[Withdrawal]) 
     withdrawals.iter().filter(changes).count()
 }
 
-/// A synchronisation that is an operator.
+/// Returns the operator identity of a synchronisation script.
 pub(crate) fn sync() -> Caller {
     Caller::operator("Sync", None, "r9")
 }
 
-/// A realm with the client `robot`.
+/// Creates a realm with the client `robot`.
 pub(crate) fn world() -> World {
     let world = World::new();
     world.client("robot", "openid", ClientPatch::default());
@@ -131,7 +131,7 @@ pub(crate) fn end_at(world: &World, user: UserId, end: Option<u64>, caller: &Cal
     world.decided(|tx| user::set_end_time(tx, &vo(), user, end, caller)).unwrap();
 }
 
-/// How often which kind was taken away.
+/// Returns the number of revocations of each kind.
 pub(crate) fn kinds(withdrawals: &[Withdrawal]) -> Vec<(Kind, usize)> {
     summary(withdrawals).0.iter().map(|line| (line.kind, line.count)).collect()
 }

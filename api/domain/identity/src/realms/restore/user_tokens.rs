@@ -13,7 +13,7 @@ use crate::user::{self, User, UserNotBefore};
 /// The author of a revocation that is caused by an end date from before the restore point.
 const EXPIRY: &str = "expiry";
 
-/// Finds those revocations in the audit events, which it must see in their order.
+/// A collector that finds these revocations in the audit events, which it must receive in order.
 pub(super) struct SideEffects<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
@@ -38,7 +38,7 @@ impl EndDateHistory {
         *earliest = event.end_ms.min(*earliest);
     }
 
-    /// The authors of the dates that have passed. An expiry is undone only by leaving out all of them.
+    /// Returns the authors of the dates that have passed. An expiry is undone only by leaving out all of them.
     fn authors_of_expiry(&self, now_ms: u64) -> Vec<Arc<str>> {
         let passed = self.earliest_by_author.iter().filter(|(_, end_ms)| **end_ms <= now_ms);
         let authors: Vec<_> = passed.map(|(author, _)| Arc::clone(author)).collect();
@@ -52,8 +52,8 @@ impl<'a> SideEffects<'a> {
         Self { past, last, end_dates: BTreeMap::new() }
     }
 
-    /// The revocation that came with the event at `revision`, once for each author who caused it. `matters`: the event itself changes
-    /// the state at the restore point.
+    /// Returns the token revocation that accompanied the event at `revision`, once for each author who caused it.
+    /// `matters` is `true` if the event itself changes the state at the restore point.
     pub(super) fn revocations(
         &mut self,
         realm: &RealmId,
@@ -84,8 +84,8 @@ impl<'a> SideEffects<'a> {
         Ok(authors.into_iter().map(revocation).collect())
     }
 
-    /// The authors of the end date at which the account expired, if the event extends an expired account. An expiry has no event: the
-    /// extension revokes the older tokens, but its author is not the cause.
+    /// Returns the authors of the end date at which the account expired, if the event extends an expired account. An
+    /// expiry has no event: the extension revokes the older tokens, but its author is not the cause.
     fn expired_by(
         &mut self,
         account: (RealmId, UserId),
@@ -95,7 +95,7 @@ impl<'a> SideEffects<'a> {
         let Some(restored) = user::get(self.past, &account.0, account.1)? else { return Ok(Vec::new()) };
         let (last_revocation, now_ms) = (self.last.marker::<UserNotBefore>(&account)?, event.when.0);
         let history = self.end_dates.entry(account).or_insert_with(|| EndDateHistory::new(&restored.row));
-        // A later revocation overwrites the marker, and its author may be left out. Then the dates decide.
+        // A later revocation overwrites the marker, and its author may be left out. In that case the dates decide.
         let had_expired =
             last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current <= now_ms);
         let authors = if had_expired && event.end_ms > now_ms { history.authors_of_expiry(now_ms) } else { Vec::new() };
@@ -104,7 +104,7 @@ impl<'a> SideEffects<'a> {
     }
 }
 
-/// The user whose tokens are revoked when this withdrawal is repeated.
+/// Returns the user whose tokens are revoked when this revocation is repeated.
 fn revoked_user(withdrawal: &Withdrawal) -> Option<UserId> {
     let object = match withdrawal.kind {
         Kind::Deletion | Kind::Password | Kind::UserTokens => withdrawal.object.clone(),
@@ -113,7 +113,8 @@ fn revoked_user(withdrawal: &Withdrawal) -> Option<UserId> {
     if let Object::User(user) = object { Some(user) } else { None }
 }
 
-/// The users whose tokens were revoked after the restore point by anything other than the withdrawals that were `found`.
+/// Returns the users whose tokens were revoked after the restore point by anything other than the revocations in
+/// `found`.
 pub(super) fn unexplained(
     (past, last): (&View<'_>, &View<'_>),
     realm: &RealmId,

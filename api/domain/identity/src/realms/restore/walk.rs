@@ -1,8 +1,8 @@
-//! Walks a table of the state at the point, piece by piece.
+//! Scans a table of the state at the restore point, page by page.
 
 use raft_store_core::{Abort, Stored, Table, View};
 
-/// Rows read at once. In tests there are several pieces too.
+/// The number of rows read at once. It is small in tests, so that they also read several pages.
 const PIECE: usize = if cfg!(test) { 50 } else { 1_000 };
 
 pub(super) struct Walk<T: Table> {
@@ -15,12 +15,12 @@ impl<T: Table> Walk<T> {
         Self { after: None, ended: false }
     }
 
-    /// A walk that returns no rows.
+    /// Creates a scanner that returns no rows.
     pub(super) const fn skipped() -> Self {
         Self { after: None, ended: true }
     }
 
-    /// The next rows; `None` after the last.
+    /// Returns the next page of rows, or `None` after the last page.
     pub(super) fn next(&mut self, view: &View<'_>) -> Result<Option<Vec<Stored<T>>>, Abort> {
         if self.ended {
             return Ok(None);

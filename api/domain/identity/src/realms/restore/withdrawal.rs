@@ -1,4 +1,4 @@
-//! Withdrawals after the point of a restore: what was taken away, by whom, and whether it still stands.
+//! Revocations after a restore point: their targets, their authors, and whether they are still in effect.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -18,12 +18,12 @@ use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
 use crate::role::{Holder, Role};
 use crate::token::GrantId;
 
-/// The object of an event.
+/// The target of a revocation: the object of its audit event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Object {
     /// The realm itself.
     Realm,
-    /// A person.
+    /// A user.
     User(UserId),
     /// A client.
     Client(ClientId),
@@ -31,19 +31,19 @@ pub enum Object {
     Grant(GrantId),
     /// An access token, by its `jti`.
     Token(String),
-    /// A person's approval of a client.
+    /// A user's consent to a client.
     Approval(Box<(UserId, ClientId)>),
     /// A signing key.
     Key(Kid),
     /// An audit event, by its number in the chain.
     Event(u64),
-    /// A role, and who has it.
+    /// An administrative role and its holder.
     Role(Box<(Holder, Role)>),
-    /// A role of an application, and who has it.
+    /// An application role and its holder.
     AppRole(Box<(Holder, RoleName)>),
-    /// A person, and the groups that they were taken out of together.
+    /// A user, and the groups that they were removed from together.
     Member(Box<(UserId, Vec<GroupId>)>),
-    /// A group, and who managed it.
+    /// A group and its former manager.
     Manager(Box<(GroupId, UserId)>),
     /// The definition of an application role.
     RoleDefinition(Box<RoleName>),
@@ -54,7 +54,7 @@ pub enum Object {
 }
 
 impl Object {
-    /// Reads the object of an event of this kind.
+    /// Parses the object of an audit event of this kind.
     pub(super) fn parse(kind: Kind, object: &str, changes: &Value) -> Option<Self> {
         let user = || UserId::parse(object).ok();
         let named = || UserId::parse(changes.get("user")?.as_str()?).ok();
@@ -115,7 +115,7 @@ impl Object {
 }
 
 impl fmt::Display for Object {
-    /// As it stands in the event.
+    /// Formats the target as it appears in the audit event.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Realm => Ok(()),
@@ -137,28 +137,29 @@ impl fmt::Display for Object {
     }
 }
 
-/// Something that was taken away. There may be millions: it takes 88 bytes, and the id of a token or a client.
+/// One revocation of access. There may be millions, so it takes only 88 bytes, plus the id of a token or a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Withdrawal {
-    /// What.
+    /// The kind of access that was revoked.
     pub kind: Kind,
-    /// In which realm; empty: in none.
+    /// The realm's id; empty for the cluster.
     pub realm: Arc<str>,
-    /// From whom.
+    /// The target of the revocation.
     pub object: Object,
-    /// Who did it, as `woadctl audit list` shows them.
+    /// The author, as `woadctl audit list` shows them.
     pub author: Arc<str>,
-    /// When, cluster time.
+    /// The time of the revocation, in cluster time.
     pub when: Timestamp,
-    /// The end of an account or role that got another one, cluster time in ms. Zero: there is none, and a role is gone.
+    /// The new end date of an account or role, cluster time in ms. Zero means that there is none, and for a role that
+    /// it was revoked.
     pub(super) end_ms: u64,
-    /// Its place among all events after the point.
+    /// The position among all events after the restore point.
     pub(super) place: u32,
-    /// It gave back what was taken before.
+    /// Whether the event reinstated access that was revoked before.
     pub(super) gives_back: bool,
-    /// Whether it still holds: nobody gave it back later.
+    /// Whether the revocation is still in effect, that is, no later event reinstated the access.
     pub(super) stands: bool,
-    /// It has no event of its own: it is the revocation of tokens that remains of a withdrawal that was undone.
+    /// Whether this is the token revocation that remains of an undone revocation. It has no audit event of its own.
     pub(super) implied: bool,
 }
 
@@ -167,8 +168,8 @@ impl Withdrawal {
         (self.kind, &self.realm, &self.object)
     }
 
-    /// The revocation of tokens that came with this withdrawal, if any. Resuming an account or granting a role again does not
-    /// revive the tokens, so it must be repeated even then.
+    /// Returns the token revocation that accompanied this revocation, if any. Resuming an account or granting a role
+    /// again does not revive the tokens, so their revocation must be repeated even then.
     pub(super) fn token_revocation(&self) -> Option<Self> {
         let has_ended = self.end_ms <= self.when.0;
         let (kind, object) = match (self.kind, &self.object) {
@@ -186,13 +187,13 @@ impl Withdrawal {
     }
 }
 
-/// Everything that was taken away after the point and still is, oldest first.
+/// All revocations after the restore point that are still in effect, oldest first.
 #[derive(Clone, Debug, Default)]
 pub struct Withdrawals {
-    /// Those that stand come first.
+    /// All events, starting with the revocations that are in effect.
     all: Vec<Withdrawal>,
     standing: usize,
-    /// Those that stood until their author was left out, and that no other author has made as well.
+    /// The revocations that were in effect until their author was left out, and that no other author has made as well.
     left_out: Vec<Withdrawal>,
     /// The authors that were left out.
     pub(super) excluded_authors: BTreeSet<Arc<str>>,
@@ -209,28 +210,28 @@ impl Deref for Withdrawals {
     }
 }
 
-/// The name belongs to no author, or to several.
+/// The name matches no author, or several.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuthorError {
-    /// Nobody is.
-    #[error("nobody called {name:?} changed anything after the point; there are: {}", listed(.known))]
+    /// No author has this name.
+    #[error("no author named {name:?} changed anything after the restore point; the authors are: {}", listed(.known))]
     Unknown {
-        /// What was asked for.
+        /// The requested name.
         name: String,
-        /// Who did, by name.
+        /// All authors, sorted by name.
         known: Vec<Arc<str>>,
     },
-    /// Several are.
-    #[error("{name:?} may be any of these; write one out: {}", listed(.known))]
+    /// Several authors match this name.
+    #[error("{name:?} matches several authors; specify one of these in full: {}", listed(.known))]
     Ambiguous {
-        /// What was asked for.
+        /// The requested name.
         name: String,
-        /// Who it may be.
+        /// The matching authors.
         known: Vec<Arc<str>>,
     },
 }
 
-/// Authors that an error names at most.
+/// Maximum number of authors that an error message lists.
 const MOST_NAMED: usize = 20;
 
 fn listed(authors: &[Arc<str>]) -> String {
@@ -243,14 +244,14 @@ fn listed(authors: &[Arc<str>]) -> String {
 }
 
 impl Withdrawals {
-    /// Marks what stands, and sorts by object.
+    /// Marks the revocations that are still in effect, and sorts them by target.
     fn mark_standing(all: &mut [Withdrawal]) {
         all.sort_unstable_by(|one, other| one.about().cmp(&other.about()).then(other.place.cmp(&one.place)));
         for latest_first in all.chunk_by_mut(|one, other| one.about() == other.about()) {
             let (mut given_back, mut later_end, mut authors) = (false, 0, BTreeSet::new());
             for one in latest_first {
                 let lifted = given_back || one.end_ms < later_end;
-                // The same by another author is kept: one of them may be left out.
+                // The same revocation by another author is kept, because one of the authors may be left out.
                 one.stands = !one.gives_back && !lifted && authors.insert(Arc::clone(&one.author));
                 given_back |= one.gives_back;
                 later_end = later_end.max(one.end_ms);
@@ -258,7 +259,7 @@ impl Withdrawals {
         }
     }
 
-    /// Finds out what stands.
+    /// Determines which of these revocations are still in effect.
     pub(super) fn of(mut all: Vec<Withdrawal>) -> Self {
         all.retain(|one| !one.implied);
         Self::mark_standing(&mut all);
@@ -274,18 +275,18 @@ impl Withdrawals {
         Self { all, standing, ..Self::default() }
     }
 
-    /// The revocations that are not repeated because of [`Self::without_author`].
+    /// Returns the revocations that are not repeated because of [`Self::without_author`].
     #[must_use]
     pub fn left_out(&self) -> &[Withdrawal] {
         &self.left_out
     }
 
-    /// Leaves out whatever an author did after the point, as if it had not happened. Says how many of those that stood
-    /// are gone. The author is named as in the summary, with or without the first word; letter case and surrounding
-    /// space don't matter.
+    /// Leaves out all changes by one author after the restore point, as if they had not happened. Returns how many
+    /// fewer revocations are in effect as a result. The author is specified as in the summary, with or without the
+    /// first word; case and surrounding whitespace are ignored.
     ///
     /// # Errors
-    /// See [`AuthorError`]; nothing is left out then.
+    /// See [`AuthorError`]. Nothing is left out in that case.
     pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorError> {
         let authors = self.all.iter().map(|one| &one.author).chain(self.password_resets.iter().map(|one| &one.author));
         let author = find(&authors.chain(self.histories.authors()).collect(), name)?;

@@ -1,21 +1,22 @@
-//! Where backups lie: a folder or an S3 bucket. An address is stored, kept in the history and shown to every operator, so
-//! none with a secret in it is accepted, and no refusal repeats the text that was given.
+//! Parses the backup target: a directory or an S3 bucket. The target is stored, kept in the settings history and shown
+//! to every operator. A target that contains a secret is therefore rejected, and no error echoes the input.
 
 use url::Url;
 
 use crate::text;
 
-/// Bytes of an address: S3 takes names of 1,024, and those of the backups below it need their part.
+/// Maximum length of a target in bytes. S3 allows names of 1,024 bytes, and the names of the backups under the target
+/// need part of that.
 pub(super) const MAX_ADDRESS: usize = 512;
 
-const WANTED: &str = "the full path of a folder, such as /srv/backup, or s3://bucket/prefix";
+const WANTED: &str = "the full path of a directory, such as /srv/backup, or s3://bucket/prefix";
 const SECRET: &str =
-    "without user, password and key: write them into a file on every node and name it in backup.credentials_file";
+    "without user, password and key: put them in a file on every node and specify that file in backup.credentials_file";
 const PATH: &str = "a full path, such as /srv/backup, without .. and at most 512 bytes long";
-const SHARE: &str = "a folder that is mounted on every node, not the address of a network share";
-const BUCKET: &str = "s3://bucket/prefix, in letters, digits, dots, hyphens and underscores";
+const SHARE: &str = "a directory that is mounted on every node, not the address of a network share";
+const BUCKET: &str = "s3://bucket/prefix, using only letters, digits, dots, hyphens and underscores";
 
-/// The address in its one form, or what it must be.
+/// Returns the target in canonical form, or a description of the expected form.
 pub(super) fn parse(given: &str) -> Result<String, &'static str> {
     let given = text::trimmed(given);
     // `user:password@host` may come without a scheme, and a query may hold keys.
@@ -34,7 +35,7 @@ pub(super) fn parse(given: &str) -> Result<String, &'static str> {
     }
 }
 
-/// A full path without what changes nothing: repeated slashes, one at the end, and `.`.
+/// Normalises an absolute path by removing repeated slashes, a trailing slash and `.` segments.
 pub(super) fn path(given: &str) -> Result<String, &'static str> {
     let given = text::trimmed(given);
     let parts: Vec<&str> = given.split('/').filter(|part| !matches!(*part, "" | ".")).collect();
@@ -50,7 +51,8 @@ fn bucket(rest: &str) -> Result<String, &'static str> {
     let is_plain = |part: &&str| {
         !matches!(*part, "." | "..") && part.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_'))
     };
-    // Amazon's limits for the name of a bucket. Its servers judge the rest: others allow capitals.
+    // Amazon's limits on the length of a bucket name. The server validates the rest, because other providers allow
+    // capitals.
     let has_bucket = !rest.starts_with('/') && parts.first().is_some_and(|name| (3..=63).contains(&name.len()));
     if !has_bucket || !parts.iter().all(is_plain) || rest.len() > MAX_ADDRESS {
         return Err(BUCKET);

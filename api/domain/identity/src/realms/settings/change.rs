@@ -1,4 +1,4 @@
-//! Changing the settings, and going back.
+//! Updates and rolls back the cluster settings.
 
 use raft_store_core::{Abort, Chain, Read, Revision, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -10,19 +10,19 @@ use crate::domain_error::{Class, Refusal};
 use crate::realm::SettingFault;
 use crate::{Decided, event, refuse};
 
-/// How many versions are kept, the newest included: a list that can still be read.
+/// The number of versions that are kept, including the latest. It is small enough for the list to stay readable.
 pub const KEPT_VERSIONS: u64 = 100;
 
-/// Why the settings were not changed.
+/// An error from changing the cluster settings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SettingsError {
-    /// Somebody changed them since the revision named.
-    #[error("somebody changed the settings meanwhile; look at them again: woadctl settings show")]
+    /// The settings have changed since the expected revision.
+    #[error("the settings were changed in the meantime; review them with woadctl settings show")]
     Changed,
-    /// A setting is not as it must be.
+    /// A setting is invalid.
     #[error(transparent)]
     Setting(SettingFault),
-    /// There is no such version, or it is too old to be kept.
+    /// The version does not exist, or is too old to be kept.
     #[error("there is no version {0} of the settings; woadctl settings history lists those that are kept")]
     NoVersion(u64),
 }
@@ -37,11 +37,11 @@ impl Refusal for SettingsError {
     }
 }
 
-/// Changes the settings. `edit` gets those that count in this transaction, so that of two operators who change different
-/// fields at once both succeed. Nothing is written when nothing changes.
+/// Updates the settings. `edit` receives the settings as of this transaction, so that two operators who change
+/// different fields concurrently both succeed. Nothing is written if nothing changes.
 ///
 /// # Errors
-/// Inner: see [`SettingsError`]; nothing is written then.
+/// Inner error: see [`SettingsError`]. Nothing is written in that case.
 pub fn update(
     tx: &mut Tx<'_>,
     edit: impl FnOnce(&mut ClusterSettings),
@@ -58,11 +58,11 @@ pub fn update(
     write(tx, newest, settings, &base, "settings.update", caller)
 }
 
-/// The schedule that a change would set, if its backups would go to another place than now: nodes look at that place first.
-/// `None` also for a schedule that is not as it must be, because the change itself says why.
+/// Returns the schedule that a change would set if it changes the backup target, so that the nodes can check that
+/// target first. Also returns `None` for an invalid schedule, because the update itself reports the error.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn new_place(
     read: &impl Read,
     edit: impl FnOnce(&mut ClusterSettings),
@@ -77,10 +77,10 @@ pub fn new_place(
     Ok(planned.filter(|planned| now.backup.as_ref().map(place) != Some(place(planned))))
 }
 
-/// Makes a new version with the content of an earlier one.
+/// Creates a new version with the content of an earlier one.
 ///
 /// # Errors
-/// Inner: see [`SettingsError`]; nothing is written then.
+/// Inner error: see [`SettingsError`]. Nothing is written in that case.
 pub fn roll_back(
     tx: &mut Tx<'_>,
     version: u64,
@@ -95,11 +95,12 @@ pub fn roll_back(
     write(tx, newest, former.row.settings()?, &former.row.settings, "settings.roll_back", caller)
 }
 
-/// Notes the id that the first backup left at the place `to`. This is no new version: no operator changed anything.
-/// Answers whether the schedule now has this mark; it has not when it names another place by now, or had another mark.
+/// Saves the id that the first backup left at the target `to`. This creates no new version, because no operator changed
+/// anything. Returns whether the schedule now has this mark: `false` if it has another target by now, or already had
+/// another mark.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn note_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Result<TxDecision<bool>, Abort> {
     caller.may_operate()?;
     let Some(newest) = super::newest(tx)? else { return Ok(TxDecision::NoWrite(false)) };
@@ -119,14 +120,15 @@ pub fn note_mark(tx: &mut Tx<'_>, to: &str, mark: &str, caller: &Caller) -> Resu
     Ok(TxDecision::Commit(true))
 }
 
-/// The newest version, or one without settings if there is none. `None`: its revision is not the one expected.
+/// Returns the latest version, or an empty one if there is none. Returns `None` if its revision is not the expected
+/// one.
 fn newest(tx: &Tx<'_>, expected: Option<Revision>, caller: &Caller) -> Result<Option<SettingsVersion>, Abort> {
     caller.may_operate()?;
     let (row, revision) = super::newest(tx)?.map(|stored| (stored.row, stored.revision)).unwrap_or_default();
     Ok(expected.is_none_or(|expected| expected == revision).then_some(row))
 }
 
-/// Writes `settings` as the version after `newest`. `base` has the fields that this program doesn't know.
+/// Writes `settings` as the version after `newest`. `base` supplies the fields that this release does not know.
 fn write(
     tx: &mut Tx<'_>,
     mut newest: SettingsVersion,
@@ -140,7 +142,8 @@ fn write(
         if let Err(fault) = backup.normalise() {
             return refuse(SettingsError::Setting(fault));
         }
-        // A place keeps its mark. Another place has the mark that was noted when it was in use, or none yet.
+        // An unchanged target keeps its mark. A different target has the mark that was saved when it was in use, or
+        // none yet.
         if let Some(before) = old.backup.as_ref().filter(|before| before.to == backup.to) {
             backup.mark.clone_from(&before.mark);
         }
@@ -149,7 +152,7 @@ fn write(
         return Ok(TxDecision::NoWrite(Ok(())));
     }
     let version = newest.version + 1;
-    // Log stores want one type for a field, and settings have values of all types.
+    // Log stores require one type per field, but settings have values of all types.
     let text = |value: Value| if value.is_null() || value.is_string() { value } else { value.to_string().into() };
     let changed = differences(&old, &settings).into_iter();
     let changed = changed.map(|Difference { name, old, new }| Difference { name, old: text(old), new: text(new) });
@@ -157,7 +160,7 @@ fn write(
     event::record(tx, &Chain::Cluster, what, &version.to_string(), changed, caller)?;
     let by = caller.name().to_owned();
     let place = |settings: &ClusterSettings| settings.backup.as_ref().map(|backup| backup.to.clone());
-    // A restore drill says nothing of another place.
+    // The result of a restore drill does not apply to another target.
     let drill = newest.drill.take().filter(|_| place(&old) == place(&settings));
     let row = SettingsVersion { version, changed_ms: tx.now().0, by, settings: encode(&settings, base)?, drill };
     // Neither can fail with `Taken`: the tables have no unique index.

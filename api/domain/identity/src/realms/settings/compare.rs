@@ -6,21 +6,21 @@ use serde_json::{Map, Value};
 
 use super::record::ClusterSettings;
 
-/// Set by the cluster, not by operators.
+/// The field that is set by the cluster, not by operators.
 const MARK: &str = "mark";
 
-/// A field that differs.
+/// A setting that differs between two versions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Difference {
-    /// Its part and its own name, such as `backup.keep`.
+    /// The setting's section and name, such as `backup.keep`.
     pub name: String,
-    /// Null: there was no value.
+    /// The old value; null if there was none.
     pub old: Value,
-    /// Null: there is no value any more.
+    /// The new value; null if it was removed.
     pub new: Value,
 }
 
-/// The fields that differ, in the order of the settings.
+/// Returns the fields that differ, in the order of the settings.
 #[must_use]
 pub fn differences(old: &ClusterSettings, new: &ClusterSettings) -> Vec<Difference> {
     let (old, new) = (fields(old), fields(new));
@@ -31,7 +31,7 @@ pub fn differences(old: &ClusterSettings, new: &ClusterSettings) -> Vec<Differen
     all.filter(|field| field.old != field.new).collect()
 }
 
-/// Every field that has a value, by part and name.
+/// Returns every field that has a value, keyed by section and name.
 fn fields(settings: &ClusterSettings) -> Map<String, Value> {
     let mut fields = Map::new();
     let Ok(Value::Object(parts)) = serde_json::to_value(settings) else { return fields };

@@ -1,4 +1,4 @@
-//! Restore drills that the cluster makes by itself: when the next one is due, and what came of the last.
+//! Automatic restore drills: when the next one is due, and the result of the last one.
 
 use raft_store_core::{Abort, Chain, Read, Tx, TxDecision};
 use serde_json::json;
@@ -7,26 +7,26 @@ use super::record::{BackupSchedule, LastDrill, NewestSettings, SettingsVersion};
 use crate::access::Caller;
 use crate::event;
 
-/// After a drill that failed, the next one comes this soon: the place may not have answered just then.
+/// The delay before the next drill after a failed one. The backup target may have been only briefly unavailable.
 const AGAIN_MS: u64 = 3_600 * 1000;
 
-/// What operators have to know of restore drills.
+/// The status of restore drills, as reported to operators.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Drills {
-    /// When the last one ended that succeeded, cluster time in ms; `None`: none has.
+    /// When the last successful drill ended, cluster time in ms; `None` if no drill has succeeded.
     pub succeeded_ms: Option<u64>,
-    /// Why it is not known that the backups can be restored; empty: it is known, or nobody asked for drills.
+    /// The reason why the backups are not known to be restorable. Empty if they are, or if no drills are scheduled.
     pub fault: String,
 }
 
-/// The schedule with the time between its drills, ms; `None`: there is none.
+/// Returns the schedule and the interval between its drills in ms, or `None` if no drills are scheduled.
 fn scheduled(newest: &SettingsVersion) -> Result<Option<(BackupSchedule, u64)>, Abort> {
     let Some(backup) = newest.settings()?.backup else { return Ok(None) };
     let every = backup.drill_every_seconds;
     Ok(every.map(|seconds| (backup, u64::from(seconds) * 1000)))
 }
 
-/// The schedule whose newest backup is to be restored in a drill now; `None`: none is due.
+/// Returns the schedule whose latest backup is due for a restore drill now, or `None` if no drill is due.
 ///
 /// # Errors
 /// When storage fails.
@@ -40,7 +40,7 @@ pub fn drill_due(read: &impl Read) -> Result<Option<BackupSchedule>, Abort> {
     Ok(due.then_some(backup))
 }
 
-/// What is known of the drills.
+/// Returns the status of the restore drills.
 ///
 /// # Errors
 /// When storage fails.
@@ -49,22 +49,22 @@ pub fn drills(read: &impl Read) -> Result<Drills, Abort> {
     let last = newest.row.drill.clone().unwrap_or_default();
     let succeeded_ms = Some(last.succeeded_ms).filter(|ms| *ms > 0);
     let Some((_, every)) = scheduled(&newest.row)? else { return Ok(Drills { succeeded_ms, ..Drills::default() }) };
-    // A drill that never ends is as bad as one that fails.
+    // A drill that never finishes is as bad as one that fails.
     let since = succeeded_ms.unwrap_or(newest.row.changed_ms);
     let is_late = read.now().0 > since.saturating_add(2 * every);
     let fault = if last.fault.is_empty() && is_late {
-        "no restore drill has come to its end for twice the time that is set".to_owned()
+        "no restore drill has finished within twice the configured interval".to_owned()
     } else {
         last.fault
     };
     Ok(Drills { succeeded_ms, fault })
 }
 
-/// Notes what came of a drill: of which backup, if one was found, and why it can't be relied on, if so. This is no new version of
-/// the settings. Nothing is noted when the backups lie at another place by now.
+/// Saves the result of a drill: the backup, if one was found, and the reason why it is unreliable, if it is. This
+/// creates no new version of the settings. Nothing is saved if the backup target has changed in the meantime.
 ///
 /// # Errors
-/// Only an [`Abort`]; pass it on.
+/// Only an [`Abort`], which the caller must propagate.
 pub fn note_drill(
     tx: &mut Tx<'_>,
     place: &str,

@@ -26,7 +26,7 @@ fn a_drill_is_due_when_its_time_has_come_and_sooner_after_a_failure() {
     assert!(!due(&world), "nobody asked for drills");
     world.edit(|backup| backup.drill_every_seconds = Some(86_400)).unwrap();
     assert!(due(&world));
-    // When, why it failed, and how long until the next one.
+    // Each case gives the time of the drill, its failure, and the delay until the next drill.
     for (at, fault, pause) in [(HOUR, "", DAY), (2 * DAY, "damaged", HOUR), (3 * DAY, "", DAY)] {
         drilled(&world, at, fault);
         for (later, expected) in [(pause - 1, false), (pause, true)] {
@@ -34,7 +34,7 @@ fn a_drill_is_due_when_its_time_has_come_and_sooner_after_a_failure() {
             assert_eq!(due(&world), expected, "{later} ms after {at}");
         }
     }
-    // An ordinary change of the settings keeps what is known, and another place has to prove itself.
+    // An ordinary settings change keeps the drill result, but a new target needs its own drill.
     drilled(&world, 5 * DAY, "");
     world.edit(|backup| backup.keep = 8).unwrap();
     assert!(!due(&world));

@@ -1,7 +1,8 @@
-//! Settings of the whole cluster, which operators change while it runs.
+//! Cluster-wide settings, which operators change at run time.
 //!
-//! They are replicated, so that every node sees a change at the same log index. Each change makes a version, which says
-//! who made it and when; the last [`KEPT_VERSIONS`] are kept, and any of them can be made to count again.
+//! The settings are replicated, so that every node sees a change at the same log index. Each change creates a version
+//! that records its author and time. The last [`KEPT_VERSIONS`] versions are kept, and the settings can be rolled back
+//! to any of them.
 
 mod address;
 mod change;
@@ -22,7 +23,7 @@ pub use compare::{Difference, differences};
 pub use drill::{Drills, drill_due, drills, note_drill};
 pub use record::{BackupSchedule, ClusterSettings, FormerSettings, NewestSettings, SettingsVersion};
 
-/// The settings that count now. Reads one key.
+/// Returns the settings that are in effect. Reads one key.
 ///
 /// # Errors
 /// When storage fails.
@@ -30,7 +31,7 @@ pub fn current(read: &impl Read) -> Result<ClusterSettings, Abort> {
     newest(read)?.map_or_else(|| Ok(ClusterSettings::default()), |stored| stored.row.settings())
 }
 
-/// The newest version; `None`: nothing was ever set.
+/// Returns the latest version, or `None` if the settings were never changed.
 ///
 /// # Errors
 /// When storage fails.
@@ -38,7 +39,7 @@ pub fn newest(read: &impl Read) -> Result<Option<Stored<NewestSettings>>, Abort>
     read.get::<NewestSettings>(&())
 }
 
-/// The settings of an earlier version, if it is kept.
+/// Returns the settings of an earlier version, if it is still kept.
 ///
 /// # Errors
 /// When storage fails.
@@ -46,7 +47,7 @@ pub fn former(read: &impl Read, version: u64) -> Result<Option<ClusterSettings>,
     read.get::<FormerSettings>(&version)?.map(|former| former.row.settings()).transpose()
 }
 
-/// The versions that are kept, the newest first.
+/// Lists the versions that are kept, newest first.
 ///
 /// # Errors
 /// When storage fails.

@@ -8,46 +8,47 @@ use serde::Serialize;
 
 use crate::tables;
 
-/// Settings of the whole cluster.
+/// Cluster-wide settings.
 #[derive(Clone, PartialEq, Eq, Message, Serialize, JsonSchema)]
 pub struct ClusterSettings {
-    /// When and where backups are made; null: only when an operator asks for one.
+    /// The backup schedule; null if backups are created only at an operator's request.
     #[prost(message, optional, tag = "1")]
     pub backup: Option<BackupSchedule>,
 }
 
-/// When and where backups are made. Every field is written out: nothing depends on a default of the reader.
+/// The schedule and target of backups. Every field is explicit, so nothing depends on a reader's defaults.
 #[derive(Clone, PartialEq, Eq, Message, Serialize, JsonSchema)]
 pub struct BackupSchedule {
-    /// The full path of a folder that all nodes have, or `s3://bucket/prefix`. Never holds a secret.
+    /// The backup target: the full path of a directory that all nodes have, or `s3://bucket/prefix`. Never contains a
+    /// secret.
     #[prost(string, tag = "1")]
     pub to: String,
-    /// Time from one full backup to the next, s.
+    /// The interval between full backups, in seconds.
     #[prost(uint32, tag = "2")]
     pub every_seconds: u32,
-    /// How many full backups are kept.
+    /// The number of full backups to keep.
     #[prost(uint32, tag = "3")]
     pub keep: u32,
-    /// For how long full backups are kept, s; null: their number alone decides.
+    /// How long full backups are kept, in seconds; null if only their number decides.
     #[prost(uint64, optional, tag = "4")]
     pub keep_for_seconds: Option<u64>,
-    /// How often the log since the last backup is shipped, s.
+    /// The interval at which the log since the last backup is shipped, in seconds.
     #[prost(uint32, tag = "5")]
     pub ship_log_seconds: u32,
-    /// How much log the nodes keep while it can't be shipped.
+    /// The amount of log, in bytes, that the nodes keep while it cannot be shipped.
     #[prost(uint64, tag = "6")]
     pub log_cap_bytes: u64,
-    /// Public keys (`age1…`) that open the backups, beside the cluster's own.
+    /// Public keys (`age1…`) whose owners can decrypt the backups, in addition to the cluster's own key.
     #[prost(string, repeated, tag = "7")]
     pub recipients: Vec<String>,
-    /// The full path of a file with the credentials for the place, on every node; empty: none.
+    /// The full path, on every node, of a file with the credentials for the backup target; empty if there is none.
     #[prost(string, tag = "8")]
     pub credentials_file: String,
-    /// The id that the first backup left at the place, by which nodes know it again; empty: none yet. See
-    /// [`note_mark`](super::note_mark).
+    /// The id that the first backup left at the target, by which nodes recognise the target; empty if there is none
+    /// yet.
     #[prost(string, tag = "9")]
     pub mark: String,
-    /// Time from one restore drill to the next, s; null: the cluster makes none by itself.
+    /// The interval between restore drills, in seconds; null if the cluster runs no automatic drills.
     #[prost(uint32, optional, tag = "10")]
     pub drill_every_seconds: Option<u32>,
 }
@@ -55,55 +56,56 @@ pub struct BackupSchedule {
 /// A version of the settings.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub struct SettingsVersion {
-    /// Its number: 1, 2, 3, …
+    /// The version number: 1, 2, 3, …
     #[prost(uint64, tag = "1")]
     pub version: u64,
-    /// When it was made, cluster time in ms.
+    /// When the version was created, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub changed_ms: u64,
-    /// The operator who made it; empty: the cluster itself.
+    /// The operator who created the version; empty if the cluster itself did.
     #[prost(string, tag = "3")]
     pub by: String,
-    /// A [`ClusterSettings`]. Kept as bytes, because a decoded one has lost the fields that this program doesn't know.
+    /// An encoded [`ClusterSettings`]. It is kept as bytes, because decoding loses the fields that this release does
+    /// not know.
     #[prost(bytes = "vec", tag = "4")]
     pub(super) settings: Vec<u8>,
-    /// The last restore drill at the place of the backups. Only the newest version has it.
+    /// The last restore drill at the backup target. Only the latest version has it.
     #[prost(message, optional, tag = "5")]
     pub(super) drill: Option<LastDrill>,
 }
 
-/// What came of the last restore drill.
+/// The result of the last restore drill.
 #[derive(Clone, PartialEq, Eq, Message)]
 pub(super) struct LastDrill {
-    /// When it ended, cluster time in ms.
+    /// When the drill ended, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub(super) ended_ms: u64,
-    /// Why the backup can't be relied on; empty: it was restored, and all checks held.
+    /// The reason why the backup is unreliable; empty if it was restored and all checks passed.
     #[prost(string, tag = "2")]
     pub(super) fault: String,
-    /// When the last one ended that succeeded, cluster time in ms; zero: none has.
+    /// When the last successful drill ended, cluster time in ms; zero if no drill has succeeded.
     #[prost(uint64, tag = "3")]
     pub(super) succeeded_ms: u64,
 }
 
 impl SettingsVersion {
-    /// The settings in this version.
+    /// Decodes the settings of this version.
     ///
     /// # Errors
-    /// When the record is damaged.
+    /// When the record is corrupt.
     pub fn settings(&self) -> Result<ClusterSettings, Abort> {
         ClusterSettings::decode(self.settings.as_slice()).map_err(|_| Abort::corrupt(NewestSettings::NAME))
     }
 }
 
-/// [`ClusterSettings`] with each part still encoded.
+/// [`ClusterSettings`] with each section still encoded.
 #[derive(Clone, PartialEq, Eq, Message)]
 struct Parts {
     #[prost(bytes = "vec", optional, tag = "1")]
     backup: Option<Vec<u8>>,
 }
 
-/// Encodes settings. What `old` has of fields that this program doesn't know stays, in each part that stays.
+/// Encodes settings. Fields of `old` that this release does not know are preserved in each section that remains.
 pub(super) fn encode(settings: &ClusterSettings, old: &[u8]) -> Result<Vec<u8>, Abort> {
     let parts = Parts::decode(old).map_err(|_| Abort::corrupt(NewestSettings::NAME))?;
     let old_backup = parts.backup.unwrap_or_default();
@@ -112,7 +114,7 @@ pub(super) fn encode(settings: &ClusterSettings, old: &[u8]) -> Result<Vec<u8>, 
     Ok(keep_unknown::<Parts>(old, Parts { backup }.encode_to_vec()))
 }
 
-/// The version that counts, at the empty key.
+/// The version that is in effect, stored under the empty key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NewestSettings;
 
@@ -126,7 +128,7 @@ impl Table for NewestSettings {
     const SINCE: Level = Level::BACKUPS;
 }
 
-/// The versions before it, by number.
+/// The earlier versions, by number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FormerSettings;
 

@@ -1,4 +1,4 @@
-//! The schedule of backups: its defaults and limits.
+//! The defaults and limits of the backup schedule.
 
 use bech32::Bech32;
 use bech32::primitives::decode::CheckedHrpstring;
@@ -11,39 +11,40 @@ const MINUTE: u64 = 60;
 const HOUR: u64 = 60 * MINUTE;
 const DAY: u64 = 24 * HOUR;
 const MIB: u64 = 1024 * 1024;
-/// Bytes of the key in an `age1…` text: X25519.
+/// The length in bytes of the X25519 key in an `age1…` string.
 const RECIPIENT_BYTES: usize = 32;
 
 impl BackupSchedule {
-    /// Ten seconds: short enough to try a schedule out.
+    /// The shortest backup interval, ten seconds: short enough to test a schedule.
     pub const MIN_EVERY_SECONDS: u64 = 10;
-    /// 31 days: a restore applies the whole log since the last backup.
+    /// The longest backup interval, 31 days: a restore applies the whole log since the last backup.
     pub const MAX_EVERY_SECONDS: u64 = 31 * DAY;
-    /// The place is listed at each backup, with all that lie there.
+    /// The maximum number of backups kept. Each backup lists the target, including all backups stored there.
     pub const MAX_KEEP: u64 = 10_000;
-    /// Ten years: longer than any rule asks for, and what is meant to stay for ever is copied elsewhere.
+    /// The longest retention, ten years: longer than any regulation requires. Backups that must be kept permanently are
+    /// copied elsewhere.
     pub const MAX_KEEP_FOR_SECONDS: u64 = 3_650 * DAY;
-    /// An hour: what was not shipped is lost with the machines.
+    /// The longest log shipping interval, one hour: log that was not shipped is lost with the machines.
     pub const MAX_SHIP_LOG_SECONDS: u64 = HOUR;
-    /// The log must have room for its largest entry.
+    /// The smallest log cap. The log must have room for its largest entry.
     pub const MIN_LOG_CAP_BYTES: u64 = MIB;
-    /// 1 TiB: more log than a restore could apply in a day.
+    /// The largest log cap, 1 TiB: more log than a restore could apply in a day.
     pub const MAX_LOG_CAP_BYTES: u64 = MIB * MIB;
-    /// 366 days: once a year is the least that auditors ask for.
+    /// The longest drill interval, 366 days: auditors require at least one drill a year.
     pub const MAX_DRILL_EVERY_SECONDS: u64 = 366 * DAY;
-    /// Each of them lengthens the head of every object that is written.
+    /// The maximum number of recipients. Each one enlarges the header of every object that is written.
     pub const MAX_RECIPIENTS: usize = 16;
 
-    /// A schedule that names no place yet, with the default of everything else.
+    /// Creates a schedule without a target, with defaults for all other fields.
     #[must_use]
     pub fn with_defaults() -> Self {
         Self { every_seconds: 86_400, keep: 7, ship_log_seconds: 60, log_cap_bytes: 4 * 1024 * MIB, ..Self::default() }
     }
 
-    /// Brings texts into the form in which they are stored.
+    /// Validates the schedule and converts its strings to their stored form.
     ///
     /// # Errors
-    /// The first field that is not as it must be. Texts are never repeated: somebody may have put a secret there.
+    /// Returns the first invalid field. String values are never echoed, because they may contain a secret.
     pub(super) fn normalise(&mut self) -> Result<(), SettingFault> {
         let fault = |name, must: &str| SettingFault { name, must: must.to_owned() };
         self.to = address::parse(&self.to).map_err(|must| fault("backup.to", must))?;
@@ -57,7 +58,7 @@ impl BackupSchedule {
         within("backup.every", every, Self::MIN_EVERY_SECONDS, Self::MAX_EVERY_SECONDS, time)?;
         within("backup.keep", self.keep.into(), 1, Self::MAX_KEEP, |number| number.to_string())?;
         if let Some(keep_for) = self.keep_for_seconds {
-            // Less than the time between two would keep only the newest.
+            // A retention shorter than the backup interval would keep only the latest backup.
             within("backup.keep_for", keep_for, every, Self::MAX_KEEP_FOR_SECONDS, time)?;
         }
         if let Some(every) = self.drill_every_seconds {
@@ -75,7 +76,7 @@ fn within(name: &'static str, value: u64, least: u64, most: u64, words: fn(u64) 
     Err(SettingFault { name, must: format!("between {} and {}, not {}", words(least), words(most), words(value)) })
 }
 
-/// A number with the largest unit that divides it.
+/// Formats a number with the largest unit that divides it.
 fn in_units(value: u64, units: &[(u64, &str)]) -> String {
     let unit = units.iter().find(|(unit, _)| value > 0 && value.is_multiple_of(*unit));
     let (unit, name) = unit.or(units.last()).copied().unwrap_or((1, ""));
@@ -91,13 +92,13 @@ fn size(bytes: u64) -> String {
     in_units(bytes, &[(MIB * MIB, "TiB"), (1024 * MIB, "GiB"), (MIB, "MiB"), (1, "bytes")])
 }
 
-/// The public keys without spaces, in lower case and each once.
+/// Parses the public keys: removes whitespace, converts to lower case and drops duplicates.
 fn recipients(given: &[String]) -> Result<Vec<String>, String> {
     let mut keys: Vec<String> = Vec::new();
     for (place, key) in (1..).zip(given) {
         let key: String = key.split_whitespace().collect::<String>().to_ascii_lowercase();
         if key.starts_with("age-secret-key-") {
-            return Err("public keys (age1…): a private key was given, which only its owner may know".to_owned());
+            return Err("public keys (age1…), but a private key was given, which only its owner may know".to_owned());
         }
         let parsed = CheckedHrpstring::new::<Bech32>(&key).ok();
         if !parsed.is_some_and(|key| key.hrp().as_str() == "age" && key.byte_iter().len() == RECIPIENT_BYTES) {

@@ -24,7 +24,7 @@ impl World {
         Self(MemoryStore::new(START, crate::tables()))
     }
 
-    /// With backups to a folder.
+    /// Creates a fixture with backups to a directory.
     pub(super) fn with_schedule() -> Self {
         let world = Self::new();
         world.edit(|backup| "/srv/backup".clone_into(&mut backup.to)).unwrap();
@@ -35,7 +35,7 @@ impl World {
         self.0.run(f).unwrap()
     }
 
-    /// Changes the schedule, and makes one if there is none.
+    /// Changes the schedule, creating one if there is none.
     pub(super) fn edit(&self, edit: impl Fn(&mut BackupSchedule)) -> Result<(), SettingsError> {
         let edit = |settings: &mut ClusterSettings| {
             edit(settings.backup.get_or_insert_with(BackupSchedule::with_defaults));
@@ -59,7 +59,7 @@ impl World {
         self.0.look(history).unwrap().iter().map(|one| one.version).collect()
     }
 
-    /// What the audit chain says, as text.
+    /// Returns the bodies of the cluster's audit events.
     pub(super) fn events(&self) -> Vec<Value> {
         let events = self.0.look(|view| view.audit_events("", 1, 1_000)).unwrap();
         events.iter().map(|event| serde_json::from_slice(&event.body).unwrap()).collect()
@@ -84,7 +84,7 @@ fn a_change_makes_a_version_that_says_who_made_it() {
     assert_eq!((&event["what"], &event["object"]), (&json!("settings.update"), &json!("2")));
     assert_eq!(event["changes"], json!({ "settings": [field] }));
 
-    // Nothing new: no version and no event.
+    // An update that changes nothing creates no version and no event.
     world.edit(|backup| "s3://bucket//woad".clone_into(&mut backup.to)).unwrap();
     assert_eq!((world.versions().len(), world.events().len()), (2, 2));
 }
@@ -215,7 +215,7 @@ fn an_older_cluster_has_to_be_raised_first() {
     assert_eq!(world.0.look(|view| current(view)).unwrap(), ClusterSettings::default());
 }
 
-/// What a newer program writes: a field of the schedule, and a part of the settings, that this one doesn't know.
+/// Simulates a newer release, which writes a schedule field and a settings section that this release does not know.
 #[test]
 fn what_a_newer_program_wrote_stays() {
     let (in_schedule, part) = (b"\xa0\x06\x07", b"\xa2\x06\x01x");

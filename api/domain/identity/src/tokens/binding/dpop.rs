@@ -1,4 +1,5 @@
-//! Proofs that the sender of one request holds a key (RFC 9449 §4). Each counts once, at whichever replica.
+//! DPoP proofs, which show that the sender of a request holds a key (RFC 9449 §4). Each proof is accepted once across
+//! all replicas.
 
 use raft_store_core::{Abort, Read as _, Timestamp, Tx};
 use serde::Deserialize;
@@ -11,32 +12,32 @@ use crate::ids::RealmId;
 use crate::realm::Realm;
 use crate::restore;
 
-/// Bytes of a proof.
+/// Maximum size of a proof in bytes.
 const MAX_BYTES: usize = 8 * 1024;
 
-/// Why a proof counts for nothing. Its sender may know.
+/// The reason a DPoP proof is rejected. It may be reported to the sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DpopFault {
-    /// There is none, or more than one.
+    /// The request has no proof, or more than one.
     #[error("DPoP: the request needs exactly one proof")]
     Count,
-    /// It is no proof.
-    #[error("DPoP: the proof is no JWT of type dpop+jwt and at most 8 KiB, with jti, htm, htu and iat")]
+    /// The proof is malformed.
+    #[error("DPoP: the proof must be a JWT of type dpop+jwt, of at most 8 KiB, with jti, htm, htu and iat")]
     Malformed,
-    /// The key in its header has not signed it, or is none.
-    #[error("DPoP: the proof is not signed with the public key in its header, by an algorithm that is supported")]
+    /// The key in the header is invalid or did not sign the proof.
+    #[error("DPoP: the proof must be signed with the key in its header, using a supported algorithm")]
     Signature,
-    /// It is for another request.
-    #[error("DPoP: htm and htu must be this request's method and address, without query")]
+    /// The proof is for another request.
+    #[error("DPoP: htm and htu must be this request's method and URL, without the query")]
     Request,
-    /// It is for another access token.
+    /// The proof is for another access token.
     #[error("DPoP: ath must be the hash of the access token")]
     Token,
-    /// It is too old, or too new.
+    /// The proof's `iat` is too far in the past or in the future.
     #[error("DPoP: iat must be within a minute of this server's time")]
     Time,
-    /// It was used, or may have been before a restore.
-    #[error("DPoP: the proof was used before; make a new one for each request")]
+    /// The proof was already used, or may have been used before a restore.
+    #[error("DPoP: the proof was already used; create a new one for each request")]
     Used,
 }
 
@@ -50,7 +51,7 @@ struct Claims {
     ath: Option<String>,
 }
 
-/// A proof that is signed, and is for its request. It proves nothing until it is [taken](Self::take).
+/// A correctly signed proof that matches its request. It has no effect until [`Self::take`] accepts it.
 #[derive(Clone, Debug)]
 pub struct DpopProof {
     key: String,
@@ -59,7 +60,8 @@ pub struct DpopProof {
 }
 
 impl DpopProof {
-    /// Reads the proof of a request with this method and path to a realm, which may present an access token.
+    /// Parses and verifies the proof of a request to a realm with this method and path, and with this access token if
+    /// it presents one.
     ///
     /// # Errors
     /// See [`DpopFault`].
@@ -87,8 +89,8 @@ impl DpopProof {
         Ok(Self { key: jws.own_key().ok_or(DpopFault::Signature)?, jti, iat: iat.0 })
     }
 
-    /// Uses it up, and adds its key to what the request has proved. It is remembered for as long as it would be accepted. The
-    /// transaction has to commit before anything is done on its ground.
+    /// Marks the proof as used and adds its key to what the request has proved. The proof is remembered for as long as
+    /// it would be accepted. The transaction must commit before the caller relies on the result.
     ///
     /// # Errors
     /// Inner: see [`DpopFault`]. Outer: when storage fails.
@@ -103,7 +105,7 @@ impl DpopProof {
         if tx.now() < begins || tx.now() >= ends {
             return Ok(Err(DpopFault::Time));
         }
-        // No client's id has a space.
+        // No client ID contains a space, so this cannot collide with one.
         let signer = format!("key {}", self.key);
         let forgotten = restore::began(tx)?.is_some_and(|began| at(self.iat) < began);
         if forgotten || !used_assertion::note(tx, realm, &signer, &self.jti, ends)? {
@@ -113,7 +115,8 @@ impl DpopProof {
     }
 }
 
-/// Whether it is this path at the issuer or at another of the realm's hosts. What a proxy says of the request does not count.
+/// Returns whether `htu` is this path at the issuer or at another of the realm's hosts. A proxy's information about the
+/// request is not used.
 fn is_address(htu: &str, realm: &Realm, path: &str) -> bool {
     let Ok(url) = Url::parse(htu) else { return false };
     let is_at =

@@ -1,4 +1,5 @@
-//! Tokens that count only with a key (RFC 9449) or a certificate (RFC 8705 §3): whoever copies one can't use it.
+//! Sender-constrained tokens, which are valid only with a key (DPoP, RFC 9449) or a certificate (mTLS, RFC 8705 §3), so
+//! that a copied token is useless.
 
 mod dpop;
 
@@ -12,27 +13,27 @@ pub use dpop::{DpopFault, DpopProof};
 
 use crate::client::Client;
 
-/// From which level on tokens are bound: nodes of 0.2 would take them from anybody.
+/// The cluster level from which tokens are sender-constrained. Nodes of 0.2 would accept them from any sender.
 pub const SINCE: Level = Level::PEOPLE;
 
-/// SHA-256 in base64url.
+/// Returns the SHA-256 hash in base64url.
 fn thumbprint(bytes: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, bytes))
 }
 
-/// What a token is bound to, by its thumbprint: the claim `cnf` (RFC 7800).
+/// The `cnf` claim (RFC 7800): the thumbprint of the key or certificate that a token is bound to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Confirmation {
-    /// A key that signs a proof for each request.
+    /// A key that signs a DPoP proof for each request.
     #[serde(rename = "jkt")]
     Key(String),
-    /// The certificate of a TLS connection.
+    /// The client certificate of a TLS connection.
     #[serde(rename = "x5t#S256")]
     Certificate(String),
 }
 
 impl Confirmation {
-    /// The token's `token_type`.
+    /// Returns the `token_type` of a token with this confirmation.
     pub(crate) const fn token_type(of: Option<&Self>) -> &'static str {
         if matches!(of, Some(Self::Key(_))) { "DPoP" } else { "Bearer" }
     }
@@ -43,18 +44,18 @@ impl Confirmation {
     }
 }
 
-/// A client's tokens have to be bound, and its request has no key or certificate to bind them to.
+/// The client's tokens must be sender-constrained, but the request has no key or certificate to bind them to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unbound {
-    /// See [`Confirmation::Key`].
+    /// A DPoP proof is required. See [`Confirmation::Key`].
     #[error("this client's tokens are bound to a key: send a DPoP proof")]
     Key,
-    /// See [`Confirmation::Certificate`].
-    #[error("this client's tokens are bound to a certificate: present one, at the address in mtls_endpoint_aliases")]
+    /// A client certificate is required. See [`Confirmation::Certificate`].
+    #[error("this client's tokens are bound to a certificate: present one at the endpoint listed in mtls_endpoint_aliases")]
     Certificate,
 }
 
-/// What the sender of a request has proved to hold.
+/// The key and certificate that the sender of a request has proved to hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Possession {
     key: Option<String>,
@@ -62,18 +63,19 @@ pub struct Possession {
 }
 
 impl Possession {
-    /// That of a connection with this certificate, in DER. Nobody need vouch for it.
+    /// Creates the proof for a connection with this DER certificate. The certificate need not have a trusted issuer.
     #[must_use]
     pub fn of_connection(certificate: Option<&[u8]>) -> Self {
         Self { key: None, certificate: certificate.map(thumbprint) }
     }
 
-    /// The thumbprint of its key.
+    /// Returns the thumbprint of the DPoP key.
     pub(crate) fn key(&self) -> Option<&str> {
         self.key.as_deref()
     }
 
-    /// Whether it has what a token is bound to; `None`: the token is bound to nothing.
+    /// Returns whether the sender holds the key or certificate that a token is bound to. `None` stands for an unbound
+    /// token.
     #[must_use]
     pub fn proves(&self, confirmation: Option<&Confirmation>) -> bool {
         match confirmation {
@@ -83,14 +85,14 @@ impl Possession {
         }
     }
 
-    /// Whether its key or its certificate has this thumbprint.
+    /// Returns whether the key or the certificate has this thumbprint.
     pub(crate) fn has(&self, thumbprint: &str) -> bool {
         [&self.key, &self.certificate].into_iter().flatten().any(|own| own == thumbprint)
     }
 
-    /// What the tokens of this client are bound to. Any client may send a proof, but not in place of a required certificate.
-    /// A certificate binds only where the client's record says so,
-    /// since many clients get a token with their certificate and hand it to programs that don't have it.
+    /// Returns the binding for this client's tokens. Any client may send a DPoP proof, but not in place of a required
+    /// certificate. Tokens are bound to a certificate only if the client is configured for it, because many clients
+    /// obtain a token with their certificate and pass it to programs that don't have the certificate.
     pub(crate) fn binds(&self, client: &Client) -> Result<Option<Confirmation>, Unbound> {
         let key = self.key.clone().map(Confirmation::Key);
         if client.dpop_bound_access_tokens {

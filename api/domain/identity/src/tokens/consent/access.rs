@@ -1,6 +1,6 @@
-//! Which clients have access to a user's data: by remembered approvals, by live refresh families, and by exchanged tokens.
-//! Each can exist without the others: a one-time approval leaves only a family, and an approval stays when the family has
-//! ended.
+//! Lists the clients that have access to a user's data through remembered consent, active refresh families or exchanged
+//! tokens. Each can exist without the others: one-time consent leaves only a family, and consent remains after the
+//! family has expired.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use crate::obstacle::Way;
 use crate::refresh::FamiliesOfUser;
 use crate::scope::{MAX_SCOPES, ScopeList};
 
-/// Clients that are listed at once, so that a page of them stays readable. Clients beyond that appear as listed ones
+/// Maximum number of clients listed at a time, so that the page stays readable. Further clients appear as listed ones
 /// lose their access.
 pub const MAX_ACCESSES: usize = 200;
 
@@ -23,35 +23,35 @@ pub const MAX_ACCESSES: usize = 200;
 pub struct Access {
     /// The client.
     pub client: Stored<Clients>,
-    /// The scopes it may have, the most recently allowed first; at most [`MAX_SCOPES`].
+    /// The scopes that the client may have, most recently granted first; at most [`MAX_SCOPES`].
     pub scopes: ScopeList,
     /// The audiences that the user consented to.
     pub audiences: Vec<String>,
-    /// When the user last allowed it, cluster time in ms.
+    /// When the user last granted access, in ms of cluster time.
     pub since_ms: u64,
-    /// When it ends by itself, cluster time in ms; `None`: only when the user takes it back.
+    /// Expiry time, in ms of cluster time; `None` if the access lasts until the user revokes it.
     pub until_ms: Option<u64>,
-    /// Whether an approval is remembered, so that the user is not asked again.
+    /// Whether consent is remembered, so that the user is not prompted again.
     pub remembered: bool,
 }
 
-/// The clients that have access, the most recently allowed first.
+/// The clients that have access, most recently granted first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Accesses {
-    /// At most [`MAX_ACCESSES`].
+    /// At most [`MAX_ACCESSES`] clients.
     pub clients: Vec<Access>,
-    /// Whether there are more.
+    /// Whether more clients have access than are listed.
     pub more: bool,
 }
 
-/// What one record allows.
+/// The access that one stored record grants.
 struct Part {
     scopes: ScopeList,
     since_ms: u64,
     until_ms: Option<u64>,
 }
 
-/// All that a client is allowed.
+/// All records that grant access to one client.
 struct Parts {
     client: Stored<Clients>,
     approvals: Vec<Part>,
@@ -64,7 +64,7 @@ impl Parts {
         Self { client, approvals: Vec::new(), families: Vec::new(), audiences: BTreeSet::new() }
     }
 
-    /// Merges all parts; `None`: there are none.
+    /// Merges the records. Returns `None` if there are none.
     fn joined(self) -> Option<Access> {
         let remembered = !self.approvals.is_empty();
         let mut parts = self.approvals;
@@ -83,7 +83,7 @@ impl Parts {
     }
 }
 
-/// The clients that have access to a user's data.
+/// Lists the clients that have access to a user's data.
 ///
 /// # Errors
 /// When storage fails.
@@ -120,7 +120,7 @@ pub(crate) fn accesses(read: &impl Read, realm: &RealmId, user: UserId) -> Resul
     Ok(Accesses { clients, more })
 }
 
-/// How many live refresh families a client has for a user.
+/// Counts a client's active refresh families for a user.
 pub(super) fn families(read: &impl Read, realm: &RealmId, user: UserId, client: &ClientId) -> Result<usize, Abort> {
     let mut living = 0;
     for family in read.all::<FamiliesOfUser>(&(realm.clone(), user))? {

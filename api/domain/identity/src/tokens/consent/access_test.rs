@@ -1,4 +1,4 @@
-//! Which clients are listed to a user, and what taking back their access ends.
+//! Tests for the list of clients with access to a user's data, and for revoking that access.
 
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, Flow, VERIFIER, WEB, public};
@@ -12,7 +12,7 @@ fn of(flow: &Flow, user: UserId) -> Vec<Access> {
     flow.world.store.look(|view| accesses(view, &vo(), user)).unwrap().clients
 }
 
-/// What Anna is shown: client, whether its approval is remembered, scopes.
+/// Returns the list that Anna sees: the client, whether consent is remembered, and the scopes.
 fn told(flow: &Flow) -> Vec<(String, bool, String)> {
     let line = |access: &Access| (access.client.key.1.to_string(), access.remembered, access.scopes.to_string());
     of(flow, ANNA).iter().map(line).collect()
@@ -22,7 +22,7 @@ fn take_back(flow: &Flow, client: &str) -> Result<(), NoAccess> {
     flow.world.decided(|tx| remove(tx, &vo(), ANNA, &id(client), &root()))
 }
 
-/// A refresh token of `native`, a client that any program can impersonate.
+/// Issues a refresh token for `native`, a client that any program can impersonate.
 fn native_token(flow: &Flow) -> String {
     let redirect_uri = "http://127.0.0.1:4711/cb";
     let code = flow.code(&public("native", redirect_uri));

@@ -1,4 +1,4 @@
-//! Clients that the organisation approved for everybody.
+//! Tests for clients that the organisation has approved for all users.
 
 use super::*;
 use crate::authorize::testing::{ANNA, Flow, WEB, parameter, public};
@@ -11,7 +11,7 @@ fn approve_for_everybody(flow: &Flow, client: &str, approved: bool) {
     flow.patch(client, &ClientPatch { approved_for_everybody: Some(approved), ..ClientPatch::default() });
 }
 
-/// The clients that Anna sees, with their scopes.
+/// Returns the clients that Anna sees, with their scopes.
 fn told(flow: &Flow) -> Vec<(String, String)> {
     let all = flow.world.store.look(|view| accesses(view, &vo(), ANNA)).unwrap().clients;
     all.iter().map(|access| (access.client.key.1.to_string(), access.scopes.to_string())).collect()
@@ -47,7 +47,8 @@ fn an_approval_for_everybody_covers_no_more_than_the_client_may_have() {
     assert_eq!(flow.error(&WEB.replace("client_id=web", "client_id=other")), "consent");
 }
 
-/// Any program can listen on a loopback port, and would get the tokens of whoever follows its link (RFC 8252 §8.6).
+/// Any program can listen on a loopback port, and would get the tokens of any user who follows its link (RFC 8252
+/// §8.6).
 #[test]
 fn a_client_that_anybody_can_impersonate_still_asks() {
     let flow = Flow::new();

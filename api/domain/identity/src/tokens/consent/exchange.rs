@@ -1,5 +1,5 @@
-//! Services that exchanged a token about a person for a refresh token of their own (RFC 8693). There may be hundreds of such
-//! refresh tokens, and no list of the person's has them: instead each service is noted once.
+//! Records the services that exchanged a user's token for a refresh token of their own (RFC 8693). There may be
+//! hundreds of such refresh tokens, and they are not listed per user. Instead, each service is recorded once.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -11,11 +11,12 @@ use crate::ids::{ClientId, RealmId, UserId};
 use crate::obstacle::Way;
 use crate::scope::Held;
 
-/// How much longer than its latest refresh token a service is noted: it may get one every second, and is noted anew once a day.
+/// How long the record outlives the service's latest refresh token, in ms. A service may get a refresh token every
+/// second, but its record is rewritten only once a day.
 const NOTED_LONGER_MS: u64 = 24 * 3600 * 1000;
 
 impl Exchange {
-    /// A grant that ends by whatever ends the service's own.
+    /// Builds a grant that is invalidated by the same events as the service's own grants.
     pub(super) fn grant(&self, user: UserId, client: &ClientId) -> Grant {
         Grant {
             client_id: client.to_string(),
@@ -26,8 +27,8 @@ impl Exchange {
     }
 }
 
-/// Notes that a service got a refresh token about a person that lasts until `expires_ms`. `realm_paths` names the realm's own
-/// scopes that a path follows.
+/// Records that a service got a refresh token for a user, valid until `expires_ms`. `realm_paths` lists the realm's
+/// custom path scopes.
 pub(crate) fn note(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -38,7 +39,7 @@ pub(crate) fn note(
 ) -> Result<(), Abort> {
     let (user, id) = (given.user()?, given.client()?);
     let key = (realm.clone(), user, id.clone());
-    // Each file has a path of its own. What the client may have at most stays the same.
+    // Each file has its own path, so record the client's covering scopes, which stay the same.
     let held = client.scopes()?;
     let scopes = Held::new(&held, realm_paths).those_that_allow(&given.scopes()?);
     let row = tx.get::<Consents>(&key)?.map_or_else(Consent::default, |consent| consent.row);

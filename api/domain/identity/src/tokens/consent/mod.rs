@@ -1,4 +1,4 @@
-//! Approvals that a user wants remembered: which client may have which scopes without asking again.
+//! Remembered consent: the scopes that a client may obtain without prompting the user again.
 
 mod access;
 mod exchange;
@@ -29,29 +29,29 @@ use crate::client::{self, AuthMethod, Client, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::scope::{MAX_SCOPES, Scope, ScopeList, single_claim};
 
-/// How long a short approval holds, in ms. INDIGO's hour.
+/// How long short-term consent lasts, in ms. One hour, as in INDIGO IAM.
 pub const ONE_HOUR_MS: u64 = 3_600_000;
-/// Redirect URIs that one record holds approvals for: as many as a client may register.
+/// Maximum number of redirect URIs for which one record holds consent: as many as a client may register.
 const MAX_APPROVALS: usize = 100;
-/// Bytes of earlier scopes that an approval keeps. Without this limit, a client that asks for another path each time
-/// would let its record grow until it can't be read again, or written in one transaction.
+/// Maximum size in bytes of the earlier scopes that a consent entry keeps. Without this limit, a client that requests
+/// another path each time would grow its record until it could no longer be read, or written in one transaction.
 const MAX_KEPT: usize = 8 * 1024;
-/// Bytes of audiences that an approval keeps, for the same reason.
+/// Maximum size in bytes of the audiences that a consent entry keeps, also to bound the record's size.
 const MAX_AUDIENCE_BYTES: usize = 2 * 1024;
 
-/// How long a user wants an approval remembered. The names are those of INDIGO's form.
+/// How long a user wants their consent remembered. The form values are those of INDIGO IAM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Remember {
-    /// Not at all.
+    /// The consent is not remembered.
     No,
     /// For [`ONE_HOUR_MS`].
     OneHour,
-    /// Until the user takes it back.
+    /// Until the user revokes it.
     UntilRevoked,
 }
 
 impl Remember {
-    /// By its name in the form.
+    /// Parses the form value.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         match name {
@@ -62,7 +62,7 @@ impl Remember {
         }
     }
 
-    /// Its name in the form.
+    /// Returns the form value.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -73,9 +73,9 @@ impl Remember {
     }
 }
 
-/// Whether an approval for this client and redirect URI may be remembered. The client's identity must be certain:
-/// either it authenticates when it redeems the code, or the code goes to an https host. A loopback port or a custom
-/// scheme proves nothing: any program can listen there (RFC 8252 §8.6).
+/// Returns whether consent for this client and redirect URI may be remembered. The client's identity must be assured:
+/// either it authenticates when it redeems the code, or the code goes to an HTTPS host. A loopback port or a custom
+/// scheme proves nothing, because any program can listen there (RFC 8252 §8.6).
 ///
 /// # Errors
 /// When the record holds a value this version does not know.
@@ -83,7 +83,7 @@ pub fn may_be_remembered(client: &Client, redirect_uri: &str) -> Result<bool, Ab
     Ok(client.auth_method()? != AuthMethod::None || redirect_uri.starts_with("https://"))
 }
 
-/// A user's approvals as recorded, by client. Some may no longer be valid: [`accesses`] leaves those out.
+/// Lists a user's stored consent records, ordered by client. Some may no longer be valid; [`accesses`] omits those.
 ///
 /// # Errors
 /// When storage fails.
@@ -91,26 +91,28 @@ pub(crate) fn list(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Ve
     read.all::<ConsentsOfUser>(&(realm.clone(), user))
 }
 
-/// What an approval is given for.
+/// The user, client, redirect URI and audiences that a consent applies to.
 pub(crate) struct Place<'a> {
-    /// The user who gives it.
+    /// The user who consents.
     pub(crate) user: UserId,
-    /// Which client it is for.
+    /// The client that receives the consent.
     pub(crate) client: &'a ClientId,
-    /// The redirect URI, as it is registered.
+    /// The redirect URI, as registered.
     pub(crate) redirect_uri: &'a str,
     /// The audiences of the authorization request.
     pub(crate) audiences: &'a [String],
 }
 
 impl Place<'_> {
-    /// The audiences that are compared and stored. Nodes of 0.3 would drop them, and users would be asked each time.
+    /// Returns the audiences to compare and store at this cluster level. There are none before 0.4: nodes of 0.3 would
+    /// drop them, and users would be prompted every time.
     fn audiences_at(&self, level: Level) -> &[String] {
         if level < Level::RELEASE_0_4 { &[] } else { self.audiences }
     }
 }
 
-/// Whether an approval covers these scopes. One that was given to an earlier client of the same id covers nothing.
+/// Returns whether remembered consent covers these scopes. Consent given to an earlier client with the same ID covers
+/// nothing.
 pub(crate) fn covers(read: &impl Read, realm: &RealmId, at: &Place<'_>, scopes: &ScopeList) -> Result<bool, Abort> {
     let Some(consent) = read.get::<Consents>(&(realm.clone(), at.user, at.client.clone()))? else { return Ok(false) };
     let Some(client) = client::get(read, realm, at.client)? else { return Ok(false) };
@@ -125,18 +127,18 @@ pub(crate) fn covers(read: &impl Read, realm: &RealmId, at: &Place<'_>, scopes: 
     Ok(false)
 }
 
-/// Whether this scope was approved, or the one that tells the same claim among others.
+/// Returns whether the user consented to this scope or, for a single-claim scope, to the scope that includes the claim.
 fn covered(approved: &ScopeList, scope: &Scope) -> bool {
     approved.has(scope.as_str()) || single_claim(scope.as_str()).is_some_and(|(_, whole)| approved.has(whole))
 }
 
-/// Whether an approval is still valid, and was given to this client and not to an earlier one of the same id.
+/// Returns whether a consent entry is still valid and was given to this client, not to an earlier one with the same ID.
 fn counts(approval: &Approval, client: &Stored<Clients>, now: Timestamp) -> bool {
     let by_whom = !approval.for_everybody || client.row.approved_for_everybody;
     by_whom && approval.holds(now) && approval.given_ms >= client.row.created_ms
 }
 
-/// The scopes that were approved now, and as many of those approved before as there is room for.
+/// Returns the newly consented scopes, followed by as many earlier ones as fit.
 fn joined(now: &ScopeList, before: &ScopeList) -> ScopeList {
     let all: ScopeList = now.iter().chain(before).cloned().collect();
     let mut kept = 0;
@@ -149,7 +151,8 @@ fn joined(now: &ScopeList, before: &ScopeList) -> ScopeList {
     all.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits).map(|(_, scope)| scope.clone()).collect()
 }
 
-/// The audiences that were approved now and before, as far as there is room. The user is asked again about the others.
+/// Returns the newly consented audiences and the earlier ones, as far as they fit. The user is prompted again for the
+/// rest.
 fn joined_audiences(now: &[String], before: &[String]) -> Vec<String> {
     let mut bytes = 0;
     let all = now.iter().chain(before.iter().filter(|audience| !now.contains(audience)));
@@ -161,8 +164,8 @@ fn joined_audiences(now: &[String], before: &[String]) -> Vec<String> {
     .collect()
 }
 
-/// Remembers an approval. If it and the one before both last until revoked, their scopes are joined; otherwise it
-/// replaces the one before.
+/// Remembers a user's consent. If both it and the previous consent last until revoked, their scopes are merged;
+/// otherwise it replaces the previous one.
 pub(crate) fn remember(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -177,12 +180,13 @@ pub(crate) fn remember(
     }
 }
 
-/// Notes that a client that is approved for everybody learns of somebody who was not asked: they see it among those that do.
+/// Records that a client approved for all users received a user's data without a prompt, so that the user sees it among
+/// the clients with access.
 pub(crate) fn note_unasked(tx: &mut Tx<'_>, realm: &RealmId, at: &Place<'_>, scopes: &ScopeList) -> Result<(), Abort> {
     if covers(tx, realm, at, scopes)? { Ok(()) } else { note(tx, realm, at, scopes, 0, true) }
 }
 
-/// Writes an approval; `expires_ms` zero: it lasts until it is taken back.
+/// Stores a consent entry. If `expires_ms` is zero, it lasts until revoked.
 pub(crate) fn note(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! What is stored of approvals.
+//! The stored consent records.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp};
 
@@ -6,22 +6,23 @@ use crate::ids::{ClientId, RealmId, UserId};
 use crate::scope::ScopeList;
 use crate::tables;
 
-/// An approval at one redirect URI.
+/// A user's consent for one redirect URI.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Approval {
-    /// As it is registered.
+    /// The redirect URI, as registered.
     #[prost(string, tag = "1")]
     pub redirect_uri: String,
-    /// Scopes approved, separated by spaces.
+    /// The consented scopes, separated by spaces.
     #[prost(string, tag = "2")]
     pub scope: String,
-    /// When it ends, cluster time in ms; zero: when it is taken back.
+    /// Expiry time, in ms of cluster time; zero if the consent lasts until revoked.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
-    /// When it was given last, cluster time in ms.
+    /// When consent was last given, in ms of cluster time.
     #[prost(uint64, tag = "4")]
     pub given_ms: u64,
-    /// Whether the person was not asked, because the client is approved for everybody. It counts for as long as that is so.
+    /// Whether the user was not prompted because the client is approved for all users. Such an entry is valid only
+    /// while the client stays approved.
     #[prost(bool, tag = "5")]
     pub for_everybody: bool,
     /// The audiences that the consent page showed, the latest first.
@@ -30,60 +31,62 @@ pub struct Approval {
 }
 
 impl Approval {
-    /// Whether it has not ended.
+    /// Returns whether the consent has not expired.
     #[must_use]
     pub fn holds(&self, now: Timestamp) -> bool {
         self.expires_ms == 0 || now.0 < self.expires_ms
     }
 
-    /// The scopes approved.
+    /// Returns the consented scopes.
     ///
     /// # Errors
-    /// When the record holds no list of scopes.
+    /// When the stored scope list is malformed.
     pub fn scopes(&self) -> Result<ScopeList, Abort> {
-        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("approval scope"))
+        ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("consent scope"))
     }
 }
 
-/// That a service exchanged tokens about the person for refresh tokens of its own.
+/// The record that a service exchanged the user's tokens for refresh tokens of its own.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Exchange {
-    /// The scopes of the service's client that its tokens have a part of, separated by spaces.
+    /// The scopes of the service's client that cover those of its tokens, separated by spaces.
     #[prost(string, tag = "1")]
     pub scope: String,
-    /// When this was last noted, cluster time in ms.
+    /// When this record was last written, in ms of cluster time.
     #[prost(uint64, tag = "2")]
     pub since_ms: u64,
-    /// No refresh token from before that lasts longer; cluster time in ms.
+    /// The time by which all of the recorded refresh tokens expire, in ms of cluster time.
     #[prost(uint64, tag = "3")]
     pub until_ms: u64,
-    /// The revision of the state from which it was noted. A later "not before" marker ends the refresh tokens.
+    /// The revision of the state in which the exchange was recorded. A later "not before" marker revokes the refresh
+    /// tokens.
     #[prost(uint64, tag = "4")]
     pub born_revision: u64,
 }
 
 impl Exchange {
-    /// The scopes.
+    /// Returns the recorded scopes.
     ///
     /// # Errors
-    /// When the record holds no list of scopes.
+    /// When the stored scope list is malformed.
     pub fn scopes(&self) -> Result<ScopeList, Abort> {
         ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("exchange scope"))
     }
 }
 
-/// What one client may do for a person.
+/// The access that one client has on behalf of a user.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Consent {
-    /// The person's approvals, by redirect URI.
+    /// The user's consent for each redirect URI.
     #[prost(message, repeated, tag = "1")]
     pub approvals: Vec<Approval>,
-    /// What it got without asking the person. Nodes of release 0.2 leave this as it is.
+    /// The access that the client obtained by token exchange, without prompting the user. Nodes of release 0.2 preserve
+    /// this field.
     #[prost(message, optional, tag = "2")]
     pub exchange: Option<Exchange>,
 }
 
-/// Approvals by realm, person and client.
+/// Consent records by realm, user and client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Consents;
 
@@ -103,7 +106,7 @@ impl Table for Consents {
     }
 }
 
-/// A person's approvals, under one guard.
+/// A user's consent records, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ConsentsOfUser;
 
@@ -117,7 +120,7 @@ impl Set for ConsentsOfUser {
     }
 }
 
-/// Who lets a client see something of them.
+/// Index of consent records by client.
 #[derive(Clone, Copy, Debug)]
 pub struct ConsentsByClient;
 

@@ -1,4 +1,4 @@
-//! Taking an approval back.
+//! Revokes a user's consent.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::json;
@@ -24,13 +24,13 @@ impl Refusal for NoAccess {
     }
 }
 
-/// Takes back the access that a client has to a user's data, whether the user gave it or the client exchanged somebody's
-/// token for it. The user is asked again next time, and every code, refresh family and access token of this user and client
-/// is dead on every replica once this is committed.
+/// Revokes a client's access to a user's data, whether the user granted it or the client obtained it by token exchange.
+/// The user is prompted again next time. Once this is committed, every code, refresh family and access token of this
+/// user and client is invalid on every replica.
 ///
 /// # Errors
-/// Inner: no access of this client is known. Commit all the same: it may have exchanged a token for one that is noted
-/// nowhere. Outer: when storage fails.
+/// Inner: the client has no known access. Commit anyway, because it may have exchanged a token for one that is not
+/// recorded. Outer: when storage fails.
 pub fn remove(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -56,7 +56,7 @@ pub fn remove(
     Ok(TxDecision::Commit(if known { Ok(()) } else { Err(NoAccess) }))
 }
 
-/// Removes at most `limit` approval records of a user who is being deleted; returns how many.
+/// Deletes at most `limit` consent records of a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let all = list(tx, realm, user)?;
     for consent in all.iter().take(limit) {

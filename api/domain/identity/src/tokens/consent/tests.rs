@@ -1,4 +1,4 @@
-//! Which approvals are remembered, for how long, and how they are taken back.
+//! Tests for which consent is remembered, for how long, and how it is revoked.
 
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, Flow, WEB, public};
@@ -68,7 +68,7 @@ fn what_lasts_is_added_to_what_lasts() {
     assert_eq!(listed(&flow), [kept], "what is approved for an hour lengthens nothing");
 }
 
-/// A client may ask for another path for each of its jobs, for years.
+/// A client may request a different path for each of its jobs, for years.
 #[test]
 fn what_is_remembered_stays_readable_however_much_is_approved() {
     let flow = Flow::new();

@@ -1,25 +1,25 @@
-//! How many people use a client.
+//! Counts the users of a client.
 
 use raft_store_core::{Abort, View};
 
 use super::record::ConsentsByClient;
 use crate::ids::{ClientId, RealmId};
 
-/// People who are counted: beyond that, all that anybody needs to know is that they are many.
+/// Maximum number of users that are counted. Beyond it, knowing that there are many is enough.
 pub const MOST_COUNTED: usize = 1_000;
 
-/// How many people let a client see something of them, or have a service that does.
+/// The number of users whose data a client can access, by consent or by token exchange.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Users {
-    /// So many.
+    /// Exactly this number.
     Some(usize),
     /// More than [`MOST_COUNTED`].
     Many,
-    /// Not known yet, after an upgrade.
+    /// Not yet known after an upgrade.
     Unknown,
 }
 
-/// Counts those whose approval is remembered. Who is asked each time is not among them.
+/// Counts the users whose consent is remembered. Users who are prompted every time are not included.
 pub(crate) fn count(view: &View<'_>, realm: &RealmId, client: &ClientId) -> Result<Users, Abort> {
     match view.page_index::<ConsentsByClient>(&(realm.clone(), client.clone()), None, MOST_COUNTED + 1) {
         Err(later) if later.needs_level().is_some() || later.is_filling() => Ok(Users::Unknown),

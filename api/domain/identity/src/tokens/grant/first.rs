@@ -1,4 +1,4 @@
-//! The first token of a grant.
+//! Authorizes the first token of a grant.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -10,46 +10,47 @@ use crate::realm::Realms;
 use crate::token::{GrantId, GroupLimit, IssueRefused, Permit};
 use crate::user::Users;
 
-/// Why a client gets no token for a grant that is its own.
+/// The reason a client gets no token under its own grant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum GrantRefused {
-    /// The grant has ended. Clients are told only of [`GrantDead::Stopped`].
+    /// The grant is no longer valid. Clients learn the reason only for [`GrantDead::Stopped`].
     #[error(transparent)]
     Dead(#[from] GrantDead),
-    /// Nothing is left of the scopes that were asked for.
+    /// None of the requested scopes remains.
     #[error("none of these scopes is allowed")]
     NoScope,
-    /// An audience that was not granted. INDIGO's text.
+    /// The requested audience was not granted. The message is INDIGO IAM's.
     #[error("The requested resource was not originally granted")]
     Audience,
-    /// The token decision refused it.
+    /// The token may not be issued.
     #[error(transparent)]
     Refused(#[from] IssueRefused),
 }
 
-/// How the client asks for the first token of its grant.
+/// A client's request for the first token of its grant.
 pub(crate) struct FirstUse<'a> {
-    /// The grant type that it uses.
+    /// The grant type of the request.
     pub(crate) grant: GrantType,
-    /// The audiences asked for, a subset of those granted; empty: all of them.
+    /// The requested audiences, a subset of those granted; empty means all of them.
     pub(crate) audience: &'a Audience,
-    /// The access token's lifetime asked for, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
-    /// As in [`GrantUse`]. No refresh token may come of a grant with such a limit, which is not kept.
+    /// The group limit, as in [`GrantUse`]. The limit is not stored, so a grant with one must not yield a refresh
+    /// token.
     pub(crate) groups: Option<&'a GroupLimit>,
 }
 
-/// What the client gets.
+/// The authorization of a grant's first token.
 pub(crate) struct First {
     /// Permission to issue the access token.
     pub(crate) permit: Permit,
     /// The user.
     pub(crate) user: Stored<Users>,
-    /// Whether there is to be a refresh token as well.
+    /// Whether a refresh token is to be issued as well.
     pub(crate) lasting: bool,
 }
 
-/// Permission for the first token of a grant, with all scopes that were granted.
+/// Authorizes the first token of a grant, with all granted scopes.
 pub(crate) fn first(
     read: &impl Read,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! The bytes on disk of codes, families and approvals.
+//! Golden tests for the stored encoding of codes, refresh families and consent.
 
 use prost::Message;
 

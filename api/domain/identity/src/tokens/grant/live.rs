@@ -1,4 +1,4 @@
-//! Whether a grant still counts.
+//! Checks whether a grant is still valid.
 
 use raft_store_core::{Abort, Read, Revision, Stored};
 
@@ -11,34 +11,34 @@ use crate::restore;
 use crate::token::{About, ConsentNotBefore};
 use crate::user::{self, UserNotBefore, Users};
 
-/// Why a grant is no longer valid. For logs; clients are told only of [`Self::Stopped`].
+/// The reason a grant is no longer valid, for logging. Clients learn the reason only for [`Self::Stopped`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum GrantDead {
-    /// It was made after the point to which the cluster was restored.
-    #[error("grant made after the point that was restored")]
+    /// The grant was created after the point to which the cluster was restored.
+    #[error("grant created after the restore point")]
     NotRestored,
-    /// Everything granted in the realm up to some time was ended.
-    #[error("grants of the realm ended")]
+    /// All of the realm's grants up to some time were revoked.
+    #[error("the realm's grants were revoked")]
     RealmEnded,
-    /// Everything granted to the client up to some time was ended.
-    #[error("grants of the client ended")]
+    /// All of the client's grants up to some time were revoked.
+    #[error("the client's grants were revoked")]
     ClientEnded,
-    /// Everything granted by the user up to some time was ended: by suspension, deletion or a new password.
-    #[error("grants of the user ended")]
+    /// All of the user's grants up to some time were revoked, by suspension, deletion or a password change.
+    #[error("the user's grants were revoked")]
     UserEnded,
-    /// The user took the approval back.
-    #[error("approval was removed")]
+    /// The user revoked their consent.
+    #[error("consent was revoked")]
     ConsentRemoved,
-    /// The client is gone.
-    #[error("client of the grant is gone")]
+    /// The client was deleted.
+    #[error("the grant's client no longer exists")]
     ClientGone,
-    /// The service that the grant is about is gone, suspended, or had its tokens ended.
-    #[error("service of the grant is gone, or its tokens ended")]
+    /// The service that is the grant's subject was deleted or suspended, or its tokens were revoked.
+    #[error("the grant's service no longer exists or is suspended, or its tokens were revoked")]
     ServiceEnded,
-    /// The user is gone.
-    #[error("user of the grant is gone")]
+    /// The user was deleted.
+    #[error("the grant's user no longer exists")]
     UserGone,
-    /// Something stops the user.
+    /// An access blocker applies to the user.
     #[error(transparent)]
     Stopped(#[from] Stopped),
 }
@@ -46,13 +46,13 @@ pub enum GrantDead {
 /// The subject of a valid grant's tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Behind {
-    /// A person.
+    /// A user.
     Person(Box<Stored<Users>>),
     /// A client whose token was exchanged.
     Service(ClientId),
 }
 
-/// A person's grant that is valid, at one state.
+/// The client and user of a valid user grant, read from one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveGrant {
     /// The client.
@@ -61,20 +61,21 @@ pub struct LiveGrant {
     pub user: Stored<Users>,
 }
 
-/// Whether a grant is valid that only a person can give. `way` is how it is used.
+/// Validates a grant whose subject must be a user. `way` is the access method by which it is used.
 ///
 /// # Errors
 /// Inner: see [`GrantDead`]. Outer: when storage fails.
 pub fn live(read: &impl Read, realm: &RealmId, grant: &Grant, way: Way) -> Result<Result<LiveGrant, GrantDead>, Abort> {
     match behind(read, realm, grant, way)? {
         Ok((client, Behind::Person(user))) => Ok(Ok(LiveGrant { client, user: *user })),
-        Ok((_, Behind::Service(_))) => Err(Abort::corrupt("grant of nobody")),
+        Ok((_, Behind::Service(_))) => Err(Abort::corrupt("grant without a user")),
         Err(dead) => Ok(Err(dead)),
     }
 }
 
-/// Whether a grant is valid: nobody ended it, the client exists, and whom it is about exists and nothing stops them. A disabled
-/// client is not checked for: it can't authenticate anywhere, and its grants are valid again once it is enabled.
+/// Validates a grant: it was not revoked, its client exists, and its subject exists and is not blocked. Whether the
+/// client is disabled is not checked: such a client can't authenticate anywhere, and its grants are valid again once it
+/// is enabled.
 ///
 /// # Errors
 /// Inner: see [`GrantDead`]. Outer: when storage fails.

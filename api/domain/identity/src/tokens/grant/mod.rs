@@ -1,4 +1,5 @@
-//! Grants: what a user allowed a client. Codes and refresh families each hold one, and are valid only as long as it is.
+//! Grants: the access that a user has given a client. Each code and refresh family holds a grant, and is valid only as
+//! long as the grant is.
 
 #[cfg(test)]
 mod golden_test;
@@ -32,27 +33,27 @@ pub use live::{Behind, GrantDead, LiveGrant, live};
 pub use record::Grant;
 
 impl fmt::Display for GrantId {
-    /// Base64url, as in a `jti`.
+    /// Writes the ID in base64url, as in a `jti`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&BASE64_URL_SAFE_NO_PAD.encode(self.0))
     }
 }
 
-/// What a client asks for under a grant.
+/// A client's request for a token under a grant.
 pub(crate) struct GrantUse<'a> {
-    /// The grant type that it uses.
+    /// The grant type of the request.
     pub(crate) grant: GrantType,
     /// The scopes, a subset of those granted.
     pub(crate) scopes: &'a ScopeList,
     /// The audience, a subset of that granted.
     pub(crate) audience: &'a Audience,
-    /// The token's lifetime, s; can only shorten it.
+    /// The requested token lifetime in seconds. It can only shorten the default.
     pub(crate) expires_in: Option<u32>,
-    /// The only groups of the person that the token may speak of; `None`: all.
+    /// The only groups of the user that the token may include; `None` means all.
     pub(crate) groups: Option<&'a GroupLimit>,
 }
 
-/// Permission to issue a token under a valid grant. `token::decide`, which decides on every token, gives it.
+/// Returns a permit to issue a token under a valid grant. As for every token, `token::decide` makes the decision.
 pub(crate) fn permit(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -85,7 +86,7 @@ pub(crate) fn permit(
     Ok(token::decide(read, realm, &ask)?.map(|permit| permit.in_session(&grant.sid).with_claims(grant.claims.clone())))
 }
 
-/// Ends a grant: its refresh family and every access token issued so far.
+/// Revokes a grant: its refresh family and every access token issued so far.
 pub(crate) fn end(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId) -> Result<(), Abort> {
     let key = (realm.clone(), id);
     tx.delete::<RefreshFamilies>(&key)?;

@@ -1,5 +1,5 @@
-//! An operation that ends something on one replica conflicts with issuing a code or token on another at the same
-//! moment: one of the two is evaluated again, and sees the other.
+//! Tests that a revocation on one replica conflicts with the concurrent issuance of a code or token on another. One of
+//! the two is evaluated again and sees the other.
 
 use raft_store_core::{Tx, TxDecision};
 

@@ -1,4 +1,4 @@
-//! What is stored of a grant, in the records of codes and refresh families.
+//! The stored form of a grant, embedded in the records of codes and refresh families.
 
 use raft_store_core::{Abort, Read};
 
@@ -8,40 +8,43 @@ use crate::scope::{ClaimDestinations, ScopeList};
 use crate::session::{Amr, LiveSession};
 use crate::token::About;
 
-/// What a user allowed a client.
+/// The access that a user has given a client.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Grant {
-    /// The client.
+    /// The client's ID.
     #[prost(string, tag = "1")]
     pub client_id: String,
-    /// The user.
+    /// The user's ID.
     #[prost(bytes = "vec", tag = "2")]
     pub user: Vec<u8>,
-    /// Scopes as they were granted, in their order, separated by spaces: no token of the grant has more.
+    /// The granted scopes in order, separated by spaces. No token under the grant has more.
     #[prost(string, tag = "3")]
     pub scope: String,
-    /// Audiences as they were granted; empty: any.
+    /// The granted audiences; empty means any.
     #[prost(string, repeated, tag = "4")]
     pub audience: Vec<String>,
-    /// When the user last proved who they are, cluster time in ms. Zero: not known, of an exchanged token.
+    /// When the user last authenticated, in ms of cluster time. Zero if unknown, which can be the case for an exchanged
+    /// token.
     #[prost(uint64, tag = "5")]
     pub auth_time_ms: u64,
-    /// How they proved it: see [`Amr`].
+    /// The authentication methods used; see [`Amr`].
     #[prost(int32, repeated, tag = "6")]
     pub amr: Vec<i32>,
-    /// The revision of the state in which the grant was made. A later "not before" marker ends the grant.
+    /// The revision of the state in which the grant was created. A later "not before" marker revokes the grant.
     #[prost(uint64, tag = "7")]
     pub born_revision: u64,
-    /// Whether a later token may be for another audience: see [`Audience`].
+    /// Whether later tokens may have another audience; see [`Audience`].
     #[prost(bool, tag = "8")]
     pub audience_open: bool,
-    /// The client that the tokens are about, if it is not a person: `user` is empty then. Only of an exchanged token.
+    /// The ID of the client that is the subject, if the subject is not a user; `user` is then empty. Only set by token
+    /// exchange.
     #[prost(string, tag = "9")]
     pub service: String,
-    /// Who acts for the user or the service, the latest first: the token was exchanged. Empty: the user allowed it.
+    /// The actors of a token exchange, latest first. Empty if the user gave the grant directly.
     #[prost(string, repeated, tag = "10")]
     pub actors: Vec<String>,
-    /// The session that it was given in, for a client that is [told of its end](crate::backchannel); else empty.
+    /// The ID of the session in which the grant was given, for a client with [back-channel logout](crate::backchannel);
+    /// otherwise empty.
     #[prost(string, tag = "11")]
     pub sid: String,
     /// The effect of the `claims` parameter on ID tokens.
@@ -50,7 +53,7 @@ pub struct Grant {
 }
 
 impl Grant {
-    /// A grant by the user of a session.
+    /// Creates a grant by the user of a session.
     pub(crate) fn new(
         read: &impl Read,
         client: &ClientId,
@@ -74,32 +77,32 @@ impl Grant {
         }
     }
 
-    /// The client's id.
+    /// Returns the client's ID.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the stored ID is invalid.
     pub fn client(&self) -> Result<ClientId, Abort> {
         ClientId::parse(&self.client_id).map_err(|_| Abort::corrupt("grant client"))
     }
 
-    /// The user's id.
+    /// Returns the user's ID.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the stored ID is invalid.
     pub fn user(&self) -> Result<UserId, Abort> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("grant user"))
     }
 
-    /// Whether a token was exchanged for it.
+    /// Returns whether the grant comes from a token exchange.
     #[must_use]
     pub const fn is_exchanged(&self) -> bool {
         !self.actors.is_empty()
     }
 
-    /// Whom its tokens are about.
+    /// Returns the subject of the grant's tokens.
     ///
     /// # Errors
-    /// When the record holds no valid id.
+    /// When the stored ID is invalid.
     pub fn about(&self) -> Result<About, Abort> {
         if self.service.is_empty() {
             return self.user().map(About::Person);
@@ -107,15 +110,15 @@ impl Grant {
         ClientId::parse(&self.service).map(About::Service).map_err(|_| Abort::corrupt("grant service"))
     }
 
-    /// The scopes granted.
+    /// Returns the granted scopes.
     ///
     /// # Errors
-    /// When the record holds no list of scopes.
+    /// When the stored scope list is malformed.
     pub fn scopes(&self) -> Result<ScopeList, Abort> {
         ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("grant scope"))
     }
 
-    /// How the user proved who they are.
+    /// Returns the methods by which the user authenticated.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -123,8 +126,9 @@ impl Grant {
         self.amr.iter().map(|value| Amr::from_stored(*value)).collect()
     }
 
-    /// The audience for a new token: the one asked for or, if none is, the one granted. `None` if it was limited to the
-    /// `resource` values granted and more is asked for. A grant without audience is for anyone, and so allows any.
+    /// Returns the audience for a new token: the requested one or, if none is requested, the granted one. Returns
+    /// `None` if the grant is limited to its `resource` values and the request exceeds them. A grant without an
+    /// audience allows any.
     #[must_use]
     pub fn narrow(&self, asked: &Audience) -> Option<Audience> {
         if asked.values().is_empty() {

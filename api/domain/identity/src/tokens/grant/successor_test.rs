@@ -1,5 +1,5 @@
-//! A client that is created under the id of a deleted one is another client, and inherits nothing (INDIGO IAM issue
-//! 481).
+//! Tests that a client created with the ID of a deleted one is a different client and inherits nothing (INDIGO IAM
+//! issue 481).
 
 use super::*;
 use crate::authorize::testing::{ANNA, Flow, WEB};
@@ -8,7 +8,7 @@ use crate::client::ClientPatch;
 use crate::consent::Remember;
 use crate::testing::{id, root, vo};
 
-/// Deletes the client `web` and makes one that looks the same.
+/// Deletes the client `web` and creates an identical one.
 fn replace(flow: &Flow) {
     flow.world.decided(|tx| client::delete(tx, &vo(), &id("web"), &root())).unwrap();
     flow.world.pass(1);

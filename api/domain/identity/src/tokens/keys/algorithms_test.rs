@@ -1,4 +1,5 @@
-//! ID tokens and userinfo by every algorithm that a client can ask for, as its library verifies them.
+//! Tests ID tokens and signed userinfo with every algorithm that a client can choose, verifying them as a client
+//! library would.
 
 use jsonwebtoken::jwk::JwkSet;
 use jsonwebtoken::{Algorithm, DecodingKey, Validation, decode, decode_header};
@@ -27,7 +28,7 @@ fn asks(scene: &Scene, name: &str, alg: &str, method: &str) -> Result<(), Create
     scene.create(name, fields).map(drop)
 }
 
-/// What userinfo answers to the client.
+/// Returns the signed userinfo response for the client.
 fn userinfo(scene: &Scene, name: &str) -> String {
     let permit = scene.redeem(name, 1, &list(SCOPE), GrantType::AuthorizationCode).unwrap();
     let (realm, signer) = (scene.realm(), scene.signer());
@@ -39,7 +40,7 @@ fn userinfo(scene: &Scene, name: &str) -> String {
     told.unwrap().unwrap().signed().unwrap().unwrap()
 }
 
-/// An ID token of the client, or why there is none.
+/// Issues an ID token for the client, or returns the reason it cannot be signed.
 fn id_token(scene: &Scene, name: &str) -> Result<String, NoKey> {
     let realm = scene.realm();
     let permit = scene.redeem(name, 1, &list(SCOPE), GrantType::AuthorizationCode).unwrap();
@@ -51,7 +52,7 @@ fn id_token(scene: &Scene, name: &str) -> Result<String, NoKey> {
     signer.unwrap().map(|signer| token::id_token(&permit, &ask, &signer, [1; 16]).unwrap())
 }
 
-/// What a library does: it looks for a key of its algorithm, by the id in the header.
+/// Verifies a token as a client library does: by finding a key of its algorithm with the ID in the header.
 fn verified(scene: &Scene, token: &str, alg: Algorithm) -> Value {
     let header = decode_header(token).unwrap();
     assert_eq!(header.alg, alg);
@@ -99,10 +100,10 @@ fn each_client_gets_the_algorithm_that_it_asks_for() {
         let realm = scene.realm();
         let of_whom = (&claims["iss"], &claims["aud"], &claims["family_name"]);
         assert_eq!(of_whom, (&realm.row.issuer.as_str().into(), &name.as_str().into(), &"Ayer".into()));
-        // It opens nothing.
+        // Signed userinfo is accepted neither as an ID token nor as an access token.
         assert!(scene.store.look(|view| verify_id_token(view, &realm, &scene.keys, &told)).unwrap().is_err());
         assert!(scene.store.look(|view| token::verify(view, &realm, &scene.keys, &told)).unwrap().is_err());
-        // An ID token counts as a hint, and its client's alone.
+        // An ID token is accepted as a hint, and only for its own client.
         let hint = scene.store.look(|view| verify_id_token(view, &realm, &scene.keys, &token)).unwrap().unwrap();
         assert_eq!(hint.client, id(&name));
         let at = token.len() - 9;
@@ -119,7 +120,7 @@ fn what_nobody_could_sign_or_verify_is_refused() {
     for (alg, method) in [("none", "client_secret_basic"), ("ES384", "client_secret_basic"), ("HS256", "none")] {
         assert!(asks(&scene, "a", alg, method).is_err(), "{alg}");
     }
-    // Only the hash of this secret is there.
+    // Only the hash of this client's secret is stored.
     asks(&scene, "a", "RS256", "client_secret_basic").unwrap();
     let (realm, patch) =
         (scene.realm(), ClientPatch { id_token_signed_response_alg: Some("HS256".into()), ..ClientPatch::default() });

@@ -1,4 +1,4 @@
-//! Parsed keys, kept between requests.
+//! A cache of parsed keys, shared between requests.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,27 +14,29 @@ use super::variant;
 use super::verifier::Verifier;
 use crate::ids::{Kid, RealmId};
 
-/// Keys kept of each sort: more than a cluster has realms' keys in use, and a bound on memory all the same.
+/// Maximum number of cached signers, and of cached verifiers: more keys than a cluster's realms have in use, but still
+/// a bound on memory.
 const MAX_KEPT: usize = 1024;
 
-/// The realm has no key for this.
+/// The realm has no suitable key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoKey {
-    /// No active key of the algorithm.
+    /// There is no active key for this algorithm.
     #[error("realm has no active {} key", .0.name())]
     Active(SigningAlg),
-    /// The client's secret should sign, and only its hash is kept: it was made before the client asked for that.
-    #[error("the client needs a new secret, by which what it is told is signed")]
+    /// The client's secret must sign, but only its hash is stored, because it was generated before the client chose
+    /// such an algorithm.
+    #[error("the client needs a new secret to sign its ID tokens and userinfo responses with")]
     Secret,
-    /// No published key of this id.
+    /// There is no published key with this ID.
     #[error("key not published")]
     NotPublished,
 }
 
 type Kept<V> = RwLock<BTreeMap<(RealmId, Kid), (Revision, Arc<V>)>>;
 
-/// Parsed private and public keys. Every use reads the key's record first, so that a key that was retired or
-/// replaced is never used from here: an entry counts only for the revision it was parsed from.
+/// A cache of parsed private and public keys. Every use first reads the key's record, so a retired or replaced key is
+/// never served from the cache: an entry is valid only for the revision that it was parsed from.
 #[derive(Default)]
 pub struct KeyCache {
     signers: Kept<Signer>,
@@ -49,13 +51,13 @@ impl std::fmt::Debug for KeyCache {
 }
 
 impl KeyCache {
-    /// An empty cache.
+    /// Creates an empty cache.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The signer of the realm's active key of this algorithm.
+    /// Returns the signer for the realm's active key of this algorithm.
     ///
     /// # Errors
     /// Inner: [`NoKey::Active`]. Outer: when storage fails, or this node is sealed.
@@ -76,7 +78,7 @@ impl KeyCache {
         .map(Ok)
     }
 
-    /// The verifier of a key that is published.
+    /// Returns the verifier for a published key.
     ///
     /// # Errors
     /// Inner: [`NoKey::NotPublished`]. Outer: when storage fails.
@@ -97,7 +99,7 @@ impl KeyCache {
         .map(Ok)
     }
 
-    /// The verifier of an ID token, whose key may be named for another algorithm than its own.
+    /// Returns the verifier for an ID token, whose key ID may denote an RSA key used with another algorithm.
     ///
     /// # Errors
     /// As [`Self::verifier`].
@@ -124,7 +126,7 @@ fn kept<V>(
         return Ok(Arc::clone(value));
     }
     let value = Arc::new(parse()?);
-    // A record of a transaction under way has no revision yet and may never get one.
+    // A record from an uncommitted transaction has no revision yet and may never get one.
     if stored.revision.is_committed() {
         let mut cache = cache.write();
         if cache.len() >= MAX_KEPT {

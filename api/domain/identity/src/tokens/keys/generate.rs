@@ -1,4 +1,4 @@
-//! Making keys: the one place of the domain that draws randomness.
+//! Generates signing keys. This is the only place in the domain that draws randomness.
 
 use aws_lc_rs::encoding::{AsDer, Pkcs8V1Der};
 use aws_lc_rs::rsa::KeySize;
@@ -14,11 +14,11 @@ use crate::ids::Kid;
 /// A key that is not stored yet.
 #[derive(Clone)]
 pub struct GeneratedKey {
-    /// Its id.
+    /// The key ID.
     pub kid: Kid,
-    /// Its algorithm.
+    /// The signing algorithm.
     pub alg: SigningAlg,
-    /// Its public half as a JWK.
+    /// The public key as a JWK.
     pub public_jwk: String,
     pub(crate) private_key: Zeroizing<Vec<u8>>,
 }
@@ -29,12 +29,13 @@ impl std::fmt::Debug for GeneratedKey {
     }
 }
 
-/// The key could not be made or parsed.
+/// The key could not be generated or parsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("signing key unusable")]
 pub struct KeyError;
 
-/// Makes a key. Takes a few hundred ms for RSA (2048 bits): not for a thread that serves requests.
+/// Generates a key. This takes a few hundred ms for RSA (2048 bits), so do not call it on a thread that serves
+/// requests.
 ///
 /// # Errors
 /// When the generator fails.

@@ -1,4 +1,4 @@
-//! Chooses the key that signs a client's ID tokens, or the answers of userinfo to it: one of the realm, or the client's own
+//! Selects the key that signs a client's ID tokens and userinfo responses: a key of the realm, or the client's own
 //! secret.
 
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use super::variant;
 use crate::client::{Clients, IdTokenAlg};
 use crate::realm::Realm;
 
-/// See the module's documentation.
+/// The signer of a client's ID tokens or userinfo responses, using a realm key or the client's secret.
 #[derive(Debug)]
 pub struct IdTokenSigner {
     alg: IdTokenAlg,
@@ -38,7 +38,7 @@ impl std::fmt::Debug for By {
 }
 
 impl KeyCache {
-    /// The signer of a client's ID tokens. The client must be of this realm.
+    /// Returns the signer for a client's ID tokens. The client must belong to this realm.
     ///
     /// # Errors
     /// Inner: see [`NoKey`]. Outer: when storage fails, or this node is sealed.
@@ -51,7 +51,7 @@ impl KeyCache {
         self.signer_by(read, client, client.row.id_token_alg(realm)?)
     }
 
-    /// The signer of what userinfo tells a client; `None`: that is plain JSON.
+    /// Returns the signer for a client's userinfo responses, or `None` if the client gets plain JSON.
     ///
     /// # Errors
     /// Inner: see [`NoKey`]. Outer: when storage fails, or this node is sealed.
@@ -78,8 +78,8 @@ impl KeyCache {
     }
 }
 
-/// The secret of a client that computes with it; `None`: only its hash is kept, because it was made before the client needed
-/// more.
+/// Loads a client's secret for use as an HMAC key. Returns `None` if only its hash is stored, because it was generated
+/// before the client needed the secret itself.
 fn client_secret(read: &impl Read, client: &Stored<Clients>) -> Result<Option<Zeroizing<Vec<u8>>>, Abort> {
     if client.row.sealed_secret.is_empty() {
         return Ok(None);
@@ -87,10 +87,10 @@ fn client_secret(read: &impl Read, client: &Stored<Clients>) -> Result<Option<Ze
     read.open::<Clients>(&client.key, &Sealed(client.row.sealed_secret.clone())).map(Some)
 }
 
-/// The algorithm and secret by which a client's ID tokens are signed.
+/// The algorithm and secret with which a client's ID tokens are signed.
 pub(crate) type ClientSigner = (IdTokenAlg, Zeroizing<Vec<u8>>);
 
-/// How a client's secret signs its ID tokens; `None`: a key of the realm signs them.
+/// Loads the algorithm and secret that sign a client's ID tokens. Returns `None` if a realm key signs them.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -107,13 +107,13 @@ pub(crate) fn secret_of_id_tokens(
 }
 
 impl IdTokenSigner {
-    /// A key with its own algorithm, which hashes with SHA-256.
+    /// Creates a signer that uses the key's own algorithm and hashes with SHA-256.
     #[cfg(test)]
     pub(crate) const fn of_key(signer: Arc<Signer>) -> Self {
         Self { alg: IdTokenAlg::Es256, by: By::Key(signer) }
     }
 
-    /// The id of the key, as the key set has it; a client's secret has none.
+    /// Returns the key ID as published in the key set. A client secret has none.
     #[must_use]
     pub fn kid(&self) -> Option<String> {
         match &self.by {
@@ -123,7 +123,7 @@ impl IdTokenSigner {
         }
     }
 
-    /// The left half of a token's hash, as `at_hash` has it (OpenID Connect Core §3.1.3.6).
+    /// Computes `at_hash`: the left half of the token's hash (OpenID Connect Core §3.1.3.6).
     #[must_use]
     pub fn left_half(&self, token: &str) -> String {
         let hash = digest(self.digest(), token.as_bytes());
@@ -139,12 +139,12 @@ impl IdTokenSigner {
         }
     }
 
-    /// A compact JWS over the claims; `None`: it would be longer than `longest`.
+    /// Signs the claims as a compact JWS. Returns `None` if it would be longer than `longest`.
     ///
     /// # Errors
-    /// When the machine's cryptography fails.
+    /// When the cryptographic operation fails.
     pub fn sign(&self, claims_json: &[u8], longest: usize) -> Result<Option<String>, SignError> {
-        // Headers and signatures have less than 1 KiB together.
+        // The header and the signature together take less than 1 KiB.
         if encoded_len(claims_json.len()).saturating_add(1024) > longest {
             return Ok(None);
         }
@@ -163,7 +163,7 @@ impl IdTokenSigner {
         Ok(Some(token))
     }
 
-    /// A compact JWS of another kind than an ID token, with this `typ`.
+    /// Signs a compact JWS that is not an ID token, with this `typ`.
     pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let kid = self.kid().map(|kid| format!(r#""kid":"{kid}","#)).unwrap_or_default();
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{{kid}"alg":"{}","typ":"{typ}"}}"#, self.alg.name()));

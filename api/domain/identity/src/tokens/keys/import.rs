@@ -1,4 +1,4 @@
-//! Keys that signed tokens before Woad did: INDIGO IAM's keystore, a JSON Web Key Set with private keys.
+//! Parses signing keys from a previous server, such as INDIGO IAM's keystore, a JSON Web Key Set with private keys.
 
 use aws_lc_rs::rsa::KeySize;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, RsaKeyPair};
@@ -10,34 +10,34 @@ use zeroize::Zeroizing;
 use super::generate::{GeneratedKey, of_ec, of_rsa};
 use crate::ids::{Kid, MAX_KID};
 
-/// Keys in one file: a keystore has one or two, and those that they replaced.
+/// Maximum number of keys in one file. A keystore has one or two, plus the keys that they replaced.
 const MAX_IMPORTED: usize = 16;
-/// Room at the end of a key's id for the suffix of another algorithm: see [`super::variant`].
+/// Characters reserved at the end of a key ID for the suffix of another algorithm; see [`super::variant`].
 const KID_SPACE: usize = 6;
 
-/// Why a file is refused. Names the key, and nothing of what is in it.
+/// The reason a key file is rejected. It names the key but reveals none of its content.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ImportFault {
-    /// It is no set of keys.
+    /// The file is not a key set.
     #[error("not a JSON Web Key Set with private keys, such as INDIGO IAM's keystore")]
     NoKeySet,
-    /// There is none in it, or too many.
-    #[error("between 1 and {MAX_IMPORTED} keys are taken at once")]
+    /// The file has no keys, or too many.
+    #[error("the file must contain 1 to {MAX_IMPORTED} keys")]
     Number,
-    /// A key without an id.
-    #[error("a key has no `kid`, or one that is none: letters, digits, `-`, `_` and `.`, at most {} of them", MAX_KID - KID_SPACE)]
+    /// A key has no valid ID.
+    #[error("a key has a missing or invalid `kid`: use at most {} letters, digits, `-`, `_` and `.`", MAX_KID - KID_SPACE)]
     NoId,
-    /// Two keys have the same id.
+    /// Two keys have the same ID.
     #[error("there are two keys with the id {0}")]
     Twice(Kid),
-    /// It can't sign.
-    #[error("key {0} has no private half")]
+    /// The key has no private part, so it can't sign.
+    #[error("key {0} has no private part")]
     Public(Kid),
-    /// A key that signs nothing here.
-    #[error("key {0} is no RSA key and none on P-256: take it out of the file")]
+    /// The key is of a type that cannot be imported.
+    #[error("key {0} is neither an RSA nor a P-256 key: remove it from the file")]
     Kind(Kid),
-    /// A key that is broken or too weak.
-    #[error("key {0} is broken, or has fewer than 2048 bits")]
+    /// The key is invalid or too weak.
+    #[error("key {0} is invalid or has fewer than 2048 bits")]
     Unusable(Kid),
 }
 
@@ -97,7 +97,7 @@ pub fn read_keystore(text: &str) -> Result<Vec<GeneratedKey>, ImportFault> {
     Ok(all)
 }
 
-/// Reads a private key in DER, as Keycloak keeps them: PKCS 1 or PKCS 8.
+/// Reads a private key in DER, as Keycloak stores it: PKCS#1 or PKCS#8.
 ///
 /// # Errors
 /// See [`ImportFault`].
@@ -128,7 +128,7 @@ fn read(key: &PrivateKey) -> Result<GeneratedKey, ImportFault> {
     read.ok_or(ImportFault::Unusable(kid))
 }
 
-/// Some programs write the padding.
+/// Decodes base64url with or without padding, since some programs write it.
 fn bytes(text: &str) -> Option<Zeroizing<Vec<u8>>> {
     let decoded = BASE64_URL_SAFE_NO_PAD.decode(text).or_else(|_| BASE64_URL_SAFE.decode(text));
     decoded.ok().filter(|bytes| !bytes.is_empty()).map(Zeroizing::new)
@@ -160,7 +160,7 @@ fn read_rsa(key: &PrivateKey, kid: &Kid) -> Option<GeneratedKey> {
 const INTEGER: u8 = 0x02;
 const SEQUENCE: u8 = 0x30;
 
-/// An element in DER, of less than 64 KiB.
+/// Encodes a DER element of less than 64 KiB.
 fn element(tag: u8, content: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let [high, low] = u16::try_from(content.len()).ok()?.to_be_bytes();
     let length: &[u8] = match (high, low) {

@@ -7,8 +7,8 @@ use super::variant;
 use crate::ids::RealmId;
 use crate::realm;
 
-/// The document with every key that signs or verifies, in the order of their ids, an RSA key once for each algorithm by which a
-/// client wants ID tokens. Public halves only.
+/// Renders the key set with the public part of every key that signs or verifies, ordered by ID. An RSA key appears once
+/// for each ID token algorithm that a client has chosen.
 ///
 /// # Errors
 /// When storage fails.
@@ -27,6 +27,6 @@ pub fn jwks(read: &impl Read, realm: &RealmId) -> Result<String, Abort> {
         }
         keys.push(key.row.public_jwk);
     }
-    // Each is a JSON object already.
+    // Each key is already a JSON object.
     Ok(format!(r#"{{"keys":[{}]}}"#, keys.join(",")))
 }

@@ -1,9 +1,9 @@
-//! The canonical one of two ECDSA signatures.
+//! Normalises ECDSA signatures to their canonical low-s form.
 //!
-//! Where (r, s) verifies, so does (r, n - s): anyone could make a second token of one that is ours. We sign with the
-//! lower s and take no other, so that a token has one text form.
+//! If (r, s) verifies, so does (r, n - s), so an attacker could derive a second valid token from an issued one. Woad
+//! signs with the lower s and accepts no other, so that each token has exactly one text form.
 
-/// Bytes of r, and of s, on P-256.
+/// The length of r, and of s, in bytes on P-256.
 const HALF: usize = 32;
 /// The order n of P-256 (SEC 2, §2.4.2), big-endian.
 const ORDER: [u8; HALF] = [
@@ -16,12 +16,12 @@ const HALF_ORDER: [u8; HALF] = [
     0x56, 0xd3, 0x8b, 0xcf, 0x42, 0x79, 0xdc, 0xe5, 0x61, 0x7e, 0x31, 0x92, 0xa8,
 ];
 
-/// Whether a signature r ‖ s has the lower s. One of another length has not.
+/// Returns whether a signature r ‖ s has the lower s. Returns `false` for a signature of another length.
 pub(super) fn is_low(signature: &[u8]) -> bool {
     signature.len() == 2 * HALF && signature.last_chunk::<HALF>().is_some_and(|s| *s <= HALF_ORDER)
 }
 
-/// Gives a signature r ‖ s the lower s. Signatures are public, so nothing here need take the same time.
+/// Converts a signature r ‖ s to the lower s. Signatures are public, so this need not run in constant time.
 pub(super) fn lower(signature: &mut [u8]) {
     if let Some(s) = signature.last_chunk_mut::<HALF>()
         && *s > HALF_ORDER
@@ -30,7 +30,7 @@ pub(super) fn lower(signature: &mut [u8]) {
     }
 }
 
-/// n - s, for s of at most n.
+/// Returns n - s, for s of at most n.
 fn negated(s: [u8; HALF]) -> [u8; HALF] {
     let mut out = ORDER;
     let mut borrow = false;
@@ -55,7 +55,7 @@ mod tests {
         next[HALF - 1] += 1;
         assert!(is_low(&signature(HALF_ORDER)));
         assert!(!is_low(&signature(next)));
-        // n is odd: its halves differ by one.
+        // n is odd, so its two halves differ by one.
         assert_eq!(negated(HALF_ORDER), next);
         assert_eq!(negated(ORDER), [0; HALF]);
         for length in [0, 32, 63, 65, 70] {

@@ -1,4 +1,4 @@
-//! Signing keys: their states, the public set, signing and verification.
+//! Signing keys: their states, the public key set, signing and verification.
 
 mod cache;
 mod generate;
@@ -44,10 +44,10 @@ pub(crate) use record::store;
 
 use crate::ids::{Kid, RealmId};
 
-/// From which level on a realm can have an EdDSA key: older nodes can't read it.
+/// The cluster level from which a realm can have an EdDSA key. Older nodes can't read one.
 const EDDSA_SINCE: Level = Level(2);
 
-/// Every key of a realm, retired ones included, by id.
+/// Lists all keys of a realm, including retired ones, ordered by ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -55,7 +55,7 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<SigningKeys>
     read.all::<RealmKeys>(realm)
 }
 
-/// One key.
+/// Loads a key by its ID.
 ///
 /// # Errors
 /// When storage fails.

@@ -6,24 +6,25 @@ use super::generate::GeneratedKey;
 use crate::ids::{Kid, RealmId};
 use crate::tables;
 
-/// Algorithms this issuer signs with.
+/// The algorithms that this issuer signs with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum SigningAlg {
     /// ECDSA on P-256 with SHA-256.
     Es256,
     /// RSA PKCS#1 v1.5 with SHA-256.
     Rs256,
-    /// Ed25519. Only where an operator allows it: some programs refuse a whole key set for one key that they don't know.
+    /// Ed25519. Only used if an operator allows it, because some clients reject a whole key set if it has one key of an
+    /// unknown type.
     EdDsa,
 }
 
 impl SigningAlg {
-    /// All of them.
+    /// All algorithms.
     pub const ALL: [Self; 3] = [Self::Es256, Self::Rs256, Self::EdDsa];
-    /// Those of which every realm has a key.
+    /// The algorithms for which every realm has a key.
     pub const FIRST: [Self; 2] = [Self::Es256, Self::Rs256];
 
-    /// The name in JOSE.
+    /// Returns the JOSE name.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -33,7 +34,7 @@ impl SigningAlg {
         }
     }
 
-    /// By its name in JOSE, in exactly this case.
+    /// Parses a JOSE name, which is case-sensitive.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|alg| alg.name() == name)
@@ -52,31 +53,31 @@ impl SigningAlg {
     }
 }
 
-/// The state of a key, which says what it may be used for.
+/// The state of a key, which determines what it may be used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyState {
-    /// Signs, is published and verifies. At most one of each algorithm.
+    /// The key signs, is published and verifies. At most one key per algorithm is active.
     Active,
-    /// Is published and verifies: it will sign, or signed once.
+    /// The key is published and verifies. It will sign in future, or did in the past.
     Published,
-    /// Does nothing any more.
+    /// The key is no longer used for anything.
     Retired,
 }
 
-/// A step between states that is not allowed.
+/// A state transition that is not allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a key cannot go from {from:?} to {to:?}")]
 pub struct InvalidTransition {
-    /// Its state.
+    /// The current state.
     pub from: KeyState,
-    /// The state that was asked for.
+    /// The requested state.
     pub to: KeyState,
 }
 
 impl KeyState {
     const ALL: [Self; 3] = [Self::Active, Self::Published, Self::Retired];
 
-    /// The name in listings.
+    /// Returns the name shown in listings.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -86,11 +87,11 @@ impl KeyState {
         }
     }
 
-    /// The step to another state. A retired key stays retired; an active key is published before it is retired, so
-    /// that its last tokens verify.
+    /// Validates the transition to another state. A retired key stays retired; an active key becomes published before
+    /// it is retired, so that its last tokens still verify.
     ///
     /// # Errors
-    /// When it is not allowed.
+    /// When the transition is not allowed.
     pub fn step_to(self, to: Self) -> Result<Self, InvalidTransition> {
         match (self, to) {
             (Self::Active, Self::Published) | (Self::Published, Self::Active | Self::Retired) => Ok(to),
@@ -111,7 +112,7 @@ impl KeyState {
     }
 }
 
-/// A key's record.
+/// The stored record of a signing key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct SigningKey {
@@ -127,13 +128,13 @@ pub struct SigningKey {
     /// The private key as PKCS#8, sealed.
     #[prost(bytes = "vec", tag = "4")]
     pub private_key: Vec<u8>,
-    /// When it was made, cluster time in ms.
+    /// Creation time, in ms of cluster time.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
-    /// When it began to sign, cluster time in ms; zero: not yet, or when it was made.
+    /// When the key began to sign, in ms of cluster time; zero if it has not yet, or has signed since its creation.
     #[prost(uint64, tag = "6")]
     pub signs_since_ms: u64,
-    /// When another key began to sign in its place, cluster time in ms; zero: none did.
+    /// When another key replaced this one, in ms of cluster time; zero if none has.
     #[prost(uint64, tag = "7")]
     pub replaced_ms: u64,
 }
@@ -145,7 +146,7 @@ impl std::fmt::Debug for SigningKey {
 }
 
 impl SigningKey {
-    /// Its algorithm.
+    /// Returns the key's algorithm.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -153,7 +154,7 @@ impl SigningKey {
         SigningAlg::from_stored(self.alg)
     }
 
-    /// Its state.
+    /// Returns the key's state.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -162,7 +163,7 @@ impl SigningKey {
     }
 }
 
-/// Keys by realm and id.
+/// Signing keys by realm and key ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SigningKeys;
 
@@ -175,7 +176,7 @@ impl Table for SigningKeys {
     const NAME: &'static str = "signing keys";
 }
 
-/// The key that signs, by realm and stored algorithm: unique, so that there are never two.
+/// Index of the active key by realm and stored algorithm. It is unique, so there are never two.
 #[derive(Clone, Copy, Debug)]
 pub struct ActiveKey;
 
@@ -192,7 +193,7 @@ impl Index for ActiveKey {
 
 impl Unique for ActiveKey {}
 
-/// Every key of a realm.
+/// All keys of a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmKeys;
 

@@ -1,5 +1,5 @@
-//! Keys replace each other by themselves. The next one is published before it signs, for longer than services keep a key set;
-//! the last one stays published until no token that it signed can be left.
+//! Automatic key rotation. The next key is published before it signs, for longer than services cache a key set. The
+//! previous key stays published until every token that it signed has expired.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -14,11 +14,12 @@ use crate::realm;
 use crate::{Decided, refuse};
 
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// How long a key signs: the WLCG profile's six months.
+/// How long a key signs, in ms: the six months of the WLCG profile.
 pub const LIFETIME_MS: u64 = 180 * DAY_MS;
-/// How long a key is published before it signs: FTS reads a key set once a day, and a realm lets services keep it as long.
+/// How long a key is published before it signs, in ms. FTS fetches a key set once a day, and a realm lets services
+/// cache it for as long.
 pub const PUBLISHED_AHEAD_MS: u64 = 2 * DAY_MS;
-/// How long a key that was replaced is published: a day longer than the longest access token of any realm.
+/// How long a replaced key stays published, in ms: a day longer than the longest access token lifetime of any realm.
 pub const KEPT_MS: u64 = 31 * DAY_MS;
 
 enum Act {
@@ -27,7 +28,7 @@ enum Act {
     Retire(Stored<SigningKeys>),
 }
 
-/// The next step of each algorithm's rotation, if one is due.
+/// Lists the rotation steps that are due, for each algorithm.
 fn acts(read: &impl Read, realm: &RealmId) -> Result<Vec<Act>, Abort> {
     let now = read.now().0;
     let all = super::list(read, realm)?;
@@ -58,8 +59,8 @@ fn acts(read: &impl Read, realm: &RealmId) -> Result<Vec<Act>, Abort> {
     Ok(acts)
 }
 
-/// The algorithms for which a new key has to be made now; `None`: there is nothing to do for this realm. Keys are made outside
-/// of transactions: that takes a while.
+/// Returns the algorithms that need a new key now, or `None` if no rotation step is due in this realm. Keys are
+/// generated outside transactions, because that is slow.
 ///
 /// # Errors
 /// When storage fails.
@@ -69,7 +70,7 @@ pub fn due(read: &impl Read, realm: &RealmId) -> Result<Option<Vec<SigningAlg>>,
     Ok((!acts.is_empty()).then(|| acts.iter().filter_map(publish).collect()))
 }
 
-/// Does what is due. `made` are new keys, of which only those are taken that are needed still.
+/// Applies the rotation steps that are due. `made` holds new keys, of which only those still needed are used.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
@@ -94,7 +95,8 @@ fn publish(tx: &mut Tx<'_>, allowed: &Allowed<'_>, realm: &RealmId, key: &Genera
     allowed.record(tx, "key.publish", key.kid.as_str(), json!({ "alg": key.alg.name() }))
 }
 
-/// Has `next` sign in place of `old`, which steps back first: only one key of an algorithm may be active.
+/// Makes `next` the active key in place of `old`. `old` is deactivated first, because only one key per algorithm may be
+/// active.
 pub(super) fn replace(
     tx: &mut Tx<'_>,
     allowed: &Allowed<'_>,
@@ -107,7 +109,7 @@ pub(super) fn replace(
     allowed.record(tx, "key.activate", &kid, json!({ "replaces": replaced }))
 }
 
-/// Takes a key out of the set, and its private half out of the store.
+/// Removes a key from the key set and deletes its private part.
 fn retire(tx: &mut Tx<'_>, allowed: &Allowed<'_>, key: Stored<SigningKeys>, event: &str) -> Result<(), Abort> {
     let kid = key.key.1.clone();
     let row = stepped(key.row, KeyState::Retired)?;
@@ -124,14 +126,14 @@ pub(super) fn put(tx: &mut Tx<'_>, key: (RealmId, Kid), row: SigningKey) -> Resu
     tx.put::<SigningKeys>(key, row)?.map_err(|_| Abort::corrupt("active key"))
 }
 
-/// Why keys were not changed.
+/// The reason a key is not rotated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RotateError {
-    /// The realm has no key that signs by this algorithm.
+    /// The realm has no active key for this algorithm.
     #[error("the realm has no active key of this algorithm")]
     NoActiveKey,
-    /// The next key is published, and signs in time.
-    #[error("the next key of this algorithm is published already, and signs two days after that")]
+    /// The next key is already published and will become active on schedule.
+    #[error("the next key of this algorithm is already published, and becomes active two days after its publication")]
     Waiting,
 }
 
@@ -144,9 +146,9 @@ impl Refusal for RotateError {
     }
 }
 
-/// Publishes the next key before its time: it signs [`PUBLISHED_AHEAD_MS`] later. With `at_once` it signs from now on, for
-/// emergencies: services that keep a key set refuse its tokens until they read the set again. The key before it goes on to
-/// verify.
+/// Publishes the next key ahead of schedule; it signs [`PUBLISHED_AHEAD_MS`] later. With `at_once`, meant for
+/// emergencies, it signs from now on, and services that cache the key set reject its tokens until they fetch the set
+/// again. The previous key continues to verify.
 ///
 /// # Errors
 /// Inner: see [`RotateError`]. Outer: when storage fails, or this node is sealed.
@@ -164,7 +166,7 @@ pub fn rotate(
         of_alg.find(|key| key.row.replaced_ms == 0).cloned()
     };
     let Some(old) = find(KeyState::Active) else { return refuse(RotateError::NoActiveKey) };
-    // Some services know a key that waits: it is the better one also in an emergency.
+    // Some services already know a pending key, so it is the better choice even in an emergency.
     let next = match find(KeyState::Published) {
         Some(_) if !at_once => return refuse(RotateError::Waiting),
         Some(waits) => waits,
@@ -179,14 +181,14 @@ pub fn rotate(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Why a key was not withdrawn.
+/// The reason a key is not revoked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WithdrawError {
-    /// There is none in the key set.
+    /// The key is not in the key set.
     #[error("no such key")]
     Unknown,
-    /// It signs: another key has to take its place first.
-    #[error("this key signs: rotate first, at once, then withdraw it")]
+    /// The key is active, so another key must replace it first.
+    #[error("this key is active: replace it with `woadctl key rotate --at-once` before you revoke it")]
     Signs,
 }
 
@@ -199,8 +201,8 @@ impl Refusal for WithdrawError {
     }
 }
 
-/// Takes a key that may be known to somebody else out of the key set: no token that it signed counts any more. The key for
-/// EdDSA goes even if it signs, and with it the leave to ask for EdDSA: a realm can be without.
+/// Removes a possibly compromised key from the key set, which invalidates every token that it signed. The EdDSA key is
+/// removed even if it is active, and clients can then no longer choose EdDSA, since a realm does not need it.
 ///
 /// # Errors
 /// Inner: see [`WithdrawError`]. Outer: when storage fails.

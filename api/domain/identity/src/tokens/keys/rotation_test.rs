@@ -1,4 +1,4 @@
-//! Keys over a year and a half, with services that read the key set once a day.
+//! Tests key rotation over a year and a half, with services that fetch the key set once a day.
 
 use serde_json::Value;
 
@@ -9,7 +9,7 @@ use crate::testing::{World, root, vo};
 const HOUR: u64 = 3600;
 
 fn made(n: u64) -> Vec<GeneratedKey> {
-    // RSA keys take long to make, and go the same way.
+    // RSA keys are slow to generate and rotate in the same way.
     vec![generate(SigningAlg::Es256, Kid::parse(&format!("next-{n}")).unwrap()).unwrap()]
 }
 
@@ -27,7 +27,7 @@ fn no_service_that_reads_the_set_once_a_day_ever_refuses_a_token() {
     let world = World::new();
     world.client("robot", "openid", ClientPatch::default());
     let (mut known, mut signers, mut made_keys) = (Vec::new(), std::collections::BTreeSet::new(), 0);
-    // The keys of tokens that are still good, with the hour in which those end.
+    // The keys of unexpired tokens, with the hour in which those tokens expire.
     let mut living: Vec<(u64, String)> = Vec::new();
     for hour in 0..540 * 24_u64 {
         world.pass(HOUR);
@@ -45,7 +45,7 @@ fn no_service_that_reads_the_set_once_a_day_ever_refuses_a_token() {
             signers.insert(kid(&token));
             living.push((hour + 30 * 24, kid(&token)));
         }
-        // At any hour: what is issued now, and what was issued up to 30 days ago.
+        // At any hour, check a token issued now and those issued up to 30 days ago.
         if hour % 7 == 0 {
             let now = kid(&world.token("robot"));
             assert!(known.contains(&now), "hour {hour}: {now} is not among {known:?}");

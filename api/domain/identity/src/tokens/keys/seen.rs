@@ -1,17 +1,17 @@
-//! Tokens whose signature was found right: a relying party asks about the same token with every request it serves, and
-//! verifying an ECDSA signature is a large part of the answer.
+//! A cache of tokens with a verified signature. A relying party introspects the same token for every request it serves,
+//! and verifying an ECDSA signature is a large part of the cost.
 //!
-//! Only that is remembered which can't change: that these very bytes were signed by this very key for this issuer. Whether
-//! the key is still published and whether the token still counts is asked each time. What is not right is not remembered,
-//! so nobody pushes tokens out who has none.
+//! Only an immutable fact is cached: that these exact bytes were signed by this key for this issuer. Whether the key is
+//! still published and the token still active is checked every time. Invalid tokens are not cached, so a caller without
+//! valid tokens cannot evict any.
 
 use aws_lc_rs::digest::{Context, SHA256, SHA256_OUTPUT_LEN};
 use quick_cache::sync::Cache;
 
-/// Tokens remembered at a node, of all keys together.
+/// Maximum number of cached tokens per node, across all keys.
 const MAX_SEEN: usize = 32 * 1024;
 
-/// SHA-256 of public key, issuer and token, each after its length.
+/// The SHA-256 hash of the public key, issuer and token, each prefixed with its length.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Fingerprint([u8; SHA256_OUTPUT_LEN]);
 
@@ -28,7 +28,7 @@ impl Fingerprint {
     }
 }
 
-/// The tokens.
+/// The fingerprints of recently verified tokens.
 pub(super) struct Seen(Cache<Fingerprint, ()>);
 
 impl Default for Seen {

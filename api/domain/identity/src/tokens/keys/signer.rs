@@ -1,4 +1,4 @@
-//! Signing with a parsed key: parsing an RSA key again for each signature would cost 2.6 times as much.
+//! Signs with a parsed key. Parsing an RSA key again for each signature would cost 2.6 times as much.
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{
@@ -14,7 +14,7 @@ use super::record::SigningAlg;
 use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
-/// Bytes of a signature on P-256, r ‖ s, and of one by Ed25519.
+/// The length in bytes of a P-256 signature (r ‖ s) and of an Ed25519 signature.
 const SHORT_SIGNATURE: usize = 64;
 
 enum Pair {
@@ -26,13 +26,13 @@ enum Pair {
 /// The `typ` in a JWT's header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Typ {
-    /// None, as INDIGO IAM has it.
+    /// No `typ`, as in INDIGO IAM.
     Absent,
-    /// `at+jwt`, by which an access token can't be taken for any other JWT (RFC 9068 §2.1).
+    /// `at+jwt`, which prevents an access token from being mistaken for any other JWT (RFC 9068 §2.1).
     AccessToken,
 }
 
-/// `typ` of an access token by RFC 9068.
+/// The `typ` of an RFC 9068 access token.
 pub(super) const AT_JWT: &str = "at+jwt";
 
 /// A private key, parsed once, with its encoded JOSE headers.
@@ -44,7 +44,7 @@ pub struct Signer {
     rng: SystemRandom,
 }
 
-/// The signature failed: a fault of this machine, not of the request.
+/// Signing failed. This is an error of this machine, not of the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("signing failed")]
 pub struct SignError;
@@ -59,7 +59,7 @@ impl Signer {
     /// Parses a PKCS#8 private key.
     ///
     /// # Errors
-    /// When it is not one of this algorithm.
+    /// When it is not a key for this algorithm.
     pub fn parse(alg: SigningAlg, kid: Kid, pkcs8: &[u8]) -> Result<Self, KeyError> {
         let pair = match alg {
             SigningAlg::Es256 => {
@@ -68,20 +68,20 @@ impl Signer {
             SigningAlg::Rs256 => Pair::Rsa(RsaKeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
             SigningAlg::EdDsa => Pair::Ed(Ed25519KeyPair::from_pkcs8(pkcs8).map_err(|_| KeyError)?),
         };
-        // A key id holds no character that JSON escapes.
+        // A key ID contains no character that JSON escapes.
         let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"kid":"{kid}","alg":"{}"}}"#, alg.name()));
         let typed = format!(r#"{{"kid":"{kid}","alg":"{}","typ":"{AT_JWT}"}}"#, alg.name());
         let header_of_access_tokens = BASE64_URL_SAFE_NO_PAD.encode(typed);
         Ok(Self { kid, header, header_of_access_tokens, pair, rng: SystemRandom::new() })
     }
 
-    /// Which key this is.
+    /// Returns the key ID.
     #[must_use]
     pub const fn kid(&self) -> &Kid {
         &self.kid
     }
 
-    /// By which algorithm it signs.
+    /// Returns the signing algorithm.
     #[must_use]
     pub const fn alg(&self) -> SigningAlg {
         match self.pair {
@@ -98,13 +98,13 @@ impl Signer {
         }
     }
 
-    /// Length of the token that [`Self::sign_jwt_of`] makes of claims of this length.
+    /// Returns the length of the token that [`Self::sign_jwt_of`] produces for claims of this length.
     #[must_use]
     pub fn jwt_len(&self, typ: Typ, claims: usize) -> usize {
         self.header(typ).len() + 1 + encoded_len(claims) + 1 + self.signature_len()
     }
 
-    /// Characters of a signature.
+    /// Returns the length of an encoded signature.
     fn signature_len(&self) -> usize {
         encoded_len(match &self.pair {
             Pair::Ec(_) | Pair::Ed(_) => SHORT_SIGNATURE,
@@ -112,34 +112,34 @@ impl Signer {
         })
     }
 
-    /// A compact JWS over the claims, with the header `{"kid":…,"alg":…}`.
+    /// Signs the claims as a compact JWS with the header `{"kid":…,"alg":…}`.
     ///
     /// # Errors
-    /// When the machine's cryptography fails.
+    /// When the cryptographic operation fails.
     pub fn sign_jwt(&self, claims_json: &[u8]) -> Result<String, SignError> {
         self.sign_jwt_of(Typ::Absent, claims_json)
     }
 
-    /// The same with a `typ`.
+    /// Signs the claims as a compact JWS with the given `typ` in its header.
     ///
     /// # Errors
-    /// When the machine's cryptography fails.
+    /// When the cryptographic operation fails.
     pub fn sign_jwt_of(&self, typ: Typ, claims_json: &[u8]) -> Result<String, SignError> {
         self.sign_under(self.header(typ), claims_json)
     }
 
-    /// Signs claims under a header with this `typ`, by which they are never taken for an access token.
+    /// Signs the claims with a custom `typ`, so that the result is never mistaken for an access token.
     pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let header = format!(r#"{{"kid":"{}","alg":"{}","typ":"{typ}"}}"#, self.kid, self.alg().name());
         self.sign_under(&BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)
     }
 
-    /// The same with any header, encoded.
+    /// Signs the claims with the given encoded header.
     pub(super) fn sign_under(&self, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
         self.sign(header, &RSA_PKCS1_SHA256, claims_json)
     }
 
-    /// The same with another algorithm of this RSA key, and the header for it, encoded.
+    /// Signs the claims with another algorithm of this RSA key and the matching encoded header.
     pub(super) fn sign_by(&self, alg: IdTokenAlg, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
         let encoding: &'static dyn RsaEncoding = match alg {
             IdTokenAlg::Rs384 => &RSA_PKCS1_SHA384,
@@ -186,7 +186,7 @@ fn with_low_s(mut signature: [u8; SHORT_SIGNATURE]) -> [u8; SHORT_SIGNATURE] {
     signature
 }
 
-/// Characters of `bytes` bytes in unpadded base64.
+/// Returns the length of `bytes` bytes in unpadded base64.
 pub(super) const fn encoded_len(bytes: usize) -> usize {
     (bytes * 4).div_ceil(3)
 }

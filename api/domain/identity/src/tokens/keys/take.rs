@@ -1,4 +1,4 @@
-//! Keys that an operator brings into a realm: those of its former server, or one of another kind.
+//! Adds keys that an operator brings into a realm: those of its previous server, or an EdDSA key.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::json;
@@ -13,17 +13,17 @@ use crate::ids::{Kid, RealmId};
 use crate::realm;
 use crate::{Decided, refuse};
 
-/// Why no key was taken.
+/// The reason no key is added.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TakeError {
-    /// The realm has one with this id.
-    #[error("the realm has a key {0} already")]
+    /// The realm already has a key with this ID.
+    #[error("the realm already has a key with the id {0}")]
     Exists(Kid),
-    /// The key that is to sign is not among the new ones.
+    /// The key that is to become active is not among the imported keys.
     #[error("there is no key {0} in the file")]
     NoSuchKey(Kid),
-    /// Nodes of the release before can't read it.
-    #[error("there can be no EdDSA key until the cluster's upgrade is finalised")]
+    /// Nodes of the previous release can't read an EdDSA key.
+    #[error("EdDSA keys are not available until the cluster's upgrade is finalised")]
     NotYet,
 }
 
@@ -37,8 +37,8 @@ impl Refusal for TakeError {
     }
 }
 
-/// Takes keys that signed tokens at another server. They verify for [`super::KEPT_MS`], and `signs` signs from now on: services
-/// that keep the former server's key set know it.
+/// Imports keys that signed tokens on another server. They verify for [`super::KEPT_MS`]. The key `signs` becomes
+/// active immediately, since services that cache the previous server's key set already know it.
 ///
 /// # Errors
 /// Inner: see [`TakeError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
@@ -54,7 +54,7 @@ pub fn import(
         return refuse(TakeError::NoSuchKey(kid.clone()));
     }
     for key in keys {
-        // Also a retired one: its tokens must not count again.
+        // This includes retired keys, whose tokens must not become valid again.
         if super::get(tx, realm, &key.kid)?.is_some() {
             return refuse(TakeError::Exists(key.kid.clone()));
         }
@@ -76,8 +76,8 @@ pub fn import(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Lets clients of the realm have their ID tokens signed by Ed25519. The key signs at once: who asks for such tokens reads the
-/// key set after this. Does nothing where it is allowed already.
+/// Allows the realm's clients to have their ID tokens signed with Ed25519. The key is active immediately, because a
+/// client that chooses it fetches the key set afterwards. Does nothing if EdDSA is already allowed.
 ///
 /// # Errors
 /// Inner: see [`TakeError`]; nothing is written then. Outer: when storage fails, or this node is sealed.

@@ -1,5 +1,5 @@
-//! RSA keys under several algorithms. Programs look for a key of the algorithm that they expect, so the key set has an
-//! RSA key once for each algorithm that a client of the realm has asked for, each time with another id.
+//! RSA keys used with several algorithms. Clients look for a key of the algorithm that they expect, so the key set
+//! lists an RSA key once for each algorithm that a client of the realm has chosen, each time with a different ID.
 
 use raft_store_core::Abort;
 use serde_json::{Map, Value};
@@ -8,19 +8,19 @@ use super::record::SigningAlg;
 use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
-/// The id of a key, used with another algorithm than its own.
+/// Formats the ID of a key that is used with an algorithm other than its own.
 pub(super) fn name(kid: &Kid, alg: IdTokenAlg) -> String {
     format!("{kid}-{}", alg.name().to_ascii_lowercase())
 }
 
-/// The key and the algorithm that such an id stands for.
+/// Parses such an ID into the base key's ID and the algorithm.
 pub(super) fn parse(kid: &Kid) -> Option<(Kid, IdTokenAlg)> {
     let (own, alg) = kid.as_str().rsplit_once('-')?;
     let alg = IdTokenAlg::by_name(&alg.to_ascii_uppercase()).filter(|alg| alg.is_rsa_variant())?;
     Some((Kid::parse(own).ok()?, alg))
 }
 
-/// The public key under another id and algorithm.
+/// Renders the public key with the variant's ID and algorithm.
 pub(super) fn jwk(kid: &Kid, public_jwk: &str, alg: IdTokenAlg) -> Result<String, Abort> {
     let mut members: Map<String, Value> = serde_json::from_str(public_jwk).map_err(|_| Abort::corrupt("public key"))?;
     members.insert("kid".to_owned(), name(kid, alg).into());
@@ -29,19 +29,19 @@ pub(super) fn jwk(kid: &Kid, public_jwk: &str, alg: IdTokenAlg) -> Result<String
 }
 
 impl IdTokenAlg {
-    /// Whether the realm's RSA key signs by it, as by RS256.
+    /// Returns whether this is an algorithm other than RS256 that uses the realm's RSA key.
     #[must_use]
     pub const fn is_rsa_variant(self) -> bool {
         matches!(self, Self::Rs384 | Self::Rs512 | Self::Ps256 | Self::Ps384 | Self::Ps512)
     }
 
-    /// Whether the client's secret signs by it.
+    /// Returns whether the algorithm signs with the client's secret.
     #[must_use]
     pub const fn needs_secret(self) -> bool {
         matches!(self, Self::Hs256 | Self::Hs384 | Self::Hs512)
     }
 
-    /// The realm's key that signs by it; `None`: the client's secret does.
+    /// Returns the algorithm of the realm key that signs, or `None` if the client's secret signs.
     #[must_use]
     pub const fn key(self) -> Option<SigningAlg> {
         match self {

@@ -1,4 +1,4 @@
-//! Verifying a token's signature and form. Whether it still counts is [`crate::token::live`].
+//! Verifies a token's signature and format. [`crate::token::live`] checks whether it is still active.
 
 use std::sync::Arc;
 
@@ -19,35 +19,35 @@ use super::signer::AT_JWT;
 use crate::client::IdTokenAlg;
 use crate::ids::Kid;
 
-/// Longest access token: fits a request's headers.
+/// Maximum size of an access token in bytes, so that it fits in a request's headers.
 pub const MAX_TOKEN_BYTES: usize = 8 * 1024;
 
-/// Why a token is not one of ours. For logs; callers of the protocol learn only that it is inactive or invalid.
+/// The reason a token fails verification, for logging. Protocol callers learn only that it is inactive or invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TokenFault {
-    /// Longer than any that is issued.
+    /// The token is longer than any that is issued.
     #[error("token too large")]
     TooLarge,
-    /// Not three parts, no JSON, a claim missing or of the wrong type.
+    /// The token does not have three parts, is not JSON, or has a missing or mistyped claim.
     #[error("token malformed")]
     Malformed,
-    /// The header asks for what we don't do.
+    /// The header requests an unsupported feature.
     #[error("token header not supported")]
     Header,
-    /// No key of this id verifies tokens of the realm.
-    #[error("token key unknown")]
+    /// The realm has no verification key with this ID.
+    #[error("token signed with an unknown key")]
     UnknownKey,
-    /// The header's algorithm is not the key's.
-    #[error("token algorithm is not the key's")]
+    /// The header's algorithm does not match the key's.
+    #[error("token algorithm does not match the key")]
     Algorithm,
     /// The signature does not verify.
-    #[error("token signature wrong")]
+    #[error("invalid token signature")]
     Signature,
-    /// Another issuer.
-    #[error("token of another issuer")]
+    /// The token has another issuer.
+    #[error("token from another issuer")]
     Issuer,
-    /// A `jti` that this issuer does not make.
-    #[error("token id not ours")]
+    /// The `jti` is not in this issuer's format.
+    #[error("token id is not in this issuer's format")]
     Jti,
 }
 
@@ -66,10 +66,10 @@ impl std::fmt::Debug for Verifier {
 }
 
 impl Verifier {
-    /// Parses a stored public JWK. Tokens that it finds rightly signed are remembered in `seen`.
+    /// Parses a stored public JWK. Tokens with a valid signature are cached in `seen`.
     ///
     /// # Errors
-    /// When it is not a key of this algorithm.
+    /// When it is not a key for this algorithm.
     pub(super) fn parse(alg: SigningAlg, public_jwk: &str, seen: Arc<Seen>) -> Result<Self, KeyError> {
         let jwk: Jwk = serde_json::from_str(public_jwk).map_err(|_| KeyError)?;
         let key = DecodingKey::from_jwk(&jwk).map_err(|_| KeyError)?;
@@ -84,7 +84,8 @@ impl Verifier {
         Ok(Self { alg, key, public_jwk: public_jwk.into(), seen })
     }
 
-    /// The same RSA key with another algorithm; `None`: it is none.
+    /// Returns a verifier for the same RSA key with another algorithm, or `None` if the key or the algorithm is not
+    /// RSA.
     pub(super) fn by(&self, alg: IdTokenAlg) -> Option<Self> {
         let alg = match alg {
             IdTokenAlg::Rs384 => Algorithm::RS384,
@@ -101,9 +102,9 @@ impl Verifier {
         same.then(|| Self { alg, key: self.key.clone(), public_jwk, seen: Arc::clone(&self.seen) })
     }
 
-    /// The claims of a token that this key signed for this issuer. Times are not looked at. Of the two ECDSA
-    /// signatures that verify alike, only the one that [`super::Signer`] makes is taken. The signature of a token that was
-    /// verified lately is not computed again.
+    /// Verifies that this key signed the token for this issuer, and returns its claims. Times are not checked. Of the
+    /// two equivalent ECDSA signatures, only the one that [`super::Signer`] produces is accepted. The signature of a
+    /// recently verified token is not checked again.
     ///
     /// # Errors
     /// See [`TokenFault`].
@@ -121,12 +122,12 @@ impl Verifier {
     }
 }
 
-/// The claims of a token, if this key signed it by this algorithm for this issuer.
+/// Verifies that this key signed the token with this algorithm for this issuer, and returns its claims.
 fn signed<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, issuer: &str) -> Result<C, TokenFault> {
     use jsonwebtoken::errors::ErrorKind;
     let mut validation = Validation::new(alg);
     validation.algorithms = vec![alg];
-    // Time is the cluster's, not this machine's: see `crate::token::live`.
+    // Times are checked against cluster time, not this machine's clock: see `crate::token::live`.
     validation.validate_exp = false;
     validation.validate_nbf = false;
     validation.validate_aud = false;
@@ -141,11 +142,11 @@ fn signed<C: DeserializeOwned>(token: &str, key: &DecodingKey, alg: Algorithm, i
     Ok(data.claims)
 }
 
-/// The claims of an ID token that its client's secret signed. `client` finds the secret of the client that the token names, which
-/// nobody has verified yet.
+/// Verifies an ID token that is signed with its client's secret, and returns its claims. `client` finds the secret of
+/// the client that the still unverified claims specify.
 ///
 /// # Errors
-/// Inner: see [`TokenFault`]. Outer: those of `client`.
+/// Inner: see [`TokenFault`]. Outer: the errors of `client`.
 pub(crate) fn signed_by_client<C: DeserializeOwned, E>(
     token: &str,
     issuer: &str,
@@ -162,8 +163,8 @@ pub(crate) fn signed_by_client<C: DeserializeOwned, E>(
     Ok(signed(token, &DecodingKey::from_secret(&secret), alg, issuer))
 }
 
-/// The key id a token's header names, after the checks that need no key. No token is looked at that has more than
-/// `longest` bytes.
+/// Returns the key ID in a token's header, after the checks that need no key. A token of more than `longest` bytes is
+/// rejected without being parsed.
 ///
 /// # Errors
 /// See [`TokenFault`].
@@ -182,8 +183,8 @@ pub(crate) fn kid_of(token: &str, longest: usize) -> Result<Kid, TokenFault> {
     Kid::parse(&kid).map_err(|_| TokenFault::UnknownKey)
 }
 
-/// The members that a header of ours has, and no other: each further one (`jku`, `jwk`, `crit`, `b64`) asks to read the
-/// token in another way than it was signed.
+/// The only header members that Woad issues and accepts. Any other (`jku`, `jwk`, `crit`, `b64`) asks for the token to
+/// be read differently from how it was signed.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct OwnHeader {
@@ -195,7 +196,7 @@ struct OwnHeader {
     typ: Option<String>,
 }
 
-/// Refuses `null`, which no header of ours has.
+/// Rejects `null`, which never appears in a header that Woad issues.
 fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
     String::deserialize(from).map(Some)
 }

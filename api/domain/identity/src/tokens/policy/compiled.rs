@@ -1,7 +1,8 @@
-//! Regular expressions of policies, kept between tokens: every token of a person asks all that concern them.
+//! A cache of the policies' compiled regular expressions. Every token for a user evaluates all expressions that apply
+//! to that user.
 //!
-//! They are kept by their text alone. Whatever changes in a policy, what is compiled of a text stays the same, so that
-//! nothing here can be out of date.
+//! Entries are keyed only by the pattern's text. The same text always compiles to the same expression, however a policy
+//! changes, so an entry can never be stale.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use super::matcher::{InvalidPattern, pattern};
 
 static KEPT: Kept = Kept::new();
 
-/// The compiled form of a policy's regular expression.
+/// Returns the compiled form of a policy's regular expression.
 pub(super) fn compiled(text: &str) -> Result<Arc<Regex>, InvalidPattern> {
     KEPT.get(text)
 }

@@ -1,4 +1,4 @@
-//! Making a policy.
+//! Creates a scope policy.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -12,25 +12,25 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
 use crate::{Decided, group, refuse, user};
 
-/// Why no policy was made.
+/// The reason a scope policy is not created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreatePolicyError {
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidPolicy),
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such account")]
     NoSuchAccount,
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// Another policy says the same.
-    #[error("policy {0} says the same")]
+    /// An equivalent policy already exists.
+    #[error("policy {0} is equivalent to this one")]
     Duplicate(PolicyId),
-    /// The realm has [`MAX_POLICIES`].
+    /// The realm already has [`MAX_POLICIES`] policies.
     #[error("the realm has {MAX_POLICIES} scope policies, which is the limit")]
     TooMany,
-    /// The realm's policies hold [`MAX_PATTERNS`] regular expressions.
+    /// The realm's policies would exceed [`MAX_PATTERNS`] regular expressions.
     #[error("the realm's scope policies would hold more than {MAX_PATTERNS} regular expressions")]
     TooManyPatterns,
 }
@@ -47,9 +47,9 @@ impl Refusal for CreatePolicyError {
     }
 }
 
-/// Makes a policy. From the commit on it applies to every token that is issued, also to those that are refreshed.
+/// Creates a scope policy. After the commit it applies to every token that is issued, including refreshed ones.
 ///
-/// Its number follows the highest that is in use.
+/// Its ID is one above the highest in use.
 ///
 /// # Errors
 /// Inner: see [`CreatePolicyError`]; nothing is written then.
@@ -74,7 +74,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 
-/// Gives a new realm its first policy, number 1, which permits all scopes to everybody.
+/// Creates a new realm's first policy, number 1, which permits all scopes to all users.
 ///
 /// # Errors
 /// When storage fails.
@@ -83,7 +83,7 @@ pub fn seed(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
     Ok(())
 }
 
-/// Checks fields, also against the realm's `others`, and returns them in the form in which they are stored.
+/// Validates the fields, also against the realm's other policies in `others`, and returns them in their stored form.
 pub(super) fn check(
     read: &impl Read,
     realm: &RealmId,
@@ -120,7 +120,7 @@ pub(super) fn check(
     Ok(if patterns > MAX_PATTERNS { Err(CreatePolicyError::TooManyPatterns) } else { Ok(fields) })
 }
 
-/// Writes a policy that was checked.
+/// Writes a validated policy.
 pub(super) fn write(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -135,7 +135,7 @@ pub(super) fn write(
     Ok(row)
 }
 
-/// A policy as the audit event shows it.
+/// Formats a policy for the audit event.
 pub(super) fn described(fields: &PolicyFields) -> Value {
     let (account, group) = match fields.selector {
         Selector::Account(id) => (Some(id.to_string()), None),

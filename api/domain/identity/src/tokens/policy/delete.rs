@@ -1,4 +1,4 @@
-//! Removing a policy.
+//! Deletes a scope policy.
 
 use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
 
@@ -9,14 +9,14 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, refuse};
 
-/// Why a policy was not deleted.
+/// The reason a scope policy is not deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeletePolicyError {
-    /// There is no such policy.
+    /// The policy does not exist.
     #[error("no such scope policy")]
     NotFound,
-    /// The policy was changed since the caller read it.
-    #[error("the scope policy changed meanwhile")]
+    /// The policy has changed since the caller read it.
+    #[error("the scope policy has changed since it was read")]
     Changed,
 }
 
@@ -29,8 +29,8 @@ impl Refusal for DeletePolicyError {
     }
 }
 
-/// Deletes a policy; with `if_revision`, only if it still has that revision. In a realm without policies, users get no
-/// scope but `openid`.
+/// Deletes a policy. With `if_revision`, it is deleted only if it still has that revision. In a realm without policies,
+/// users get no scope except `openid`.
 ///
 /// # Errors
 /// Inner: see [`DeletePolicyError`].
@@ -51,7 +51,7 @@ pub fn delete(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes at most `limit` policies that concern a person who is being deleted, and nobody else; answers how many.
+/// Deletes at most `limit` policies that apply only to a user who is being deleted, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let mut found = tx.all::<RealmPolicies>(realm)?;
     found.retain(|policy| policy.row.account == user.0);

@@ -12,25 +12,27 @@ use crate::access::{self, Caller, Right};
 use crate::ids::RealmId;
 use crate::scope::{Scope, ScopeList, decided_by};
 
-/// See the module's documentation.
+/// A realm's scope policies before and after a proposed change.
 #[derive(Debug)]
 pub struct Draft {
     pub(crate) before: Vec<Stored<ScopePolicies>>,
     pub(crate) after: Vec<Stored<ScopePolicies>>,
-    /// The policy that goes, and the one that comes.
+    /// The removed policy and the added policy, where present.
     changed: Vec<ScopePolicy>,
 }
 
-/// The scopes that a policy names; none if it has patterns.
+/// Lists the scopes that a policy names explicitly. A policy with regular expressions names none.
 pub(crate) fn named_by(row: &ScopePolicy) -> Result<Vec<Scope>, Abort> {
     Ok(Matcher::of(row)?.named().into_iter().collect())
 }
 
 impl Draft {
-    /// The policies without `old`, and with `new`: both for a change, one for a deletion or a new policy.
+    /// Builds the draft that removes `old` and adds `new`. Pass both for an update, and one for a deletion or a
+    /// creation.
     ///
     /// # Errors
-    /// Inner: why the change itself would be refused. Outer: when the caller may not see the realm, or storage fails.
+    /// Inner: the reason the change itself would be rejected. Outer: when the caller may not read the realm, or storage
+    /// fails.
     pub fn new(
         read: &impl Read,
         realm: &RealmId,
@@ -56,7 +58,7 @@ impl Draft {
         Ok(Ok(Self { before, after, changed }))
     }
 
-    /// The scopes that the changed policy names, and those of `others` that it matches.
+    /// Returns the scopes that the changed policy names, and those of `others` that it matches.
     pub(crate) fn concerns(&self, others: Vec<Scope>) -> Result<ScopeList, Abort> {
         let (mut all, mut matchers) = (others, Vec::new());
         for row in &self.changed {
@@ -67,7 +69,7 @@ impl Draft {
         Ok(all.into_iter().collect())
     }
 
-    /// Whether the changed policy is about this person, before or after.
+    /// Returns whether the changed policy applies to this user, before or after the change.
     pub(crate) fn applies_to(&self, person: Facts<'_>) -> Result<bool, Abort> {
         self.changed.iter().try_fold(false, |applies, row| Ok(applies || level_of(row, person)?.is_some()))
     }

@@ -1,4 +1,4 @@
-//! Which policy decides a scope for a person.
+//! Finds the policy that decides a scope for a user.
 
 use raft_store_core::{Abort, Stored};
 
@@ -9,21 +9,21 @@ use crate::ids::{GroupId, UserId};
 use crate::scope::{Scope, ScopeList};
 use crate::user::{Attribute, Provenance};
 
-/// Where a policy stands; asked in this order.
+/// The level at which a policy applies. Levels are evaluated in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// Policies of the person.
+    /// Policies for the user's account.
     Account,
-    /// Policies of any group of the person; all groups count alike.
+    /// Policies for any of the user's groups. All groups have equal weight.
     Group,
-    /// Policies for everybody.
+    /// Policies for all users.
     Default,
 }
 
 impl Level {
     const ALL: [Self; 3] = [Self::Account, Self::Group, Self::Default];
 
-    /// For people.
+    /// Returns the name for display.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -34,14 +34,14 @@ impl Level {
     }
 }
 
-/// The policy that decided a scope: of those of its level that match and say the same, the one of the lowest number.
+/// The policy that decided a scope. If several at its level match with the same rule, it is the one with the lowest ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DecidedBy {
-    /// Where it stands.
+    /// The policy's level.
     pub level: Level,
-    /// Which.
+    /// The policy's ID.
     pub policy: PolicyId,
-    /// What it says.
+    /// Whether the policy permits or denies.
     pub rule: Rule,
 }
 
@@ -53,24 +53,24 @@ struct Policy {
     matcher: Matcher,
 }
 
-/// The policies that concern one person.
+/// The policies that apply to one user.
 pub(crate) struct Policies(Vec<Policy>);
 
-/// What policies ask about a person.
+/// The facts about a user that policies are evaluated against.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Facts<'a> {
     pub(crate) user: UserId,
-    /// The groups that they are in.
+    /// The user's groups.
     pub(crate) groups: &'a [GroupId],
-    /// Groups that they are in as well, of which only what denies something counts.
+    /// Further groups of the user, for which only policies that deny apply.
     pub(crate) withheld: &'a [GroupId],
     pub(crate) attributes: &'a [Attribute],
 }
 
-/// Where a policy stands for a person; `None`: it is not about them.
+/// Returns the level at which a policy applies to a user, or `None` if it does not apply.
 pub(super) fn level_of(row: &ScopePolicy, person: Facts<'_>) -> Result<Option<Level>, Abort> {
     let rule = row.rule()?;
-    // What people have written themselves permits nothing.
+    // Attributes that users set themselves never permit anything.
     let counts = |one: &Attribute| rule == Rule::Deny || one.provenance != Provenance::Themselves.stored();
     let is_asked = |one: &Attribute| one.name == row.attribute_name && one.value == row.attribute_value && counts(one);
     if !row.attribute_name.is_empty() && !person.attributes.iter().any(is_asked) {
@@ -80,7 +80,7 @@ pub(super) fn level_of(row: &ScopePolicy, person: Facts<'_>) -> Result<Option<Le
         Selector::Account(account) if account == person.user => Some(Level::Account),
         Selector::Group(group) if person.groups.contains(&group) => Some(Level::Group),
         Selector::Group(group) if rule == Rule::Deny && person.withheld.contains(&group) => Some(Level::Group),
-        // Whoever has an attribute is nearer to a policy than everybody is, as the members of a group are.
+        // An attribute condition is more specific than "all users", so it ranks like group membership.
         Selector::Everybody if !row.attribute_name.is_empty() => Some(Level::Group),
         Selector::Everybody => Some(Level::Default),
         Selector::Account(_) | Selector::Group(_) => None,
@@ -88,7 +88,7 @@ pub(super) fn level_of(row: &ScopePolicy, person: Facts<'_>) -> Result<Option<Le
 }
 
 impl Policies {
-    /// Those of `all` that are about a person.
+    /// Selects the policies in `all` that apply to a user.
     pub(crate) fn among(all: &[Stored<ScopePolicies>], person: Facts<'_>) -> Result<Self, Abort> {
         let mut policies = Vec::new();
         for stored in all {
@@ -100,14 +100,15 @@ impl Policies {
         Ok(Self(policies))
     }
 
-    /// The scopes that the policies of a group permit: those that they name, then those of `others` that they cover.
+    /// Returns the scopes that a group's policies permit: those that they name, then those of `others` that they cover.
     pub(crate) fn permitted_to(&self, group: GroupId, others: &ScopeList) -> ScopeList {
         let own = || self.0.iter().filter(|policy| policy.group == Some(group) && policy.rule == Rule::Permit);
         let covered = others.iter().filter(|scope| own().any(|policy| policy.matcher.matches(Rule::Permit, scope)));
         own().flat_map(|policy| policy.matcher.named()).chain(covered.cloned()).collect()
     }
 
-    /// Which policy decides this canonical scope; `None`: none does, and it is not given.
+    /// Returns the policy that decides this canonical scope. `None` means that no policy does, so the scope is not
+    /// granted.
     pub(crate) fn decide(&self, scope: &Scope) -> Option<DecidedBy> {
         Level::ALL.into_iter().find_map(|level| {
             let says = |rule| {

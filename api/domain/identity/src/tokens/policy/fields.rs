@@ -1,4 +1,4 @@
-//! A policy as it is given, and whether it is one.
+//! The editable fields of a scope policy, and their validation.
 
 use super::kinds::{Matching, Rule, Selector};
 use super::limits::{MAX_DESCRIPTION, MAX_POLICY_SCOPE, MAX_POLICY_SCOPES};
@@ -6,43 +6,43 @@ use super::matcher::{self, PolicyScopeFault};
 use super::record::ScopePolicy;
 use crate::text::{self, TextFault};
 
-/// A policy as it is given and shown.
+/// The fields of a scope policy, as submitted and displayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PolicyFields {
-    /// For people; empty: none.
+    /// A human-readable description; may be empty.
     pub description: String,
-    /// What it does.
+    /// Whether the policy permits or denies.
     pub rule: Rule,
-    /// How its scopes are compared.
+    /// The method by which scopes are compared.
     pub matching: Matching,
-    /// The people it applies to.
+    /// The users that the policy applies to.
     pub selector: Selector,
-    /// Of these, only those whose attribute of this name has this value.
+    /// An attribute name and value that further restrict the selected users.
     pub attribute: Option<(String, String)>,
-    /// Which scopes; `None`: all.
+    /// The scopes that the policy applies to; `None` means all.
     pub scopes: Option<Vec<String>>,
-    /// Whether a policy that denies paths also denies their parent directories, whose scopes would open them.
+    /// Whether a policy that denies paths also denies their parent directories, whose scopes would give access to them.
     pub block_parents: bool,
 }
 
-/// Why a policy is none.
+/// The reason a scope policy is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPolicy {
-    /// Its description.
+    /// The description is invalid.
     #[error("description: {0}")]
     Description(TextFault),
-    /// An empty list of scopes, which would match nothing.
-    #[error("scopes is empty: leave it out for all scopes")]
+    /// The list of scopes is empty, so it would match nothing.
+    #[error("scopes is empty: omit it to match all scopes")]
     NoScopes,
-    /// `PATH` and `REGEXP` compare with scopes, and there are none.
+    /// `PATH` and `REGEXP` need scopes to compare with, and there are none.
     #[error("matching policy {} needs scopes", .0.name())]
     ScopesNeeded(Matching),
-    /// The attribute that it asks for.
-    #[error("attribute: a name of 1 to 64 characters and a value of at most 256 are needed, as site=cern")]
+    /// The attribute condition is invalid.
+    #[error("attribute: must be a name of 1 to 64 characters and a value of at most 256, such as site=cern")]
     Attribute,
-    /// Nodes of 0.2 would apply it to everybody.
+    /// Nodes of 0.2 would ignore the attribute and apply the policy to all selected users.
     #[error(
-        "a policy can ask for an attribute once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
+        "a policy can require an attribute once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
     )]
     AttributeTooEarly,
     /// `block_parents` is set in a policy that denies no paths.
@@ -51,21 +51,21 @@ pub enum InvalidPolicy {
     /// Nodes of 0.3 would ignore `block_parents`.
     #[error("block_parents can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     BlockParentsTooEarly,
-    /// More than [`MAX_POLICY_SCOPES`].
+    /// There are more than [`MAX_POLICY_SCOPES`] scopes.
     #[error("more than {MAX_POLICY_SCOPES} scopes")]
     TooManyScopes,
-    /// A scope.
+    /// A scope is invalid.
     #[error("scope {}: {fault}", .place + 1)]
     Scope {
-        /// Its place in the list, from zero.
+        /// The scope's zero-based position in the list.
         place: usize,
-        /// What is wrong with it.
+        /// The reason the scope is invalid.
         fault: PolicyScopeFault,
     },
 }
 
 impl PolicyFields {
-    /// Permits everything to everybody: what a realm begins with, as INDIGO has it.
+    /// Returns the policy that permits all scopes to all users. Every realm starts with it, as in INDIGO IAM.
     #[must_use]
     pub const fn permit_all() -> Self {
         Self {
@@ -79,20 +79,20 @@ impl PolicyFields {
         }
     }
 
-    /// Whether it denies paths, so that [`block_parents`](Self::block_parents) can be set.
+    /// Returns whether the policy denies paths, so that [`block_parents`](Self::block_parents) can be set.
     #[must_use]
     pub fn denies_paths(&self) -> bool {
         (self.rule, self.matching) == (Rule::Deny, Matching::Path)
     }
 
-    /// Whether it denies a path, but not the scopes of that path's parent directories.
+    /// Returns whether the policy denies a path but not the scopes of that path's parent directories.
     #[must_use]
     pub fn leaves_parents_open(&self) -> bool {
         let has_parent = |scope: &String| scope.split_once(":/").is_some_and(|(_, path)| !path.is_empty());
         self.denies_paths() && !self.block_parents && self.scopes.iter().flatten().any(has_parent)
     }
 
-    /// Reads `name=value`. Text without `=` gets no name, and is refused when the policy is checked.
+    /// Parses `name=value`. Text without `=` yields an empty name, which is rejected when the policy is validated.
     #[must_use]
     pub fn condition(text: &str) -> (String, String) {
         text.split_once('=')
@@ -100,7 +100,7 @@ impl PolicyFields {
             .unwrap_or_default()
     }
 
-    /// The same with its scopes in the form in which they are stored and compared, each once.
+    /// Validates the fields and returns them with the scopes deduplicated and in their stored, normalised form.
     pub(super) fn checked(&self) -> Result<Self, InvalidPolicy> {
         text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicy::Description)?;
         if let Some((name, value)) = &self.attribute {
@@ -135,7 +135,7 @@ impl PolicyFields {
         Ok(Self { scopes: Some(kept), ..self.clone() })
     }
 
-    /// Whether both say the same: the description and the order of scopes do not count.
+    /// Returns whether two policies are equal apart from their descriptions and the order of their scopes.
     pub(super) fn says_the_same(&self, other: &Self) -> bool {
         let sorted = |fields: &Self| {
             let mut scopes = fields.scopes.clone();
@@ -150,7 +150,7 @@ impl PolicyFields {
             && sorted(self) == sorted(other)
     }
 
-    /// How many regular expressions it holds.
+    /// Returns the number of regular expressions in the policy.
     pub(super) fn patterns(&self) -> usize {
         if self.matching == Matching::Regexp { self.scopes.as_ref().map_or(0, Vec::len) } else { 0 }
     }

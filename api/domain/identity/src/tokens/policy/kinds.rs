@@ -1,4 +1,4 @@
-//! The parts of a scope policy: its effect, how scopes are compared, and the people it applies to.
+//! The parts of a scope policy: its effect, how scopes are compared, and the users it applies to.
 
 use raft_store_core::Abort;
 
@@ -7,16 +7,16 @@ use crate::ids::{GroupId, UserId};
 /// The effect of a policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// Gives.
+    /// The policy grants the matching scopes.
     Permit,
-    /// Takes.
+    /// The policy denies the matching scopes.
     Deny,
 }
 
 impl Rule {
     const ALL: [Self; 2] = [Self::Permit, Self::Deny];
 
-    /// The name on the wire.
+    /// Returns the name used in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -25,7 +25,7 @@ impl Rule {
         }
     }
 
-    /// By its name on the wire.
+    /// Parses the name used in the API.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|rule| rule.name() == name)
@@ -43,12 +43,12 @@ impl Rule {
     }
 }
 
-/// How a policy's scopes are compared with one that is asked for.
+/// The method by which a policy's scopes are compared with a requested scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Matching {
-    /// Byte by byte.
+    /// Byte-for-byte equality.
     Equal,
-    /// `prefix:/path`: the path itself and what lies below it.
+    /// `prefix:/path`: matches the path itself and everything below it.
     Path,
     /// A regular expression that matches the whole scope.
     Regexp,
@@ -57,7 +57,7 @@ pub enum Matching {
 impl Matching {
     const ALL: [Self; 3] = [Self::Equal, Self::Path, Self::Regexp];
 
-    /// The name on the wire.
+    /// Returns the name used in the API.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -67,7 +67,7 @@ impl Matching {
         }
     }
 
-    /// By its name on the wire.
+    /// Parses the name used in the API.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|matching| matching.name() == name)
@@ -87,13 +87,13 @@ impl Matching {
     }
 }
 
-/// The people a policy applies to.
+/// The users that a policy applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selector {
-    /// One person.
+    /// One user.
     Account(UserId),
     /// The members of one group.
     Group(GroupId),
-    /// All people.
+    /// All users.
     Everybody,
 }

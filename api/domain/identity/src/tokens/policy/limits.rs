@@ -1,20 +1,20 @@
-//! How many policies there may be and how large one: every token of a person asks all that concern them.
+//! Limits on the number and size of policies. Every token for a user evaluates all policies that apply to that user.
 
-/// Policies of a realm: all of them are read for each token of a person.
+/// Maximum number of policies per realm. All of them are read for each user token.
 pub const MAX_POLICIES: usize = 1_000;
-/// Scopes that one policy names.
+/// Maximum number of scopes per policy.
 pub const MAX_POLICY_SCOPES: usize = 128;
-/// Bytes of one scope of a policy: INDIGO's column.
+/// Maximum size of a policy's scope in bytes, matching INDIGO IAM's database column.
 pub const MAX_POLICY_SCOPE: usize = 255;
-/// Characters of a description: INDIGO's column.
+/// Maximum length of a description in characters, matching INDIGO IAM's database column.
 pub const MAX_DESCRIPTION: usize = 512;
-/// Regular expressions in all policies of a realm together: those that concern a person are tried on each scope of
-/// each of their tokens.
+/// Maximum number of regular expressions across all policies of a realm. Those that apply to a user are tried on each
+/// scope of each of the user's tokens.
 pub const MAX_PATTERNS: usize = 64;
-/// Bytes that one compiled regular expression may take, and the cache of its automaton as much again.
+/// Maximum size of a compiled regular expression in bytes. The cache of its automaton may take as much again.
 pub(super) const MAX_COMPILED_PATTERN: usize = 64 * 1024;
-/// Compiled regular expressions that are kept: those of four realms full of them, in 16 MiB, and as much again for the
-/// automata of each thread that tries them, where all are as large as can be.
+/// Maximum number of cached regular expressions: enough for four realms at their limit. At the maximum size they take
+/// 16 MiB, plus as much again for the automata of each thread that uses them.
 pub(super) const MAX_COMPILED: usize = 4 * MAX_PATTERNS;
-/// Groups in one regular expression that may stand in each other: its parser goes as deep.
+/// Maximum nesting depth of groups in a regular expression, which bounds the depth of its parser.
 pub(super) const MAX_PATTERN_DEPTH: u32 = 32;

@@ -1,4 +1,4 @@
-//! Whether a policy's scopes match one that is asked for.
+//! Matches a requested scope against a policy's scopes.
 
 use std::sync::Arc;
 
@@ -11,38 +11,38 @@ use super::limits::{MAX_COMPILED_PATTERN, MAX_PATTERN_DEPTH, MAX_POLICY_SCOPE};
 use super::record::ScopePolicy;
 use crate::scope::{Scope, ScopeFault, ScopePath, canonical};
 
-/// Why a regular expression is none. Says nothing of its text.
+/// The reason a regular expression is invalid. It does not repeat the expression's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPattern {
-    /// It does not follow the syntax; look-around and back-references are not in it.
-    #[error("not a regular expression, or one that looks around or back")]
+    /// The syntax is invalid. Look-around and backreferences are not supported.
+    #[error("invalid regular expression (look-around and backreferences are not supported)")]
     Syntax,
-    /// Compiled it would be too large.
+    /// The compiled expression would be too large.
     #[error("regular expression too large")]
     TooLarge,
 }
 
-/// Why a policy's scope is none.
+/// The reason a policy's scope is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PolicyScopeFault {
-    /// Longer than [`MAX_POLICY_SCOPE`].
+    /// The scope is longer than [`MAX_POLICY_SCOPE`].
     #[error("longer than {MAX_POLICY_SCOPE} bytes")]
     TooLong,
-    /// Without a character.
+    /// The scope is empty.
     #[error("empty")]
     Empty,
-    /// A `PATH` scope without `:` and a path that begins with `/`.
-    #[error("a PATH scope is a name, `:` and an absolute path")]
+    /// A `PATH` scope lacks `:` followed by a path that begins with `/`.
+    #[error("a PATH scope must be a name, `:` and an absolute path")]
     NoPath,
-    /// Not a scope.
+    /// The text is not a valid scope.
     #[error(transparent)]
     Scope(#[from] ScopeFault),
-    /// Not a regular expression.
+    /// The text is not a valid regular expression.
     #[error(transparent)]
     Pattern(#[from] InvalidPattern),
 }
 
-/// A policy's scope in the one form in which it is kept and compared.
+/// Converts a policy's scope to the canonical form in which it is stored and compared.
 pub(crate) fn stored_form(matching: Matching, text: &str) -> Result<String, PolicyScopeFault> {
     if text.is_empty() {
         return Err(PolicyScopeFault::Empty);
@@ -74,25 +74,25 @@ pub(super) fn pattern(text: &str) -> Result<Regex, InvalidPattern> {
                 _ => InvalidPattern::Syntax,
             })
     };
-    // Compile it without the anchors first: `a)|(b` is no expression, and would be one between them.
+    // Compile without the anchors first: `a)|(b` is invalid, but would be valid inside the anchoring group.
     compiled(text)?;
     compiled(&format!(r"\A(?:{text})\z"))
 }
 
-/// A scope's name and path; `None` where it has no absolute path.
+/// Splits a scope into its name and path. Returns `None` if it has no absolute path.
 fn split(scope: &str) -> Option<(&str, &str)> {
     let colon = scope.find(":/")?;
     let (prefix, path) = scope.split_at(colon);
     (!prefix.is_empty()).then(|| (prefix, path.trim_start_matches(':')))
 }
 
-/// A scope's name and normalised path; `None` if it has no valid path.
+/// Parses a scope into its name and normalised path. Returns `None` if it has no valid path.
 fn parse_path_scope(scope: &str) -> Option<(&str, ScopePath)> {
     let (prefix, path) = split(scope)?;
     Some((prefix, ScopePath::parse(path).ok()?))
 }
 
-/// Whether two scopes are equal once their paths are percent-decoded.
+/// Returns whether two scopes are equal once their paths are percent-decoded.
 fn is_same_scope(one: &str, other: &str) -> bool {
     if !one.contains('%') && !other.contains('%') {
         return one == other;
@@ -103,14 +103,15 @@ fn is_same_scope(one: &str, other: &str) -> bool {
     }
 }
 
-/// The scope as read by a server that removes path parameters: `/secret;x/a` is `/secret/a`. `None` if it has none.
+/// Returns the scope as read by a server that removes path parameters: `/secret;x/a` is `/secret/a`. Returns `None` if
+/// it has none.
 fn without_path_parameters(scope: &Scope) -> Option<Scope> {
     let (name, path) = split(scope.as_str()).filter(|(_, path)| path.contains(';'))?;
     let segments: Vec<&str> = path.split('/').filter_map(|segment| segment.split(';').next()).collect();
     Scope::parse(&format!("{name}:{}", segments.join("/"))).ok()
 }
 
-/// A policy's scopes, made ready.
+/// A policy's scopes, prepared for matching.
 pub(super) enum Matcher {
     All,
     Equal(Vec<String>),
@@ -119,7 +120,8 @@ pub(super) enum Matcher {
 }
 
 impl Matcher {
-    /// A pattern that can't be read is an error, not skipped: it may belong to a denial.
+    /// Builds the matcher. A pattern that can't be parsed is an error and is not skipped, because it may belong to a
+    /// denial.
     pub(super) fn of(row: &ScopePolicy) -> Result<Self, Abort> {
         let corrupt = || Abort::corrupt("policy scope");
         if row.all_scopes {
@@ -140,7 +142,7 @@ impl Matcher {
         })
     }
 
-    /// The scopes that it names one by one.
+    /// Returns the scopes that the policy names explicitly.
     pub(super) fn named(&self) -> Vec<Scope> {
         match self {
             Self::Equal(scopes) => scopes.iter().flat_map(|scope| Scope::parse(scope)).collect(),
@@ -151,8 +153,8 @@ impl Matcher {
         }
     }
 
-    /// Whether it matches a canonical scope. A path that is not normal lies below no path that is permitted, and may
-    /// lie below every one that is denied.
+    /// Returns whether the policy matches a canonical scope. A path that is not in normal form is below no permitted
+    /// path, and is assumed to be below every denied path.
     pub(super) fn matches(&self, rule: Rule, asked: &Scope) -> bool {
         self.matches_as_written(rule, asked)
             || (rule == Rule::Deny
@@ -181,7 +183,7 @@ impl Matcher {
     }
 }
 
-/// Whether a policy over this one scope speaks of `asked`; `None` when there can't be such a policy.
+/// Returns whether a policy with this single scope matches `asked`, or `None` if such a policy would be invalid.
 pub(crate) fn scope_matches(matching: Matching, rule: Rule, scope: &str, asked: &Scope) -> Option<bool> {
     let scopes = vec![stored_form(matching, scope).ok()?];
     let row = ScopePolicy { matching: matching.stored(), scopes, ..ScopePolicy::default() };

@@ -1,8 +1,8 @@
-//! Scope policies: which users of a realm may get which scope.
+//! Scope policies, which determine the scopes that each user of a realm may get.
 //!
-//! A policy permits or denies scopes to one account, to the members of one group, or to everybody. These levels are
-//! evaluated in that order. Within a level, a denial beats a permission. Once a level has decided on a scope, the later
-//! ones are not asked; a scope on which no level decides is not granted.
+//! A policy permits or denies scopes to one account, to the members of one group, or to all users. These levels are
+//! evaluated in that order. Within a level, deny overrides permit. Once a level has decided on a scope, later levels
+//! are not consulted; a scope on which no level decides is not granted.
 
 mod compiled;
 mod create;
@@ -43,7 +43,7 @@ pub(crate) use evaluate::{Facts, Policies};
 
 use crate::ids::RealmId;
 
-/// One policy.
+/// Loads a policy by its ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -51,7 +51,7 @@ pub(crate) fn get(read: &impl Read, realm: &RealmId, id: PolicyId) -> Result<Opt
     read.get::<ScopePolicies>(&(realm.clone(), id))
 }
 
-/// Every policy of a realm, by id. There are at most [`MAX_POLICIES`].
+/// Lists all policies of a realm, ordered by ID. There are at most [`MAX_POLICIES`].
 ///
 /// # Errors
 /// When storage fails.

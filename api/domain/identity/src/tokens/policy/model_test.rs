@@ -1,4 +1,4 @@
-//! The decision against a model that follows the text of the rules word by word.
+//! Tests policy decisions against a model that follows the documented rules literally.
 
 use super::{Matching, Rule, Selector};
 use crate::testing::new_realm;
@@ -7,7 +7,7 @@ use crate::token::scene::{Scene, gid, uid};
 const SCOPES: [&str; 6] =
     ["openid", "profile", "compute.read", "storage.read:/atlas", "storage.read:/atlas/x", "storage.read:/atlas2"];
 
-/// Selectors that concern Alice, who is in groups 1, 2 and 3, and some that do not.
+/// Returns selectors that apply to Alice, who is in groups 1, 2 and 3, and some that do not.
 fn selectors() -> [Selector; 6] {
     [
         Selector::Account(uid(1)),
@@ -30,7 +30,7 @@ const LISTS: [(Matching, Option<&[&str]>); 6] = [
 
 type Entry = (Rule, Selector, (Matching, Option<&'static [&'static str]>));
 
-/// A small generator of its own: the same combinations at every run.
+/// A small deterministic random generator, so that every run tests the same combinations.
 struct Dice(u64);
 
 impl Dice {
@@ -106,7 +106,7 @@ fn two_hundred_combinations_are_decided_as_the_rules_say() {
     assert!(empty > 10 && full > 10, "the combinations are of all kinds: {empty} {full}");
 }
 
-/// The two examples of INDIGO's documentation: only one group may write, and one person may do nothing there.
+/// The two examples from INDIGO IAM's documentation: only one group may write, and one user has no access there.
 #[test]
 fn the_documented_examples_hold() {
     let scene = Scene::plain("openid storage.read:/ storage.write:/");

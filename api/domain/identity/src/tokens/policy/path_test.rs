@@ -1,4 +1,4 @@
-//! Policies that deny a path cannot be bypassed by another spelling or by a parent directory.
+//! Tests that a policy that denies a path cannot be bypassed by another spelling or by a parent directory.
 
 use super::*;
 use crate::testing::{root, vo};

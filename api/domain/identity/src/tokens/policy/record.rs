@@ -9,7 +9,7 @@ use super::kinds::{Matching, Rule, Selector};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables;
 
-/// A policy's number in its realm.
+/// A scope policy's number within its realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PolicyId(pub u64);
 
@@ -21,10 +21,10 @@ impl fmt::Display for PolicyId {
     }
 }
 
-/// A policy's record.
+/// The stored record of a scope policy.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ScopePolicy {
-    /// For people.
+    /// A human-readable description.
     #[prost(string, tag = "1")]
     pub description: String,
     /// A [`Rule`].
@@ -33,25 +33,25 @@ pub struct ScopePolicy {
     /// A [`Matching`].
     #[prost(int32, tag = "3")]
     pub matching: i32,
-    /// The person it concerns; empty: no one person.
+    /// The ID of the user that the policy applies to; empty if it is not for a single user.
     #[prost(bytes = "vec", tag = "4")]
     pub account: Vec<u8>,
-    /// The group whose members it concerns; empty: no one group.
+    /// The ID of the group whose members the policy applies to; empty if it is not for a group.
     #[prost(bytes = "vec", tag = "5")]
     pub group: Vec<u8>,
     /// The scopes, each in its stored form.
     #[prost(string, repeated, tag = "6")]
     pub scopes: Vec<String>,
-    /// Whether it concerns every scope; `scopes` is empty then.
+    /// Whether the policy applies to every scope. If so, `scopes` is empty.
     #[prost(bool, tag = "7")]
     pub all_scopes: bool,
-    /// Cluster time in ms.
+    /// Creation time, in ms of cluster time.
     #[prost(uint64, tag = "8")]
     pub created_ms: u64,
-    /// Cluster time in ms.
+    /// Time of the last change, in ms of cluster time.
     #[prost(uint64, tag = "9")]
     pub modified_ms: u64,
-    /// It concerns only people with this attribute; empty: it asks for none.
+    /// The attribute that users must have for the policy to apply; empty if there is no such condition.
     #[prost(string, tag = "10")]
     pub attribute_name: String,
     /// The value that the attribute must have.
@@ -63,7 +63,7 @@ pub struct ScopePolicy {
 }
 
 impl ScopePolicy {
-    /// Its typed form.
+    /// Converts the record to its typed form.
     ///
     /// # Errors
     /// When the record holds values this version does not know.
@@ -88,7 +88,7 @@ impl ScopePolicy {
         Matching::from_stored(self.matching)
     }
 
-    /// The people it applies to. A record that names both an account and a group is damaged.
+    /// Returns the users that the policy applies to. A record with both an account and a group is corrupt.
     pub(super) fn selector(&self) -> Result<Selector, Abort> {
         let id = |bytes: &[u8]| <[u8; 16]>::try_from(bytes).map_err(|_| Abort::corrupt("policy selector"));
         match (self.account.as_slice(), self.group.as_slice()) {
@@ -100,7 +100,7 @@ impl ScopePolicy {
     }
 }
 
-/// Policies by realm and number.
+/// Scope policies by realm and number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScopePolicies;
 

@@ -31,7 +31,7 @@ fn stored(scene: &Scene) -> Vec<(u64, PolicyFields)> {
     policies.into_iter().map(|policy| (policy.key.1.0, policy.row.fields().unwrap())).collect()
 }
 
-/// Whether a policy with these scopes matches the scope `asked`.
+/// Returns whether a policy with these scopes matches the scope `asked`.
 fn matches(rule: Rule, matching: Matching, scopes: &[&str], asked: &str) -> bool {
     let mut row = ScopePolicy::default();
     fields(rule, matching, scopes).checked().unwrap().write_to(&mut row);
@@ -200,8 +200,8 @@ fn scopes_match_as_their_policy_says() {
     }
 }
 
-/// The path of a scope with an unknown prefix, such as `own:`, was not checked before. If it is not normal, no
-/// permission covers it, but every denial with that prefix does.
+/// The path of a scope with an unknown prefix, such as `own:`, has not been validated at this point. If it is not in
+/// normal form, no permitting policy covers it, but every denial with that prefix does.
 #[test]
 fn a_path_that_is_not_normal_is_denied_and_never_permitted() {
     for asked in ["own:/a/../b", "own:/a/%2e%2e/b", "own:/a//b"] {

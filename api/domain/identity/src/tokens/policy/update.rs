@@ -1,4 +1,4 @@
-//! Replacing a policy.
+//! Replaces a scope policy.
 
 use raft_store_core::{Revision, Tx, TxDecision};
 use serde_json::json;
@@ -11,16 +11,16 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
 use crate::{Decided, refuse};
 
-/// Why a policy was not replaced.
+/// The reason a scope policy is not replaced.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UpdatePolicyError {
-    /// There is no such policy.
+    /// The policy does not exist.
     #[error("no such scope policy")]
     NotFound,
-    /// The policy was changed since the revision that the caller gave.
-    #[error("the scope policy changed meanwhile")]
+    /// The policy has changed since the revision that the caller specified.
+    #[error("the scope policy has changed since it was read")]
     Changed,
-    /// The new fields are refused.
+    /// The new fields are rejected.
     #[error(transparent)]
     Refused(#[from] CreatePolicyError),
 }
@@ -35,7 +35,7 @@ impl Refusal for UpdatePolicyError {
     }
 }
 
-/// Replaces a policy. With `if_revision`, only if the policy still has that revision.
+/// Replaces a policy. With `if_revision`, it is replaced only if it still has that revision.
 ///
 /// # Errors
 /// Inner: see [`UpdatePolicyError`]; nothing is written then.

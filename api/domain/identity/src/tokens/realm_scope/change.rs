@@ -1,4 +1,4 @@
-//! Adding, changing and removing a realm's own scopes.
+//! Creates, updates and deletes a realm's custom scopes.
 
 use raft_store_core::{Abort, Read, Table, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -11,16 +11,17 @@ use crate::scope::system::{Power, SYSTEM_SCOPES};
 use crate::scope::{Scope, canonical};
 use crate::{Decided, realm, refuse, text};
 
-/// Scopes that a realm may have of its own: the consent page and discovery read them all.
+/// Maximum number of custom scopes per realm. The consent page and discovery read all of them.
 pub const MAX_REALM_SCOPES: usize = 200;
-/// Characters of a description.
+/// Maximum length of a description in characters.
 const MAX_DESCRIPTION: usize = 256;
-/// Bytes of a value: the realm's record holds those with paths, and is read with each request.
+/// Maximum size of a scope's value in bytes. The realm's record holds the values of path scopes and is read on every
+/// request.
 const MAX_VALUE: usize = 128;
 
-/// A scope to be.
+/// The fields of a custom scope to create or update.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the fields of `RealmScope`, which documents them")]
+#[expect(missing_docs, reason = "the same fields as `RealmScope`, which documents them")]
 pub struct NewRealmScope {
     pub value: String,
     pub description: String,
@@ -29,50 +30,50 @@ pub struct NewRealmScope {
     pub path: bool,
 }
 
-/// What is wrong with a scope.
+/// The reason a custom scope is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RealmScopeFault {
-    /// Not a scope, or too long.
-    #[error("scope: printable characters without space, quotation mark and backslash, at most {MAX_VALUE}")]
+    /// The value is not a valid scope, or is too long.
+    #[error("scope: must be at most {MAX_VALUE} printable characters, without spaces, quotation marks or backslashes")]
     Value,
-    /// It would give a power, or seem to.
-    #[error("scope: this one gives power over accounts or the realm, so that nothing can be changed about it")]
+    /// The scope grants a privilege, or looks as if it did.
+    #[error("scope: this scope grants privileges over accounts or the realm, so it cannot be changed")]
     Power,
-    /// It has a form of its own already.
-    #[error("scope: storage and group scopes have their own paths")]
+    /// The scope already has a built-in format.
+    #[error("scope: storage and group scopes are reserved and have built-in paths")]
     Taken,
-    /// A name that is followed by a path can't hold one.
-    #[error("scope: of a scope with paths, only what stands before `:/`")]
+    /// The name of a path scope contains a path, or is a system scope.
+    #[error("scope: for a path scope, give only the name before `:/`")]
     Path,
-    /// Without it nobody signs in.
+    /// `openid` cannot be restricted, because no user could sign in without it.
     #[error("openid can't be restricted")]
     OpenId,
-    /// The description.
+    /// The description is invalid.
     #[error("description: at most {MAX_DESCRIPTION} visible characters")]
     Description,
-    /// Clients would get a power without anybody having chosen it.
-    #[error("a restricted scope can't be a default one")]
+    /// A restricted scope cannot be a default, because clients would get a privilege without an explicit decision.
+    #[error("a restricted scope can't be a default scope")]
     RestrictedDefault,
 }
 
-/// Why nothing was changed.
+/// The reason a custom scope is not created or updated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RealmScopeError {
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] RealmScopeFault),
-    /// The realm has it already.
-    #[error("the realm has this scope already, with the id {0}")]
+    /// The realm already has this scope.
+    #[error("the realm already has this scope, with the id {0}")]
     Exists(RealmScopeId),
-    /// The realm has [`MAX_REALM_SCOPES`].
-    #[error("the realm has {MAX_REALM_SCOPES} scopes of its own, which is the limit")]
+    /// The realm already has [`MAX_REALM_SCOPES`] custom scopes.
+    #[error("the realm has {MAX_REALM_SCOPES} custom scopes, which is the limit")]
     TooMany,
-    /// There is none with this number.
+    /// There is no scope with this ID.
     #[error(transparent)]
     NoSuch(#[from] NoSuchRealmScope),
 }
 
-/// There is no such scope.
+/// The custom scope does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such scope")]
 pub struct NoSuchRealmScope;
@@ -99,7 +100,7 @@ impl NewRealmScope {
         let scope = Scope::parse(&self.value).ok().filter(|_| self.value.len() <= MAX_VALUE);
         let scope = scope.ok_or(RealmScopeFault::Value)?;
         let system = SYSTEM_SCOPES.iter().find(|known| known.value == self.value);
-        // Also what would seem to give one: `scim:everything`.
+        // This also rejects names that only look privileged, such as `scim:everything`.
         if Power::of(&self.value) != Power::None || (system.is_some_and(|known| known.restricted) && !self.restricted) {
             return Err(RealmScopeFault::Power);
         }
@@ -131,7 +132,7 @@ impl NewRealmScope {
     }
 }
 
-/// Adds a scope. Clients that exist keep their scopes.
+/// Creates a custom scope. Existing clients keep their scopes.
 ///
 /// # Errors
 /// Inner: see [`RealmScopeError`]; nothing is written then.
@@ -160,7 +161,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok(id)))
 }
 
-/// Says something else of a scope, which keeps its value.
+/// Replaces a custom scope's settings. Its value stays the same.
 ///
 /// # Errors
 /// Inner: see [`RealmScopeError`]; nothing is written then.
@@ -188,7 +189,7 @@ pub fn replace(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Says this of a scope that the realm knows, in place of what it says of it so far.
+/// Sets the description and settings of a scope by its value, creating a custom scope if necessary.
 ///
 /// # Errors
 /// Inner: see [`RealmScopeError`]; nothing is written then.
@@ -210,10 +211,10 @@ pub fn describe(
     Ok(create(tx, realm, new, caller)?.map(|created| created.map(drop)))
 }
 
-/// Removes a scope of the realm's own. Clients that have it keep it.
+/// Deletes a custom scope. Clients that have it keep it.
 ///
 /// # Errors
-/// Inner: there is none.
+/// Inner: the scope does not exist.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: RealmScopeId, caller: &Caller) -> Decided<(), NoSuchRealmScope> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     let Some(old) = get(tx, realm, id)? else { return refuse(NoSuchRealmScope) };
@@ -230,7 +231,7 @@ fn get(tx: &Tx<'_>, realm: &RealmId, id: RealmScopeId) -> Result<Option<RealmSco
     Ok(tx.get::<RealmScopes>(&(realm.clone(), id))?.map(|stored| stored.row))
 }
 
-/// Copies the names of scopes with paths into the realm's record, where each token request finds them.
+/// Copies the names of the path scopes into the realm's record, where every token request reads them.
 fn note_paths(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
     let paths = super::list(tx, realm)?.into_iter().map(|scope| scope.row).filter(|scope| scope.path);
     let paths: Vec<String> = paths.map(|scope| scope.value).collect();

@@ -1,5 +1,5 @@
-//! Scopes that a realm has of its own, beside those that every installation knows. One may also say something else of a scope
-//! that is known everywhere: that clients have it by default, for example.
+//! A realm's custom scopes, in addition to the system scopes of every installation. A custom scope can also override a
+//! system scope's settings, for example to make it a default scope.
 
 mod change;
 mod record;
@@ -18,20 +18,20 @@ pub use record::{RealmScope, RealmScopeId, RealmScopes, ScopesOfRealm};
 use crate::ids::RealmId;
 use crate::scope::system::SYSTEM_SCOPES;
 
-/// A scope that clients of a realm may be given without further ado.
+/// A system or custom scope that a realm defines for its clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KnownScope {
-    /// The scope; of one with paths that for all of them.
+    /// The scope. For a path scope, this is the root scope that covers all paths.
     pub value: String,
-    /// What it lets an application do; empty where the pages have words of their own.
+    /// A description of what the scope allows a client to do; empty if the pages have built-in text for it.
     pub description: String,
-    /// Only an operator can give it to a client.
+    /// Whether only an operator can give the scope to a client.
     pub restricted: bool,
-    /// Clients have it that are made without naming scopes.
+    /// Whether clients that are created without a list of scopes get this scope.
     pub default: bool,
 }
 
-/// The realm's own scopes, by number.
+/// Lists the realm's custom scopes, ordered by ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -39,7 +39,7 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<RealmScopes>
     if read.level() < RealmScopes::SINCE { Ok(Vec::new()) } else { read.all::<ScopesOfRealm>(realm) }
 }
 
-/// Every scope that a realm knows: those of each installation, then its own.
+/// Lists every scope that a realm knows: the system scopes, then its custom ones.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! The stored record of a realm's own scope.
+//! The stored record of a realm's custom scope.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use raft_store_core::{Level, Set, SetId, Table, TableId, Through, key_newtype};
 use crate::ids::RealmId;
 use crate::tables;
 
-/// A scope's number in its realm.
+/// A custom scope's number within its realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RealmScopeId(pub u64);
 
@@ -19,30 +19,30 @@ impl fmt::Display for RealmScopeId {
     }
 }
 
-/// A scope's record.
+/// The stored record of a custom scope.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct RealmScope {
-    /// The scope; of one with paths what stands before `:/`.
+    /// The scope. For a path scope, this is the name before `:/`.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// What it lets an application do, for the person who grants it.
+    /// A description of what the scope allows a client to do, shown to the user who grants it.
     #[prost(string, tag = "2")]
     pub description: String,
-    /// Only an operator can give it to a client.
+    /// Whether only an operator can give the scope to a client.
     #[prost(bool, tag = "3")]
     pub restricted: bool,
-    /// Clients have it that are made without naming scopes.
+    /// Whether clients that are created without a list of scopes get this scope.
     #[prost(bool, tag = "4")]
     pub default: bool,
-    /// Whether a path follows, and a client that has one path has those below it.
+    /// Whether this is a path scope: a path follows the name, and a client that holds a path also holds those below it.
     #[prost(bool, tag = "5")]
     pub path: bool,
-    /// Cluster time in ms.
+    /// Creation time, in ms of cluster time.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
 }
 
-/// Scopes by realm and number.
+/// Custom scopes by realm and number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RealmScopes;
 
@@ -56,7 +56,7 @@ impl Table for RealmScopes {
     const SINCE: Level = Level(2);
 }
 
-/// All scopes of a realm, under one guard.
+/// All custom scopes of a realm, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ScopesOfRealm;
 

@@ -1,4 +1,4 @@
-//! Which scopes a client gets when it asks.
+//! Checks requested scopes against the scopes that a client holds.
 
 use std::collections::BTreeSet;
 
@@ -6,28 +6,28 @@ use super::list::{Scope, ScopeFault, ScopeList};
 use super::matcher::{Held, canonical};
 use super::system::Power;
 
-/// Why a requested scope is refused.
+/// The reason a requested scope is rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ScopeRefused {
-    /// A scope is not well-formed.
+    /// The scope is malformed.
     #[error(transparent)]
     Fault(#[from] ScopeFault),
-    /// The client does not hold it.
+    /// The client does not hold the scope.
     #[error("Scope '{0}' not allowed")]
     NotAllowed(Scope),
-    /// It asks for the scopes of a group that the person is not in.
-    #[error("Scope '{0}' is for members of that group")]
+    /// The scope requests the capability set of a group that the user is not in.
+    #[error("Scope '{0}' is only for members of that group")]
     NotMember(Scope),
 }
 
 /// A requested scope, in its canonical form if it has one, and whether the client holds it.
 pub type Offered = (Scope, Result<(), ScopeRefused>);
 
-/// The requested scopes in the order of the request, each with whether the client holds it.
+/// Returns the requested scopes in request order, each with whether the client holds it.
 ///
-/// Without a request, or with an empty one, the client asks for all scopes it holds, except those that give a [`Power`]
-/// in the realm: they are given only when requested by name. Held scopes that are not well-formed, as an import may
-/// leave them, are left out. `own` names the realm's own scopes that a path follows.
+/// A missing or empty request stands for all scopes that the client holds, except those with a [`Power`] in the realm,
+/// which must be requested explicitly. Malformed held scopes, which an import may leave behind, are omitted. `own`
+/// lists the realm's custom path scopes.
 #[must_use]
 pub fn offer(held: &ScopeList, requested: Option<&ScopeList>, own: &[String]) -> Vec<Offered> {
     let Some(requested) = requested.filter(|list| !list.is_empty()) else {
@@ -45,10 +45,10 @@ pub fn offer(held: &ScopeList, requested: Option<&ScopeList>, own: &[String]) ->
     offers.filter(|(scope, _)| seen.insert(scope.clone())).collect()
 }
 
-/// Prefix of a scope that asks for one group by its name.
+/// The prefix of a scope that requests one group by name.
 const NAMED_GROUP: &str = "wlcg.groups:";
 
-/// The scopes of a token, of which another one that is exchanged for it may have a part.
+/// The scopes of a token, of which a token exchanged for it may have a subset.
 pub(crate) struct Granted<'a> {
     scopes: &'a ScopeList,
     held: Held<'a>,
@@ -59,8 +59,9 @@ impl<'a> Granted<'a> {
         Self { scopes, held: Held::new(scopes, own) }
     }
 
-    /// Whether it holds a canonical scope. A group's own scope must be there itself; `wlcg.groups` is not enough: the group
-    /// may be optional, and then whoever was handed the token would show more of its person than the token does.
+    /// Returns whether the token covers a canonical scope. A scope for a named group must itself be present;
+    /// `wlcg.groups` is not enough, because the group may be optional, and the token's recipient would then reveal more
+    /// about the user than the token does.
     pub(crate) fn allow(&self, scope: &Scope) -> bool {
         if scope.as_str().starts_with(NAMED_GROUP) { self.scopes.has(scope.as_str()) } else { self.held.allow(scope) }
     }
@@ -76,7 +77,7 @@ mod tests {
         ScopeList::parse(text).unwrap()
     }
 
-    /// All that is asked for, or the first refusal.
+    /// Returns all requested scopes, or the first error.
     fn grant(held: &ScopeList, requested: Option<&ScopeList>) -> Result<ScopeList, ScopeRefused> {
         offer(held, requested, &[]).into_iter().map(|(scope, held)| held.map(|()| scope)).collect()
     }

@@ -4,27 +4,27 @@ use std::fmt;
 
 use super::matcher::Held;
 
-/// Scopes in one list.
+/// Maximum number of scopes in a list.
 pub const MAX_SCOPES: usize = 512;
-/// Bytes of one scope.
+/// Maximum size of a scope in bytes.
 pub const MAX_SCOPE_LEN: usize = 2048;
 
-/// Why a text is not a valid list of scopes. Never repeats any of the text.
+/// The reason a scope or a list of scopes is malformed. It never repeats any of the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ScopeFault {
-    /// A character that RFC 6749 does not allow.
-    #[error("scope holds a character that is not allowed")]
+    /// The scope contains a character that RFC 6749 does not allow.
+    #[error("scope contains a character that is not allowed")]
     Character,
-    /// A scope longer than [`MAX_SCOPE_LEN`].
+    /// The scope is longer than [`MAX_SCOPE_LEN`].
     #[error("scope too long")]
     TooLong,
-    /// More than [`MAX_SCOPES`].
+    /// There are more than [`MAX_SCOPES`] scopes.
     #[error("too many scopes")]
     TooMany,
-    /// A path scope whose path is missing, relative or not normal.
-    #[error("scope path is missing, relative or not normal")]
+    /// The path of a path scope is missing, relative or not in normal form.
+    #[error("scope path is missing, relative or not normalised")]
     Path,
-    /// A WLCG group scope that does not follow its form.
+    /// A WLCG group scope is malformed.
     #[error("invalid WLCG group scope")]
     Group,
 }
@@ -34,7 +34,7 @@ pub enum ScopeFault {
 pub struct Scope(String);
 
 impl Scope {
-    /// Checks a scope's length and characters. Its form is checked by [`super::canonical`].
+    /// Checks a scope's length and characters. Its structure is checked by [`super::canonical`].
     ///
     /// # Errors
     /// [`ScopeFault::Character`], [`ScopeFault::TooLong`].
@@ -49,7 +49,7 @@ impl Scope {
         Ok(Self(text.to_owned()))
     }
 
-    /// The text.
+    /// Returns the scope's text.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -62,12 +62,12 @@ impl fmt::Display for Scope {
     }
 }
 
-/// Scopes in the order given, none twice.
+/// An ordered list of scopes without duplicates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScopeList(Vec<Scope>);
 
 impl ScopeList {
-    /// Parses scopes separated by spaces. Duplicates are dropped; no scope at all is an empty list.
+    /// Parses scopes separated by spaces. Duplicates are dropped, and text without scopes yields an empty list.
     ///
     /// # Errors
     /// See [`ScopeFault`].
@@ -79,30 +79,30 @@ impl ScopeList {
         parts.map(Scope::parse).collect()
     }
 
-    /// Whether the list is empty.
+    /// Returns whether the list is empty.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// How many there are.
+    /// Returns the number of scopes.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// The scopes in order.
+    /// Iterates over the scopes in order.
     pub fn iter(&self) -> std::slice::Iter<'_, Scope> {
         self.0.iter()
     }
 
-    /// Whether a scope in it allows this one, which is none of a realm's own.
+    /// Returns whether a scope in the list covers `scope`, which must not be one of a realm's custom path scopes.
     #[must_use]
     pub fn allows(&self, scope: &str) -> bool {
         Scope::parse(scope).is_ok_and(|scope| Held::new(self, &[]).allow(&scope))
     }
 
-    /// Whether exactly this scope is in it.
+    /// Returns whether the list contains exactly this scope.
     #[must_use]
     pub fn has(&self, scope: &str) -> bool {
         self.0.iter().any(|held| held.as_str() == scope)

@@ -1,4 +1,4 @@
-//! Which held scope allows which requested one.
+//! Determines which held scopes cover a requested scope.
 
 use std::sync::OnceLock;
 
@@ -13,27 +13,27 @@ use super::system::own_part;
 const PATH_PREFIXES: [&str; 6] =
     ["storage.read", "storage.create", "storage.modify", "storage.stage", "storage.poll", "storage.write"];
 
-/// The scope that asks for groups in the WLCG profile, alone or with a group.
+/// The scope that requests groups in the WLCG profile, alone or followed by a group.
 const WLCG_GROUPS: &str = "wlcg.groups";
 
-/// The whole form of a WLCG group scope.
+/// The pattern of a well-formed WLCG group scope.
 const WLCG_GROUPS_FORM: &str = r"\Awlcg\.groups(?::((?:/[a-zA-Z0-9][a-zA-Z0-9_.-]*)+))?\z";
 
-/// The scope by which a client may ask for the scopes of any group.
+/// The scope that lets a client request the capability set of any group.
 const CAPABILITY_SET: &str = "wlcg.capabilityset";
 
-/// The full name of the group whose scopes this one asks for.
+/// Returns the full name of the group whose capability set this scope requests.
 pub(crate) fn capability_set(scope: &Scope) -> Option<&str> {
     scope.as_str().strip_prefix(CAPABILITY_SET)?.strip_prefix(":/")
 }
 
-/// How a scope is compared.
+/// The kind of a scope, which determines how it is compared.
 enum Shape<'a> {
-    /// Byte by byte.
+    /// Compared byte for byte.
     Equal,
-    /// By prefix and path.
+    /// Compared by prefix and path.
     Path(&'a str, ScopePath),
-    /// By the form of group scopes.
+    /// Compared as a WLCG group scope.
     Groups,
 }
 
@@ -61,11 +61,11 @@ fn shape<'a>(scope: &'a str, own: &[String]) -> Result<Shape<'a>, ScopeFault> {
     Ok(Shape::Equal)
 }
 
-/// The scope in the one form in which it is stored, granted and compared: with a normalised path. `own` names the realm's
-/// own scopes that a path follows.
+/// Returns the scope in the canonical form in which it is stored, granted and compared, with a normalised path. `own`
+/// lists the realm's custom path scopes.
 ///
 /// # Errors
-/// [`ScopeFault::Path`] for a path scope without a normal path, [`ScopeFault::Group`] for a malformed group scope.
+/// [`ScopeFault::Path`] for a path scope without a valid path, [`ScopeFault::Group`] for a malformed group scope.
 pub fn canonical(scope: &Scope, own: &[String]) -> Result<Scope, ScopeFault> {
     match shape(scope.as_str(), own)? {
         Shape::Path(prefix, path) => Scope::parse(&format!("{prefix}:{}", path.as_str())),
@@ -73,34 +73,34 @@ pub fn canonical(scope: &Scope, own: &[String]) -> Result<Scope, ScopeFault> {
     }
 }
 
-/// Scopes that are held, each taken apart once: a request may ask for as many as a client may hold.
+/// A list of held scopes, each parsed once, because a request may contain as many scopes as a client may hold.
 pub struct Held<'a> {
     all: Vec<(&'a Scope, Shape<'a>)>,
     own: &'a [String],
 }
 
 impl<'a> Held<'a> {
-    /// Scopes that are not well-formed, as an import may leave them, are left out: they allow nothing. `own` names the realm's
-    /// own scopes that a path follows.
+    /// Parses the scopes. Malformed ones, which an import may leave behind, are omitted and allow nothing. `own` lists
+    /// the realm's custom path scopes.
     #[must_use]
     pub fn new(scopes: &'a ScopeList, own: &'a [String]) -> Self {
         Self { all: scopes.iter().filter_map(|scope| Some((scope, shape(scope.as_str(), own).ok()?))).collect(), own }
     }
 
-    /// Whether one of them allows `asked`. What is not well-formed is never allowed.
+    /// Returns whether one of the held scopes covers `asked`. A malformed scope is never allowed.
     ///
-    /// - Path scopes: the path itself and what lies below it.
-    /// - `wlcg.groups`: every well-formed group scope; one with a group only itself.
-    /// - `wlcg.capabilityset`: itself and the set of every group.
-    /// - `scim:write`: itself and `iam:self.write`, which is a part of it.
-    /// - `profile`, `email`, `phone`: themselves and each claim that they tell ([`single_claim`]).
-    /// - All others: themselves.
+    /// - Path scopes cover the path itself and everything below it.
+    /// - `wlcg.groups` covers every well-formed group scope; a scope with a group covers only itself.
+    /// - `wlcg.capabilityset` covers itself and the set of every group.
+    /// - `scim:write` covers itself and `iam:self.write`, which is a part of it.
+    /// - `profile`, `email` and `phone` cover themselves and their single-claim scopes ([`single_claim`]).
+    /// - All others cover only themselves.
     #[must_use]
     pub fn allow(&self, asked: &Scope) -> bool {
         shape(asked.as_str(), self.own).is_ok_and(|form| self.all.iter().any(|held| allows(held, (asked, &form))))
     }
 
-    /// Those that allow at least one of these.
+    /// Returns the held scopes that cover at least one of the given scopes.
     pub(crate) fn those_that_allow(&self, asked: &ScopeList) -> ScopeList {
         let asked: Vec<_> = asked.iter().filter_map(|one| Some((one, shape(one.as_str(), self.own).ok()?))).collect();
         let allow = |held: &&(&Scope, Shape<'_>)| asked.iter().any(|(one, form)| allows(held, (one, form)));

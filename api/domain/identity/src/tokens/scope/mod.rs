@@ -1,6 +1,6 @@
-//! Scopes: what they are, which a client holds, which it gets.
+//! Scopes: their syntax, the scopes that a client holds, and those that it is granted.
 //!
-//! Scopes stay an ordered list from end to end: relying parties read a meaning from the order (WLCG groups).
+//! Scopes remain an ordered list throughout, because relying parties give the order a meaning (WLCG groups).
 
 mod claim;
 mod destinations;

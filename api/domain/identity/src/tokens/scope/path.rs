@@ -38,12 +38,12 @@ impl ScopePath {
         &self.0
     }
 
-    /// The path as a storage service reads it.
+    /// Returns the path as a storage service reads it.
     pub(crate) fn decoded(&self) -> Cow<'_, str> {
         percent_decode_str(&self.0).decode_utf8_lossy()
     }
 
-    /// Whether `other` is this path or lies below it.
+    /// Returns whether `other` is this path or is below it.
     pub(crate) fn holds(&self, other: &Self) -> bool {
         self.0 == "/"
             || other
@@ -52,8 +52,8 @@ impl ScopePath {
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
 
-    /// The ways in which the author of a regular expression may have written this path: decoded, and with the fewest or the
-    /// most encodings in either letter case. Empty if there is only one way.
+    /// Returns the ways in which the author of a regular expression may have written this path: decoded, and with the
+    /// fewest or the most encodings in either letter case. The result is empty if there is only one way.
     pub(crate) fn spellings(&self) -> Vec<String> {
         if self.0.bytes().all(|byte| byte == b'/' || is_unreserved(byte)) {
             return Vec::new();
@@ -84,8 +84,8 @@ fn normalise_encodings(path: &str, to_case: fn(&char) -> char) -> String {
     normalised
 }
 
-/// Whether every `%` begins an encoding of something that cannot change a path's shape, however often it is decoded.
-/// What is encoded is UTF-8, since lenient decoders read a dot or slash in an overlong form of it.
+/// Returns whether every `%` starts an encoding that cannot change the path's structure, however often it is decoded.
+/// The encoded bytes must be valid UTF-8, since lenient decoders accept overlong forms of a dot or a slash.
 fn encoding_is_harmless(segment: &str) -> bool {
     let mut parts = segment.split('%');
     let mut decoded = parts.next().unwrap_or_default().as_bytes().to_vec();
@@ -101,8 +101,8 @@ fn encoding_is_harmless(segment: &str) -> bool {
     std::str::from_utf8(&decoded).is_ok_and(|text| !text.chars().any(char::is_control))
 }
 
-/// Whether a reader would step in place or upwards here: `.` and `..`, also with parameters behind a `;` that some
-/// servers take away first.
+/// Returns whether a server would read the segment as the current or the parent directory: `.` and `..`, also with
+/// parameters after a `;`, which some servers strip first.
 fn is_step(segment: &str) -> bool {
     matches!(segment.split(';').next(), Some("" | "." | ".."))
 }

@@ -1,13 +1,13 @@
 //! The system scopes of a fresh installation, as INDIGO IAM ships them.
 
-/// A scope the installation knows.
+/// A scope that every installation knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SystemScope {
     /// The scope.
     pub value: &'static str,
-    /// Only an administrator can put it on a client.
+    /// Whether only an administrator can give the scope to a client.
     pub restricted: bool,
-    /// Given to a client that is registered without naming scopes.
+    /// Whether a client that is registered without a list of scopes gets this scope.
     pub default: bool,
 }
 
@@ -15,7 +15,7 @@ const fn scope(value: &'static str, restricted: bool, default: bool) -> SystemSc
     SystemScope { value, restricted, default }
 }
 
-/// In the order in which discovery lists them.
+/// The system scopes, in the order in which discovery lists them.
 pub const SYSTEM_SCOPES: [SystemScope; 23] = [
     scope("openid", false, true),
     scope("profile", false, true),
@@ -39,27 +39,27 @@ pub const SYSTEM_SCOPES: [SystemScope; 23] = [
     scope("iam:admin.write", true, false),
     // Not in INDIGO IAM, where any token of a user may change the user's account, whatever it was issued for.
     scope("iam:self.write", true, false),
-    // Nor this one: to read which groups and roles certificates stand for.
+    // Not in INDIGO IAM either. Allows reading the groups and roles that certificates map to.
     scope("voms:read", true, false),
-    // For clients' administrators, who must not have `iam:admin.write`. Nodes of 0.2 give it to administrators alone.
+    // For client administrators, who must not have `iam:admin.write`. Nodes of 0.2 grant it only to administrators.
     scope("iam:admin.clients", true, false),
 ];
 
-/// What a scope lets a token do in the realm itself, and so which users may have it in their tokens.
+/// The privilege that a scope gives a token in the realm itself, which determines the users who may have the scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Power {
-    /// Nothing: for every user.
+    /// No privilege. Available to every user.
     None,
-    /// To change the user's own account: for every user.
+    /// Changes to the user's own account. Available to every user.
     Own,
-    /// To read in the realm. Which roles may have it, `Role::gives_scope` says.
+    /// Read access to the realm. `Role::gives_scope` determines the roles that may have it.
     Reading,
-    /// To change something in the realm. Which roles may have it, `Role::gives_scope` says.
+    /// Write access to the realm. `Role::gives_scope` determines the roles that may have it.
     Whole,
 }
 
 impl Power {
-    /// The power that this scope gives.
+    /// Returns the privilege that this scope gives.
     #[must_use]
     pub fn of(scope: &str) -> Self {
         match scope {
@@ -72,7 +72,8 @@ impl Power {
     }
 }
 
-/// The part of a scope's power that is about oneself, as a scope. People who lack the role for the whole get this part.
+/// Returns the scope for the part of this scope's privilege that concerns the user's own account. Users who lack the
+/// role for the full scope get this one instead.
 pub(crate) fn own_part(scope: &str) -> Option<&'static str> {
     (scope == "scim:write").then_some("iam:self.write")
 }

@@ -1,16 +1,17 @@
-//! The claim `act` (RFC 8693 §4.1): who acts for the token's subject. Each actor contains the one before; the latest is
-//! outermost.
+//! The `act` claim (RFC 8693 §4.1), which identifies the actors for the token's subject. Each actor contains the
+//! previous one; the latest is outermost.
 
 use serde_json::{Value, json};
 
 use super::claims::AccessClaims;
 
-/// The claim.
+/// The name of the claim.
 pub(super) const ACT: &str = "act";
-/// Actors that a token names. Each is a service that was sent a token by the one before; longer chains are loops.
+/// Maximum number of actors in a token. Each is a service that received a token from the previous one; longer chains
+/// are loops.
 pub const MAX_ACTORS: usize = 4;
 
-/// The claim that names these, the latest first; none of nobody.
+/// Builds the claim from actors listed latest first. Returns `None` if there are none.
 pub(super) fn claim(actors: &[String]) -> Option<Value> {
     actors.iter().rev().fold(None, |before, actor| {
         let mut act = json!({ "sub": actor });
@@ -21,7 +22,7 @@ pub(super) fn claim(actors: &[String]) -> Option<Value> {
     })
 }
 
-/// Those that a token names, the latest first.
+/// Returns a token's actors, latest first.
 #[must_use]
 pub fn actors(claims: &AccessClaims) -> Vec<String> {
     let first = claims.rest.get(ACT);

@@ -1,5 +1,4 @@
-//! Claims by AARC's guidelines: the organisation that a person belongs to, and their groups as entitlements
-//! (AARC-G069).
+//! Claims according to the AARC guidelines: the user's organisation, and their groups as entitlements (AARC-G069).
 
 use serde_json::{Map, Value, json};
 
@@ -9,22 +8,22 @@ use crate::ids::UserId;
 use crate::realm::Realm;
 use crate::scope::ScopeList;
 
-/// The person's id, which is unique among organisations.
+/// The claim for the user's ID that is unique across organisations.
 pub(super) const VOPERSON_ID: &str = "voperson_id";
-/// Scopes and claims that say whose member somebody is.
+/// The scopes and claims that state which organisation a user is a member of.
 const AFFILIATIONS: [&str; 3] =
     ["eduperson_scoped_affiliation", "voperson_scoped_affiliation", "voperson_external_affiliation"];
 const ENTITLEMENTS: &str = "entitlements";
-/// The older name of the same: its scope brings both claims.
+/// The older name for entitlements. Its scope releases both claims.
 const EDUPERSON_ENTITLEMENT: &str = "eduperson_entitlement";
-/// Claims that only this file writes.
+/// The claims that only this module writes.
 pub(crate) const CLAIMS: [&str; 6] =
     [VOPERSON_ID, AFFILIATIONS[0], AFFILIATIONS[1], AFFILIATIONS[2], ENTITLEMENTS, EDUPERSON_ENTITLEMENT];
-/// The assurance that INDIGO IAM tells of everybody: the organisation keeps to the framework, and no identity was
-/// checked.
+/// The assurance that INDIGO IAM reports for every user: the organisation conforms to the framework, and no identity
+/// was verified.
 const LEAST_ASSURANCE: [&str; 2] = ["https://refeds.org/assurance", "https://refeds.org/assurance/IAP/low"];
 
-/// The organisation that people of a realm belong to.
+/// The organisation that a realm's users belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Affiliation {
     scope: String,
@@ -41,18 +40,18 @@ impl Affiliation {
         Self { scope, namespace }
     }
 
-    /// The person's id at their organisation.
+    /// Formats the user's ID, scoped to their organisation.
     pub(super) fn person(&self, id: UserId) -> String {
         format!("{id}@{}", self.scope)
     }
 
-    /// The groups as entitlements.
+    /// Formats the groups as entitlements.
     pub(super) fn entitlements(&self, groups: &[TokenGroup]) -> Vec<String> {
         let name = |group: &TokenGroup| format!("{}:group:{}", self.namespace, group.full_name.replace('/', ":"));
         groups.iter().map(name).collect()
     }
 
-    /// Adds the claims that the scopes ask for.
+    /// Adds the claims that the scopes request.
     pub(super) fn put(&self, out: &mut Map<String, Value>, scopes: &ScopeList, groups: &[TokenGroup]) {
         for claim in AFFILIATIONS.into_iter().filter(|scope| scopes.has(scope)) {
             out.insert(claim.to_owned(), format!("member@{}", self.scope).into());
@@ -68,12 +67,12 @@ impl Affiliation {
     }
 }
 
-/// Whether the scopes ask for entitlements.
+/// Returns whether the scopes request entitlements.
 pub(super) fn wants_entitlements(scopes: &ScopeList) -> bool {
     scopes.has(ENTITLEMENTS) || scopes.has(EDUPERSON_ENTITLEMENT)
 }
 
-/// How well the person's identity was checked, in a profile whose services expect to be told.
+/// Adds the user's identity assurance, for a profile whose services always expect it.
 pub(super) fn put_assurance(out: &mut Map<String, Value>, scopes: &ScopeList, known: &[String]) {
     if scopes.has(ASSURANCE) {
         let value = if known.is_empty() { json!(LEAST_ASSURANCE) } else { json!(known) };

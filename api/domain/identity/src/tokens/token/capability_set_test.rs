@@ -1,4 +1,4 @@
-//! `wlcg.capabilityset`: the scopes of a group, asked for by its name.
+//! Tests for `wlcg.capabilityset`, which requests a group's scopes by the group's name.
 
 use raft_store_core::TxDecision;
 

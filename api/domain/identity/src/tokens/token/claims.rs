@@ -1,4 +1,4 @@
-//! Verifying an access token and reading its claims.
+//! Verifies an access token and parses its claims.
 
 use std::fmt;
 
@@ -20,7 +20,7 @@ use crate::session::Amr;
 
 const AUTH_TIME: &str = "auth_time";
 const AMR: &str = "amr";
-/// What a token tells of the sign-in of its person (RFC 9068 §2.2.1).
+/// The claims that describe the user's login (RFC 9068 §2.2.1).
 pub(super) const SIGN_IN: [&str; 3] = [AUTH_TIME, "acr", AMR];
 
 /// A claim that is a string, or an array of strings.
@@ -29,12 +29,12 @@ pub(super) const SIGN_IN: [&str; 3] = [AUTH_TIME, "acr", AMR];
 pub enum OneOrMany {
     /// One value.
     One(String),
-    /// Several.
+    /// Several values.
     Many(Vec<String>),
 }
 
 impl OneOrMany {
-    /// The values.
+    /// Returns the values.
     #[must_use]
     pub fn values(&self) -> &[String] {
         match self {
@@ -44,28 +44,28 @@ impl OneOrMany {
     }
 }
 
-/// An access token's claims. Times must be whole seconds; `null` and repeated claims are refused.
+/// An access token's claims. Times must be whole seconds; `null` and repeated claims are rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct AccessClaims {
-    /// Issuer.
+    /// The issuer.
     pub iss: String,
-    /// Subject.
+    /// The subject.
     pub sub: String,
-    /// Client it was issued to.
+    /// The client that the token was issued to.
     pub client_id: String,
-    /// When issued.
+    /// The issue time.
     pub iat: u64,
-    /// When it ends.
+    /// The expiry time.
     pub exp: u64,
-    /// When it begins.
+    /// The time from which the token is valid.
     #[serde(default, deserialize_with = "given")]
     pub nbf: Option<u64>,
-    /// Its id.
+    /// The token ID.
     pub jti: String,
-    /// For whom.
+    /// The audience.
     #[serde(default, deserialize_with = "given")]
     pub aud: Option<OneOrMany>,
-    /// What it allows.
+    /// The scopes, separated by spaces.
     #[serde(default, deserialize_with = "given")]
     pub scope: Option<String>,
     /// All other claims.
@@ -73,12 +73,12 @@ pub struct AccessClaims {
     pub rest: Map<String, Value>,
 }
 
-/// Refuses `null` for an optional claim: if it were read as "absent", it would switch off the check of that claim.
+/// Rejects `null` for an optional claim: if it were read as absent, it would disable the check of that claim.
 fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(from: D) -> Result<Option<T>, D::Error> {
     T::deserialize(from).map(Some)
 }
 
-/// Reads an object and refuses repeated names, because readers disagree on which of the two values counts.
+/// Reads an object and rejects repeated names, because parsers disagree on which of the two values applies.
 pub(super) fn distinct<'de, D: Deserializer<'de>>(from: D) -> Result<Map<String, Value>, D::Error> {
     struct Members;
     impl<'de> Visitor<'de> for Members {
@@ -101,38 +101,40 @@ pub(super) fn distinct<'de, D: Deserializer<'de>>(from: D) -> Result<Map<String,
     from.deserialize_map(Members)
 }
 
-/// A token that this realm signed. Whether it is still valid is for [`super::live`] to say.
+/// A token that this realm signed. [`super::live`] checks whether it is still active.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct VerifiedToken {
-    /// Its claims.
+    /// The token's claims.
     pub claims: AccessClaims,
-    /// Its id, parsed.
+    /// The parsed token ID.
     pub jti: Jti,
-    /// The client it was issued to.
+    /// The client that the token was issued to.
     pub client: ClientId,
-    /// The person it is about; `None`: a client, see [`Self::service`].
+    /// The user who is the subject. `None` if the subject is a client; see [`Self::service`].
     pub user: Option<UserId>,
-    /// Another client that it is about, whose token was exchanged for it; `None`: its own client, or a person.
+    /// The other client that is the subject, if its token was exchanged for this one. `None` if the subject is the
+    /// token's own client or a user.
     pub service: Option<ClientId>,
-    /// What it is bound to: whoever takes it asks for the proof.
+    /// The key or certificate that the token is bound to. The recipient must require proof of it.
     pub confirmation: Option<Confirmation>,
 }
 
 impl VerifiedToken {
-    /// Whether its client is not to know its person's own id.
+    /// Returns whether the token has a pairwise subject, which hides the user's real ID from the client.
     #[must_use]
     pub fn is_pairwise(&self) -> bool {
         self.claims.rest.contains_key(pairwise::SECTOR)
     }
 
-    /// The only groups of its person that it may speak of; `None`: all.
+    /// Returns the only groups of the user that the token may include; `None` means all.
     #[must_use]
     pub(crate) fn groups(&self) -> Option<GroupLimit> {
         GroupLimit::of(&self.claims)
     }
 
-    /// When its person proved who they are, cluster time in ms, and how, as far as it tells.
+    /// Returns when the user authenticated, in ms of cluster time, and by which methods, as far as the token states
+    /// them.
     pub(crate) fn sign_in(&self) -> (Option<u64>, Vec<Amr>) {
         let auth_time = self.claims.rest.get(AUTH_TIME).and_then(Value::as_u64);
         let methods = self.claims.names(AMR);
@@ -140,7 +142,7 @@ impl VerifiedToken {
     }
 }
 
-/// Verifies a token's signature, algorithm, issuer and form. Reads the key's record, so that a retired key verifies
+/// Verifies a token's signature, algorithm, issuer and format. Reads the key's record, so that a retired key verifies
 /// nothing.
 ///
 /// # Errors
@@ -160,7 +162,7 @@ pub fn verify(
         Ok(claims) => claims,
         Err(fault) => return Ok(Err(fault)),
     };
-    // No client has the id of a user, and only an exchanged token is about a client that is not its own.
+    // No client has a user's ID, and only an exchanged token has another client as its subject.
     let service = match ClientId::parse(&claims.sub) {
         Ok(other) if claims.sub != claims.client_id && claims.rest.contains_key(ACT) => {
             client::get(read, &realm.key, &other)?.map(|_| other)

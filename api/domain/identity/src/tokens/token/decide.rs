@@ -1,4 +1,4 @@
-//! The one place that decides: may this token be issued with these scopes to this client for this user now?
+//! The single place that decides whether a token with these scopes may be issued to this client for this user now.
 
 use raft_store_core::{Abort, Read, Revision, Stored, Timestamp};
 
@@ -19,37 +19,37 @@ use crate::restore::{self, IncarnationTag};
 use crate::scope::{ClaimDestinations, ScopeList, ScopeRefused};
 use crate::session::{Acr, Amr};
 
-/// About whom the token speaks.
+/// The subject of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Subject {
     /// The client itself.
     Client,
-    /// A person who signed in.
+    /// A signed-in user.
     User(UserSubject),
-    /// Whom another token is about, which the client exchanges for this one.
+    /// The subject of another token, which the client exchanges for this one.
     Exchanged(ExchangedSubject),
 }
 
-/// A person who allowed a client to act for them.
+/// A user who has allowed a client to act for them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserSubject {
-    /// Who.
+    /// The user's ID.
     pub user: UserId,
-    /// The grant that the token hangs on: it ends with it.
+    /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant: GrantId,
-    /// When they proved who they are, cluster time in ms.
+    /// When the user authenticated, in ms of cluster time.
     pub auth_time_ms: u64,
-    /// How they proved it.
+    /// The methods by which the user authenticated.
     pub amr: Vec<Amr>,
-    /// The only groups of theirs that the token may speak of; `None`: all.
+    /// The only groups of the user that the token may include; `None` means all.
     pub groups: Option<GroupLimit>,
 }
 
-/// Whom a token is about, if not the client that holds it.
+/// The subject of a token, when it is not the client that holds the token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum About {
-    /// A person.
+    /// A user.
     Person(UserId),
     /// Another client.
     Service(ClientId),
@@ -64,77 +64,78 @@ impl std::fmt::Display for About {
     }
 }
 
-/// Whom an exchanged token is about, and who acts for them.
+/// The subject of an exchanged token, and the actors for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangedSubject {
-    /// About whom.
+    /// The user or service that is the subject.
     pub about: About,
-    /// The grant that the token hangs on: it ends with it.
+    /// The grant that the token is issued under. Revoking it revokes the token.
     pub grant: Option<GrantId>,
-    /// Who acts for them, the latest first: `act` (RFC 8693 §4.1).
+    /// The actors, latest first, for the `act` claim (RFC 8693 §4.1).
     pub actors: Vec<String>,
-    /// The only groups of a person that the token may speak of, as those before it; `None`: all.
+    /// The only groups of the user that the token may include, inherited from the subject token; `None` means all.
     pub groups: Option<GroupLimit>,
-    /// When a person proved who they are, as the token before said, cluster time in ms; `None`: it didn't.
+    /// When the user authenticated according to the subject token, in ms of cluster time; `None` if it did not say.
     pub auth_time_ms: Option<u64>,
-    /// How they proved it, as the token before said.
+    /// The authentication methods according to the subject token.
     pub amr: Vec<Amr>,
 }
 
-/// What is asked for.
+/// A request to issue an access token.
 #[derive(Clone, Debug)]
 pub struct Ask<'a> {
-    /// Who asks.
+    /// The requesting client.
     pub client: &'a AuthenticatedClient,
-    /// About whom.
+    /// The token's subject.
     pub subject: Subject,
-    /// By which grant.
+    /// The grant type of the request.
     pub grant: GrantType,
-    /// Which scopes. About the client itself: those asked for, none being all that [`crate::scope::offer`] has. About a
-    /// person: those that the grant was made with (see [`super::preview`]), and an empty list is no scope at all.
+    /// The scopes. For a client's own token, these are the requested scopes, and none stands for the defaults of
+    /// [`crate::scope::offer`]. For a user's token, they are the scopes of the grant (see [`super::preview`]), and an
+    /// empty list means no scopes at all.
     pub scopes: Option<&'a ScopeList>,
-    /// For whom.
+    /// The token's audience.
     pub audience: &'a Audience,
-    /// For how long, s (see [`parse_expires_in`]); may only shorten.
+    /// The requested lifetime in seconds (see [`parse_expires_in`]). It can only shorten the default.
     pub expires_in: Option<u32>,
 }
 
-/// Why no token is issued.
+/// The reason a token is not issued.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IssueRefused {
     /// The client is disabled.
     #[error("client suspended")]
     Suspended,
-    /// The client may not use this grant.
+    /// The client may not use this grant type.
     #[error("Unauthorized grant type: {}", .0.name())]
     Grant(GrantType),
-    /// A client that proves nothing asks for a token about itself (RFC 6749 §4.4).
+    /// An unauthenticated client requests a token for itself (RFC 6749 §4.4).
     #[error("a public client cannot use this grant")]
     PublicClient,
-    /// The token would be about a client whose scopes rest on an owner who is blocked or gone.
-    #[error("the client has no owner, or one who is not active or has to sign the AUP")]
+    /// The subject is a client whose scopes depend on an owner who is blocked or deleted.
+    #[error("the client has no owner, or an owner is inactive or must sign the AUP")]
     OwnerInactive,
-    /// There is no such person any more.
+    /// The user no longer exists.
     #[error("User is not active.")]
     UserGone,
-    /// Something stops the person.
+    /// An access blocker applies to the user.
     #[error(transparent)]
     Stopped(#[from] Stopped),
     /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
     #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
     SecondFactor,
-    /// The client gets only bound tokens.
+    /// The client gets only sender-constrained tokens.
     #[error(transparent)]
     Unbound(#[from] Unbound),
-    /// The scopes.
+    /// A requested scope is rejected.
     #[error(transparent)]
     Scope(#[from] ScopeRefused),
     /// With so many scopes, audiences and groups the token would be too large to be used.
-    #[error("the token would be too large: ask for fewer scopes or audiences, or have groups made optional")]
+    #[error("the token would be too large: request fewer scopes or audiences, or have groups made optional")]
     TooLarge,
 }
 
-/// A decision that a token may be issued, at one state and time. Can only be had from [`decide`].
+/// The decision that a token may be issued, valid for one state and time. Only [`decide`] creates it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Permit {
     pub(super) issuer: String,
@@ -143,7 +144,7 @@ pub struct Permit {
     pub(super) exchanged: Option<ExchangedSubject>,
     pub(super) grant: Option<GrantId>,
     pub(super) groups: Option<GroupLimit>,
-    /// Those of the audience, and for the ID token those of the client.
+    /// The user's roles in the audience and, for the ID token, in the client.
     pub(super) roles: Roles,
     pub(super) scopes: ScopeList,
     pub(super) audience: Audience,
@@ -153,21 +154,21 @@ pub struct Permit {
     pub(super) authn_info: bool,
     pub(super) id_lifetime: u32,
     pub(super) require_auth_time: bool,
-    /// Whether the access token is one of RFC 9068.
+    /// Whether the access token follows RFC 9068.
     pub(super) rfc9068: bool,
-    /// `sid` of the ID token; empty: it has none.
+    /// The ID token's `sid`; empty if it has none.
     pub(super) sid: String,
     pub(super) claims: Option<Box<ClaimDestinations>>,
-    /// What the access token is bound to.
+    /// The key or certificate that the access token is bound to.
     pub(super) confirmation: Option<Confirmation>,
-    /// The sector whose id of the person the tokens have; empty: they have the person's own.
+    /// The sector of the tokens' pairwise subject; empty if they have the user's real ID.
     pub(super) sector: String,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
     pub(super) incarnation_tag: Option<IncarnationTag>,
 }
 
-/// The person that a token is about, and how they signed in, as far as it is known.
+/// The user who is a token's subject, and how they signed in, as far as it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SignedIn {
     pub(super) person: Person,
@@ -214,58 +215,58 @@ impl Subject {
 }
 
 impl SignedIn {
-    /// When they proved who they are, s since the epoch.
+    /// Returns when the user authenticated, in seconds since the epoch.
     pub(super) fn auth_time(&self) -> Option<u64> {
         self.auth_time_ms.map(|at| Timestamp(at).seconds())
     }
 
-    /// The `acr` claim.
+    /// Returns the `acr` claim.
     pub(super) fn acr(&self) -> Option<&'static str> {
         Acr::of(&self.amr).map(Acr::name)
     }
 
-    /// The `amr` claim.
+    /// Returns the `amr` claim.
     pub(super) fn amr(&self) -> Vec<&'static str> {
         self.amr.iter().map(|amr| amr.name()).collect()
     }
 }
 
 impl Permit {
-    /// The same for an ID token that names this session; empty: none.
+    /// Sets the session ID for the ID token; empty means none.
     pub(crate) fn in_session(self, sid: &str) -> Self {
         Self { sid: sid.to_owned(), ..self }
     }
 
-    /// The same permit, with the claims that were requested for its ID token.
+    /// Sets the claims that were requested for the ID token.
     pub(crate) fn with_claims(self, claims: Option<Box<ClaimDestinations>>) -> Self {
         Self { claims, ..self }
     }
 
-    /// The scopes that were granted.
+    /// Returns the granted scopes.
     #[must_use]
     pub const fn scopes(&self) -> &ScopeList {
         &self.scopes
     }
 
-    /// Whether an ID token belongs to it: `openid` was granted, about a person.
+    /// Returns the user who is the token's subject, or `None` if the subject is a client.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.signed_in.as_ref().map(|signed_in| signed_in.person.id())
     }
 
-    /// Whether an ID token goes with it.
+    /// Returns whether an ID token is issued too: the subject is a user and `openid` was granted.
     #[must_use]
     pub fn has_id_token(&self) -> bool {
         self.signed_in.is_some() && self.scopes.has(OPENID)
     }
 }
 
-/// `expires_in` was no number of seconds.
+/// `expires_in` is not a positive number of seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expires_in is not a positive number of seconds")]
 pub struct InvalidExpiresIn;
 
-/// Reads the `expires_in` parameter: a positive decimal number.
+/// Parses the `expires_in` parameter, a positive decimal number.
 ///
 /// # Errors
 /// When it is anything else.
@@ -274,11 +275,11 @@ pub fn parse_expires_in(text: &str) -> Result<u32, InvalidExpiresIn> {
         return Err(InvalidExpiresIn);
     }
     let seconds: u64 = text.parse().map_err(|_| InvalidExpiresIn)?;
-    // What exceeds the type exceeds every lifetime, and the parameter may only shorten.
+    // A value too large for the type exceeds every lifetime, and the parameter can only shorten it.
     if seconds == 0 { Err(InvalidExpiresIn) } else { Ok(u32::try_from(seconds).unwrap_or(u32::MAX)) }
 }
 
-/// How long an access token lives, s.
+/// Computes an access token's lifetime in seconds.
 pub(super) fn lifetime(client: &Client, realm: &Realm, expires_in: Option<u32>) -> u32 {
     let own = match client.access_token_validity_seconds {
         0 => realm.access_token_seconds,
@@ -287,9 +288,9 @@ pub(super) fn lifetime(client: &Client, realm: &Realm, expires_in: Option<u32>) 
     own.min(realm.max_access_token_seconds).min(expires_in.unwrap_or(u32::MAX))
 }
 
-/// Decides. `realm` and the client are of the same `read`.
+/// Decides whether a token may be issued. `realm` and the client must come from the same `read`.
 ///
-/// Whether the session and the grant behind a token about a person still count is for the caller to say.
+/// For a user's token, the caller must check that the session and the grant are still valid.
 ///
 /// # Errors
 /// Inner: see [`IssueRefused`]. Outer: when storage fails.
@@ -307,7 +308,7 @@ pub fn decide(read: &impl Read, realm: &Stored<Realms>, ask: &Ask<'_>) -> Result
         .and_then(|permit| Ok(Permit { confirmation: ask.client.possession().binds(ask.client.record())?, ..permit })))
 }
 
-/// What a decision rests on. The client need not have proved who it is.
+/// The inputs of a decision. The client need not be authenticated.
 pub(super) struct Terms<'a> {
     pub(super) client: &'a Stored<Clients>,
     pub(super) method: AuthMethod,
@@ -318,7 +319,7 @@ pub(super) struct Terms<'a> {
     pub(super) expires_in: Option<u32>,
 }
 
-/// As [`decide`]. Unless the client has proved who it is, nothing may be signed on the ground of this.
+/// Decides like [`decide`]. Unless the client is authenticated, the result must not be used to sign anything.
 pub(super) fn decide_on(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -368,7 +369,7 @@ pub(super) fn decide_on(
     {
         return Ok(Err(IssueRefused::SecondFactor));
     }
-    // No token tells of a role beyond its end.
+    // A token must not outlive any role that it contains.
     let left = roles.seconds_left(read.now());
     let nbf = judged.profile.has_nbf(settings.include_nbf);
     Ok(Ok(Permit {

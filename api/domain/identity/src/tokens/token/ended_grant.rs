@@ -1,6 +1,6 @@
-//! Grants that ended, kept until the last access token issued under them would have expired.
+//! Revoked grants, kept until the last access token issued under them has expired.
 //!
-//! These are records that expire, not markers, which stay for ever: there are as many grants as sign-ins.
+//! These are expiring records and not markers, which are kept forever, because there are as many grants as logins.
 
 use raft_store_core::{Abort, Blind, Read, Revision, Table, TableId, Timestamp, Tx};
 
@@ -10,15 +10,15 @@ use crate::ids::RealmId;
 use crate::realm::Settings;
 use crate::tables;
 
-/// Says that access tokens of a grant that were issued before this record was written are invalid.
+/// A record that invalidates all of a grant's access tokens that were issued before it was written.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct EndedGrant {
-    /// When the record may go, cluster time in ms.
+    /// When the record may be deleted, in ms of cluster time.
     #[prost(uint64, tag = "1")]
     pub expires_ms: u64,
 }
 
-/// Ended grants by realm and id.
+/// Revoked grants by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EndedGrants;
 
@@ -37,15 +37,16 @@ impl Table for EndedGrants {
 
 impl Blind for EndedGrants {}
 
-/// Ends every access token issued under the grant so far. Those issued at this transaction's own revision stay valid.
+/// Revokes every access token issued under the grant so far. Tokens issued at this transaction's own revision stay
+/// valid.
 pub(crate) fn end_tokens(tx: &mut Tx<'_>, realm: &RealmId, grant: GrantId) -> Result<(), Abort> {
-    // Kept for the longest life that any realm may give access tokens.
+    // Keep the record for the longest access token lifetime that any realm may have.
     let longest = u64::from(Settings::MAX_ACCESS_TOKEN).saturating_add(SKEW_SECONDS).saturating_mul(1000);
     let row = EndedGrant { expires_ms: tx.now().plus_ms(longest).0 };
     tx.put_blind::<EndedGrants>(&(realm.clone(), grant), &row)
 }
 
-/// Whether the grant's access tokens that were issued at this revision have been ended.
+/// Returns whether the grant's access tokens that were issued at this revision have been revoked.
 pub(super) fn ended(read: &impl Read, realm: &RealmId, grant: GrantId, issued: Revision) -> Result<bool, Abort> {
     let ended = read.get::<EndedGrants>(&(realm.clone(), grant))?;
     Ok(ended.is_some_and(|ended| issued < ended.revision))

@@ -1,4 +1,4 @@
-//! Why a token has the scopes it has: the decision itself, told.
+//! Explains why a token has the scopes it has, using the same evaluation as the real decision.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -10,42 +10,43 @@ use crate::ids::UserId;
 use crate::realm::Realms;
 use crate::scope::{Scope, ScopeList};
 
-/// A token that might be asked for. The client need not have proved who it is: nothing is issued.
+/// A hypothetical token request. The client need not be authenticated, because nothing is issued.
 #[derive(Clone, Copy, Debug)]
 pub struct Preview<'a> {
-    /// For which client.
+    /// The requesting client.
     pub client: &'a Stored<Clients>,
-    /// About whom; `None`: about the client itself.
+    /// The user who is the subject; `None` for the client's own token.
     pub user: Option<UserId>,
-    /// By which grant.
+    /// The grant type.
     pub grant: GrantType,
-    /// Which scopes; none asked: the client's.
+    /// The requested scopes; none means the client's scopes.
     pub scopes: Option<&'a ScopeList>,
-    /// For how long, s; may only shorten.
+    /// The requested lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
 }
 
-/// What becomes of one scope, and why.
+/// The verdict on one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScopeExplained {
-    /// The scope in its canonical form, or as it was asked for where it has none.
+    /// The scope in canonical form, or as requested if it has none.
     pub scope: Scope,
-    /// What becomes of it.
+    /// The verdict, with its reason.
     pub verdict: Verdict,
 }
 
-/// What would become of a request.
+/// The outcome that a token request would have.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// The scopes of the token, or why there is none.
+    /// The token's scopes, or the reason no token would be issued.
     pub outcome: Result<ScopeList, IssueRefused>,
-    /// Every scope asked for, in order; also when there is no token. Empty when there is no such person.
+    /// Every requested scope in order, even if no token would be issued. Empty if the user does not exist.
     pub scopes: Vec<ScopeExplained>,
-    /// The profile of the token.
+    /// The token's JWT profile.
     pub profile: Profile,
-    /// How long it would live, s.
+    /// The token's lifetime in seconds.
     pub lifetime: u32,
-    /// The groups that the access token would name, in its order and spelling. Those of the `iam` profile name none.
+    /// The groups that the access token would contain, in its order and spelling. Tokens of the `iam` profile contain
+    /// none.
     pub groups: Vec<String>,
 }
 
@@ -62,7 +63,7 @@ fn case<'a>(ask: &Preview<'a>) -> Result<Case<'a>, Abort> {
     })
 }
 
-/// The scopes that a token would have: what is shown on the consent page and kept with the grant.
+/// Returns the scopes that a token would have. These are shown on the consent page and stored with the grant.
 ///
 /// # Errors
 /// Inner: see [`IssueRefused`]. Outer: when storage fails.
@@ -77,7 +78,7 @@ pub fn preview(
     Ok(judge(read, realm, &case(ask)?)?.scopes())
 }
 
-/// Explains what [`preview`] answers, and [`super::decide`] after it.
+/// Explains the result of [`preview`], and of [`super::decide`] after it.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! An explanation always equals the real decision: checked in ten thousand random cases, for every way to get a token.
+//! Tests that an explanation always equals the real decision, in ten thousand random cases and for every way to get a
+//! token.
 
 use super::scene::{Scene, gid, list, uid};
 use super::*;
@@ -58,7 +59,7 @@ const POLICIES: [(Matching, Option<&[&str]>); 6] = [
     (Matching::Regexp, Some(&["storage\\..*", "wlcg.*"])),
 ];
 
-/// A random number generator with a fixed seed, for the same cases at every run.
+/// A random number generator with a fixed seed, so that every run tests the same cases.
 struct Dice(u64);
 
 impl Dice {
@@ -94,13 +95,14 @@ fn scene(dice: &mut Dice) -> Scene {
     for _ in 0..dice.below(6) {
         let rule = [Rule::Permit, Rule::Deny][dice.below(2)];
         let (matching, scopes) = POLICIES[dice.below(POLICIES.len())];
-        // A policy that is there already is refused, which changes nothing.
+        // A duplicate policy is rejected, which changes nothing.
         let _ = scene.policy(rule, matching, whom[dice.below(whom.len())], scopes);
     }
     scene
 }
 
-/// What the endpoints issue. For a user: by a grant as the authorization endpoint makes it, and again by a refresh.
+/// Returns the scopes and groups that the endpoints issue. For a user, it uses a grant as the authorization endpoint
+/// creates it, and then a refresh.
 fn issued(
     scene: &Scene,
     app: &str,
@@ -167,7 +169,8 @@ fn an_explanation_equals_what_is_issued() {
         let scene = scene(&mut dice);
         for case in 0..CASES {
             let user = [None, Some(1), Some(1), Some(2), Some(3), Some(77)][dice.below(6)];
-            // The wrong client in one case of nine: `robot` gets no tokens about users, `app` gets none about itself.
+            // Use the wrong client in one case of nine: `robot` gets no user tokens, and `app` gets no token for
+            // itself.
             let app = if (dice.below(9) == 0) == user.is_some() { "robot" } else { "app" };
             let asked = list(&dice.some(&ASKED, 5).join(" "));
             let told = explained(&scene, app, user, &asked);

@@ -1,5 +1,6 @@
-//! Tokens that the realm's own key signed in a form that the realm never uses, or that were changed after signing. They
-//! must be refused even if something else fails, such as a leaked signing oracle or a lenient parser.
+//! Tests for tokens that the realm's own key signed in a form that the realm never uses, or that were modified after
+//! signing. They must be rejected even if another defence fails, such as through a leaked signing oracle or a lenient
+//! parser.
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
@@ -26,19 +27,19 @@ fn encode(part: impl AsRef<[u8]>) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(part)
 }
 
-/// A good token's claims as text.
+/// Returns the claims of a valid token as text.
 fn good_claims(world: &World) -> String {
     let prepared = world.prepare(&world.login("robot").unwrap(), None, &[], None).unwrap();
     String::from_utf8(prepared.claims().to_vec()).unwrap()
 }
 
-/// A signature `r ‖ s` with the realm's key, where `s` may have the low or the high form.
+/// Creates a signature `r ‖ s` with the realm's key, where `s` may have the low or the high form.
 fn raw_signature(message: &str) -> Vec<u8> {
     let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &key_pair()[0].private_key).unwrap();
     pair.sign(&SystemRandom::new(), message.as_bytes()).unwrap().as_ref().to_vec()
 }
 
-/// A token with this header and these claims and a valid signature. Signs again until `s` has the low form.
+/// Creates a validly signed token with this header and these claims. Signs repeatedly until `s` has the low form.
 fn signed(header: &str, claims: &str) -> String {
     let message = format!("{}.{}", encode(header), encode(claims));
     loop {
@@ -85,7 +86,7 @@ fn a_signed_header_says_kid_and_alg_and_nothing_else() {
         let fault = faults(&world, &signed(&header, &claims));
         assert!(matches!(fault, Some(TokenFault::Header | TokenFault::Malformed)), "{more}: {fault:?}");
     }
-    // A key id is only looked up by its exact value.
+    // A key ID is only looked up by its exact value.
     for kid in ["../../dev/null", "' OR 1=1 --", r"es1\u0000", "es1 ", "ES1", "", &"k".repeat(5_000), r"\ud800"] {
         let header = format!(r#"{{"kid":"{kid}","alg":"ES256"}}"#);
         assert!(faults(&world, &signed(&header, &claims)).is_some(), "{kid:.40}");
@@ -96,7 +97,7 @@ fn a_signed_header_says_kid_and_alg_and_nothing_else() {
     }
 }
 
-/// A time must be a whole number of seconds, or the token is refused.
+/// A time must be a whole number of seconds, or the token is rejected.
 #[test]
 fn times_are_whole_numbers() {
     let world = world();
@@ -137,7 +138,7 @@ fn times_are_whole_numbers() {
     }
 }
 
-/// A repeated claim, null, and a value of another type are refused.
+/// A repeated claim, null, and a value of another type are rejected.
 #[test]
 fn claims_stand_once_and_hold_a_value() {
     let world = world();
@@ -209,7 +210,7 @@ fn a_token_has_one_text() {
     let token = world.token("robot");
     let [header, body, signature] = token.split('.').collect::<Vec<_>>().try_into().unwrap();
     let bytes = BASE64_URL_SAFE_NO_PAD.decode(signature).unwrap();
-    // 64 bytes leave four bits of the last character unused: every other value of them is refused.
+    // 64 bytes leave four bits of the last character unused. Every other value of those bits is rejected.
     let alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     let last = alphabet.find(signature.chars().last().unwrap()).unwrap();
     for more in 1..16 {
@@ -256,7 +257,7 @@ fn realms_with_one_key_do_not_take_each_others_tokens() {
     let presented = client::Presented { client_id: "robot", proof };
     let elsewhere = world.store.look(|view| client::authenticate(view, &atlas.key, &presented)).unwrap();
     assert_eq!(elsewhere.unwrap_err(), client::ClientAuthError::UnknownClient);
-    // Nor does ending all tokens of the other realm end ours.
+    // Revoking all tokens of the other realm does not revoke ours either.
     world.store.run(|tx| end_all(tx, &atlas.key, &crate::testing::root())).unwrap();
     assert!(world.active(&token));
     world.store.run(|tx| end_all(tx, &vo(), &crate::testing::root())).unwrap();

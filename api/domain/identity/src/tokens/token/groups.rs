@@ -1,23 +1,23 @@
-//! Chooses the groups of a WLCG token and their order (WLCG Common JWT Profile §2.2.1 as INDIGO IAM reads it). Relying
-//! parties take the first for the primary one.
+//! Selects and orders the groups of a WLCG token (WLCG Common JWT Profile §2.2.1, as INDIGO IAM interprets it). Relying
+//! parties treat the first as the primary group.
 
 use crate::scope::{Scope, ScopeList};
 
-/// The scope that asks for groups, alone or followed by `:` and a group.
+/// The scope that requests groups, alone or followed by `:` and a group.
 const GROUPS_SCOPE: &str = "wlcg.groups";
 
-/// A group of a person as tokens see it.
+/// A user's group, as needed for tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct TokenGroup {
-    /// The path from the top group: `a/b/c`.
+    /// The path from the top-level group: `a/b/c`.
     pub(super) full_name: String,
-    /// Whether tokens name the group only if it is requested by name.
+    /// Whether tokens include the group only if it is requested by name.
     pub(super) optional: bool,
 }
 
-/// The groups that the scopes ask for, each with a leading `/`, in the order of the scopes. `groups` is sorted by name.
-/// Groups that the user is not in are left out without an error. The groups that are not optional stand in the place of
-/// `wlcg.groups`, or last if only groups by name were requested.
+/// Returns the groups that the scopes request, each with a leading `/`, in the order of the scopes. `groups` must be
+/// sorted by name. Groups that the user is not in are omitted without an error. The non-optional groups take the
+/// position of `wlcg.groups`, or come last if groups were only requested by name.
 pub(super) fn select(scopes: &ScopeList, groups: &[TokenGroup]) -> Vec<String> {
     let mut out: Vec<String> = Vec::new();
     let mut add = |group: &TokenGroup| {
@@ -43,7 +43,7 @@ pub(super) fn select(scopes: &ScopeList, groups: &[TokenGroup]) -> Vec<String> {
     out
 }
 
-/// Which groups a scope asks for.
+/// The groups that a scope requests.
 enum GroupScope<'a> {
     Named(&'a str),
     NotOptional,
@@ -54,7 +54,8 @@ fn wanted(scope: &Scope) -> Option<GroupScope<'_>> {
     if rest.is_empty() { Some(GroupScope::NotOptional) } else { rest.strip_prefix(":/").map(GroupScope::Named) }
 }
 
-/// The token's groups that the person is still in, in the token's order. A token's names may have a leading `/`.
+/// Returns the token's groups that the user is still in, in the token's order. A token's group names may have a leading
+/// `/`.
 pub(super) fn still_in(token: &[String], groups: &[TokenGroup]) -> Vec<String> {
     let there = |name: &&String| {
         let name = name.strip_prefix('/').unwrap_or(name);
@@ -84,19 +85,19 @@ mod tests {
             ("wlcg.groups", &cms[..], &["/cms"][..]),
             ("wlcg.groups:/cms/uscms wlcg.groups:/cms/ALARM", &cms, &["/cms/uscms", "/cms/ALARM", "/cms"]),
             ("wlcg.groups wlcg.groups:/cms/uscms wlcg.groups:/cms/ALARM", &cms, &["/cms", "/cms/uscms", "/cms/ALARM"]),
-            // No group scope, no group.
+            // Without a group scope there are no groups.
             ("openid profile storage.read:/", &cms, &[]),
-            // `wlcg.groups` between groups by name.
+            // `wlcg.groups` between named groups.
             (
                 "wlcg.groups:/cms/uscms openid wlcg.groups wlcg.groups:/cms/ALARM",
                 &cms,
                 &["/cms/uscms", "/cms", "/cms/ALARM"],
             ),
-            // A group that the user is not in is left out; those that are not optional remain.
+            // A group that the user is not in is omitted; the non-optional groups remain.
             ("wlcg.groups:/lhcb", &cms, &["/cms"]),
             ("wlcg.groups:/cms/us", &cms, &["/cms"]),
             ("wlcg.groups:/lhcb", &[], &[]),
-            // No group is named twice.
+            // No group appears twice.
             ("wlcg.groups:/cms wlcg.groups", &many, &["/cms", "/atlas", "/atlas/prod"]),
             ("wlcg.groups wlcg.groups:/cms", &many, &["/atlas", "/atlas/prod", "/cms"]),
             ("wlcg.groups:/cms/uscms", &many, &["/cms/uscms", "/atlas", "/atlas/prod", "/cms"]),

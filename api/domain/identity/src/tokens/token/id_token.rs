@@ -1,4 +1,4 @@
-//! ID tokens (OpenID Connect Core §2): who signed in, told to the client. They open nothing.
+//! ID tokens (OpenID Connect Core §2), which tell the client who signed in. They grant no access.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -16,38 +16,39 @@ use crate::ids::{ClientId, UserId};
 use crate::keys::{IdTokenSigner, KeyCache, SignError, TokenFault, kid_of, secret_of_id_tokens, signed_by_client};
 use crate::realm::Realms;
 
-/// Longest ID token, in bytes. It travels in a response's body and tells a person's groups whether they are asked for
-/// or not, so that more than an access token's limit must do: people in hundreds of groups sign in too.
+/// Maximum size of an ID token in bytes. It is sent in a response body and includes the user's groups whether or not
+/// they are requested, so the limit is higher than for access tokens: users in hundreds of groups must be able to sign
+/// in.
 pub(crate) const MAX_ID_TOKEN_BYTES: usize = 64 * 1024;
-/// Claims that only access tokens and logout tokens have: a token with one of them is no ID token.
+/// Claims that only access tokens and logout tokens have. A token with one of them is not an ID token.
 const FOREIGN_CLAIMS: [&str; 3] = ["client_id", "scope", "events"];
 
-/// Claims of an ID token beside those that were permitted.
+/// The inputs of an ID token that do not come from the permit.
 #[derive(Clone, Copy)]
 pub struct IdTokenAsk<'a> {
     /// The request's `nonce`, byte for byte.
     pub nonce: Option<&'a str>,
-    /// Whether the request asked when the person signed in; a client may be set to be told always.
+    /// Whether the request asked for `auth_time`. A client can also be configured to always get it.
     pub auth_time: bool,
-    /// The access token that is given with it, signed.
+    /// The signed access token that is issued with the ID token.
     pub access_token: &'a str,
 }
 
-/// Why there is no ID token.
+/// The reason an ID token is not issued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IdTokenError {
-    /// The permit is not about a person, or without `openid`: see [`Permit::has_id_token`].
+    /// The permit has no user or lacks `openid`; see [`Permit::has_id_token`].
     #[error("no ID token was permitted")]
     NotPermitted,
-    /// With so many claims it would be too large to be used.
-    #[error("the ID token would be too large: ask for fewer scopes")]
+    /// With so many claims, the token would be too large to be used.
+    #[error("the ID token would be too large: request fewer scopes")]
     TooLarge,
-    /// The machine's cryptography failed.
+    /// The cryptographic operation failed.
     #[error(transparent)]
     Sign(#[from] SignError),
 }
 
-/// Claims of an ID token, in the order in which they are written.
+/// The claims of an ID token, in the order in which they are written.
 #[derive(Serialize)]
 struct Claims<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
@@ -79,7 +80,7 @@ struct Claims<'a> {
     personal: Map<String, Value>,
 }
 
-/// Makes and signs the ID token that belongs to a permit. `random` is fresh.
+/// Builds and signs the ID token for a permit. `random` must be fresh random bytes.
 ///
 /// # Errors
 /// See [`IdTokenError`].
@@ -91,7 +92,7 @@ pub fn id_token(
 ) -> Result<String, IdTokenError> {
     let tie = Tie {
         kid: signer.kid(),
-        // Not the form of an access token's id.
+        // Deliberately not in the format of an access token's ID.
         jti: BASE64_URL_SAFE_NO_PAD.encode(random),
         at_hash: signer.left_half(ask.access_token),
         nonce: ask.nonce,
@@ -100,7 +101,7 @@ pub fn id_token(
     signer.sign(&claims, MAX_ID_TOKEN_BYTES)?.ok_or(IdTokenError::TooLarge)
 }
 
-/// What ties an ID token to the one answer in which it is given.
+/// The claims that bind an ID token to the response in which it is issued.
 #[derive(Default)]
 pub(super) struct Tie<'a> {
     kid: Option<String>,
@@ -121,7 +122,7 @@ fn personal_claims(permit: &Permit, person: &Person) -> Map<String, Value> {
     claims
 }
 
-/// The claims of an ID token, as JSON. `auth_time`: see [`IdTokenAsk`].
+/// Builds the claims of an ID token as JSON. For `auth_time`, see [`IdTokenAsk`].
 pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<Vec<u8>, IdTokenError> {
     let signed_in = permit.signed_in.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
     let iat = permit.now.seconds();
@@ -147,21 +148,21 @@ pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<V
         sid: &permit.sid,
         personal,
     };
-    // Claims hold strings, numbers and objects of these, so writing them cannot fail.
+    // Claims contain only strings, numbers and objects of these, so serialisation cannot fail.
     serde_json::to_vec(&claims).map_err(|_| IdTokenError::TooLarge)
 }
 
-/// The claims of one of our ID tokens, presented as a hint. It may have expired, since it only tells whom it is about
-/// (OpenID Connect RP-Initiated Logout §2).
+/// The claims of an ID token of this realm that is presented as a hint. It may have expired, since it only identifies
+/// the user (OpenID Connect RP-Initiated Logout §2).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IdTokenClaims {
-    /// About whom.
+    /// The user who is the subject.
     pub user: UserId,
-    /// For which client.
+    /// The client that the token was issued to.
     pub client: ClientId,
-    /// When it was issued, s since the epoch.
+    /// The issue time, in seconds since the epoch.
     pub iat: u64,
-    /// When it ended, s since the epoch.
+    /// The expiry time, in seconds since the epoch.
     pub exp: u64,
 }
 
@@ -176,7 +177,7 @@ struct Presented {
     rest: Map<String, Value>,
 }
 
-/// Verifies an ID token of this realm: signature, issuer and form. An access token is none.
+/// Verifies the signature, issuer and format of an ID token of this realm. Access tokens are rejected.
 ///
 /// # Errors
 /// Inner: see [`TokenFault`]. Outer: when storage fails.
@@ -192,7 +193,7 @@ pub fn verify_id_token(
             Ok(verifier) => (Some(kid.to_string()), verifier.verify::<Presented>(token, issuer)),
             Err(_) => return Ok(Err(TokenFault::UnknownKey)),
         },
-        // A client's secret has no id.
+        // A token that is signed with a client secret has no key ID.
         Err(TokenFault::UnknownKey) => {
             let secret = |claims: &Presented| match ClientId::parse(&claims.aud) {
                 Ok(id) => client::get(read, &realm.key, &id)?

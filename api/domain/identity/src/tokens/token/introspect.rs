@@ -1,4 +1,4 @@
-//! Introspection (RFC 7662) as INDIGO IAM answers it.
+//! Token introspection (RFC 7662), with the same responses as INDIGO IAM.
 
 use raft_store_core::{Abort, Read, Stored, Timestamp};
 use serde_json::{Map, Value, json};
@@ -18,42 +18,42 @@ use crate::realm::Realms;
 use crate::refresh::{self, LiveRefresh, RefreshFault};
 use crate::scope::{Held, ScopeList};
 
-/// Why a client gets no answer at all.
+/// The reason an introspection request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum IntrospectRefused {
-    /// It has no leave to introspect.
+    /// The client is not allowed to introspect.
     #[error("Client is not allowed to perform introspection")]
     NotAllowed,
 }
 
-/// Why an answer is `inactive`. For logs.
+/// The reason a token is reported as inactive, for logging.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InactiveBecause {
-    /// Not a token of this realm.
+    /// The token was not issued by this realm.
     #[error(transparent)]
     Fault(#[from] TokenFault),
-    /// It does not count any more.
+    /// The access token is no longer active.
     #[error(transparent)]
     Dead(#[from] Inactive),
-    /// A refresh token that does not count any more, or never did.
+    /// The refresh token is no longer valid, or never was.
     #[error(transparent)]
     Refresh(#[from] RefreshFault),
-    /// It is for others than the asking client, which sees only its own.
+    /// The token is for another audience, and the caller may only introspect its own.
     #[error("token of another audience")]
     Audience,
 }
 
-/// What is said of a token.
+/// The result of introspecting a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Introspection {
-    /// Nothing but that.
+    /// The token is inactive. The response reveals nothing else.
     Inactive(InactiveBecause),
-    /// All there is.
+    /// The token is active, and these are the response's fields.
     Active(Map<String, Value>),
 }
 
 impl Introspection {
-    /// The response's body.
+    /// Converts the result to the response body.
     #[must_use]
     pub fn into_json(self) -> Value {
         match self {
@@ -63,7 +63,7 @@ impl Introspection {
     }
 }
 
-/// Answers what a token is worth. `read` must be linearizable.
+/// Introspects a token. `read` must be linearizable.
 ///
 /// # Errors
 /// Inner: see [`IntrospectRefused`]. Outer: when storage fails.
@@ -82,7 +82,7 @@ pub fn introspect(
     } else {
         of_access_token(read, realm, keys, caller, token)?
     };
-    // A name would tell who is behind a pairwise subject.
+    // A user name would reveal the identity behind a pairwise subject.
     if let (Introspection::Active(fields), false) = (&mut said, caller.record().pairwise_sector.is_empty()) {
         fields.remove("username");
     }
@@ -122,7 +122,8 @@ fn of_access_token(
     Ok(Introspection::Active(out))
 }
 
-/// A refresh token is its client's own affair: who is held to tokens for itself sees no other client's.
+/// Introspects a refresh token. It concerns only its own client, so a caller that is limited to its own audience sees
+/// no other client's.
 fn of_refresh_token(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -167,13 +168,13 @@ fn of_refresh_token(
     Ok(Introspection::Active(out))
 }
 
-/// Only scopes that the asking client could have itself are shown to it.
+/// Filters the scopes to those that the calling client could hold itself.
 fn shown(scopes: &ScopeList, callers: &ScopeList, own: &[String]) -> ScopeList {
     let callers = Held::new(callers, own);
     scopes.iter().filter(|scope| callers.allow(scope)).cloned().collect()
 }
 
-/// The answer's fields for an access token.
+/// Builds the response's fields for an access token.
 fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: Option<&Person>) -> Map<String, Value> {
     let mut personal = person.map_or_else(Map::new, |person| told(&token.claims, scopes, person));
     let claims = token.claims;
@@ -207,8 +208,8 @@ fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: O
     out
 }
 
-/// What is told of the person: with an `iam` token what its scopes tell, with others what the token itself tells; each
-/// as it is now.
+/// Builds the user claims, with their current values: for an `iam` token those that its scopes release, and for other
+/// profiles those that the token itself contains.
 fn told(claims: &AccessClaims, scopes: &ScopeList, person: &Person) -> Map<String, Value> {
     let profile = Profile::of_token(claims);
     let mut out = person.brief(scopes, profile);

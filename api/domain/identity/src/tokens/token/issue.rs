@@ -1,4 +1,4 @@
-//! The claims of a token.
+//! Builds the claims of an access token.
 
 use raft_store_core::Revision;
 use serde::Serialize;
@@ -15,7 +15,7 @@ use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, Typ};
 use crate::scope::ScopeList;
 use crate::session::Amr;
 
-/// Claims of an access token, in the order in which they are written.
+/// The claims of an access token, in the order in which they are written.
 #[derive(Serialize)]
 struct Claims<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
@@ -43,12 +43,12 @@ struct Claims<'a> {
     act: Option<Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cnf: Option<&'a Confirmation>,
-    /// What it tells of a person.
+    /// The claims about the user.
     #[serde(flatten)]
     personal: Map<String, Value>,
 }
 
-/// One value is a string, several are an array.
+/// The `aud` claim: a string for one value, an array for several.
 #[derive(Serialize)]
 #[serde(untagged)]
 enum Aud<'a> {
@@ -56,18 +56,18 @@ enum Aud<'a> {
     Many(&'a [String]),
 }
 
-/// A token to be signed.
+/// A token that is ready to be signed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PreparedToken {
-    /// Its id.
+    /// The token ID.
     pub jti: Jti,
-    /// When it ends, s since the epoch.
+    /// The expiry time, in seconds since the epoch.
     pub exp: u64,
-    /// How long it lives, s: what the response says.
+    /// The lifetime in seconds, for the token response.
     pub expires_in: u32,
-    /// Its scopes: what the response says.
+    /// The scopes, for the token response.
     pub scopes: ScopeList,
-    /// `Bearer` or `DPoP`: what the response says.
+    /// `Bearer` or `DPoP`, for the token response.
     pub token_type: &'static str,
     claims: Vec<u8>,
     typ: Typ,
@@ -80,28 +80,28 @@ impl std::fmt::Debug for PreparedToken {
 }
 
 impl PreparedToken {
-    /// The claims as they are signed, JSON.
+    /// Returns the claims as the JSON that is signed.
     #[must_use]
     pub fn claims(&self) -> &[u8] {
         &self.claims
     }
 
-    /// Signs it.
+    /// Signs the token.
     ///
     /// # Errors
-    /// When the machine's cryptography fails.
+    /// When the cryptographic operation fails.
     pub fn sign(&self, signer: &Signer) -> Result<String, SignError> {
         signer.sign_jwt_of(self.typ, &self.claims)
     }
 }
 
-/// Prepares the token that was permitted. `random` is fresh. `committed` is the revision of the commit that the token
-/// is issued with, once it is known; a request that writes nothing has none.
+/// Prepares the token for a permit. `random` must be fresh random bytes. `committed` is the revision of the commit that
+/// the token is issued with, once it is known; a request that writes nothing has none.
 ///
-/// Every access token of every profile carries `scope`, also an empty one.
+/// Every access token of every profile has a `scope` claim, even if it is empty.
 ///
 /// # Errors
-/// [`IssueRefused::TooLarge`] when, signed, it would be longer than this issuer's own endpoints accept.
+/// [`IssueRefused::TooLarge`] when the signed token would be longer than this issuer's own endpoints accept.
 pub fn issue(
     permit: &Permit,
     signer: &Signer,
@@ -119,22 +119,22 @@ pub fn issue(
     Ok(PreparedToken { jti, exp, expires_in: permit.lifetime, scopes: permit.scopes.clone(), token_type, claims, typ })
 }
 
-/// Whether an access token has `auth_time`, `acr` and `amr`. MFA rules need them after a second factor, and adding a first
-/// factor needs the time. Other tokens stay as short as INDIGO IAM's.
+/// Returns whether an access token has `auth_time`, `acr` and `amr`. MFA rules need them after a second factor, and
+/// adding a first factor needs the time. Other tokens stay as short as INDIGO IAM's.
 fn describes_login(permit: &Permit, login: &SignedIn) -> bool {
     permit.rfc9068
         || Amr::are_two_factors(&login.amr)
         || ["iam:self.write", "iam:admin.write"].iter().any(|scope| permit.scopes.has(scope))
 }
 
-/// When a token ends, and its claims as JSON.
+/// Returns a token's expiry time and its claims as JSON.
 pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), IssueRefused> {
     let iat = permit.now.seconds();
     let exp = iat.saturating_add(u64::from(permit.lifetime));
     let wlcg = permit.profile == Profile::Wlcg;
     let aud = match permit.audience.values() {
         [] if wlcg => Some(Aud::One(WLCG_ANY_AUDIENCE)),
-        // RFC 9068 §3 wants one: whoever issued the token takes it.
+        // RFC 9068 §3 requires an audience, so default to the issuer.
         [] if permit.rfc9068 => Some(Aud::One(&permit.issuer)),
         [] => None,
         [one] => Some(Aud::One(one)),
@@ -160,18 +160,18 @@ pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), Issue
         cnf: permit.confirmation.as_ref(),
         personal: personal(permit),
     };
-    // Claims hold strings and numbers alone, so writing them cannot fail; a failure would be refused all the same.
+    // Claims contain only strings and numbers, so serialisation cannot fail. If it did, no token would be issued.
     serde_json::to_vec(&claims).map(|claims| (exp, claims)).map_err(|_| IssueRefused::TooLarge)
 }
 
-/// What an access token tells of its person: names and addresses only where the realm wants them; a token of another
-/// profile the groups and attributes that belong to it.
+/// Builds an access token's user claims: names and email addresses only if the realm is configured to include them, and
+/// the groups and attributes that belong to the token's profile.
 fn personal(permit: &Permit) -> Map<String, Value> {
     let Some(signed_in) = &permit.signed_in else { return Map::new() };
     let (profile, told) = (permit.profile, permit.authn_info);
     let mut out = signed_in.person.brief(&permit.scopes, profile);
     out.retain(|name, _| match (profile, name.as_str()) {
-        // INDIGO's WLCG access tokens carry attributes always, and never name the organisation.
+        // INDIGO IAM's WLCG access tokens always carry attributes, and never the organisation's name.
         (Profile::Aarc, _) | (Profile::Wlcg, "attr") => true,
         (Profile::Kc, name) => name == ROLES,
         (Profile::Wlcg, "organisation_name") => false,
@@ -186,7 +186,7 @@ fn personal(permit: &Permit) -> Map<String, Value> {
 }
 
 impl Permit {
-    /// Whom the token is about.
+    /// Returns the `sub` claim.
     pub(super) fn sub(&self) -> String {
         match (&self.signed_in, &self.exchanged) {
             (Some(signed_in), _) => signed_in.person.subject().to_string(),
@@ -195,7 +195,7 @@ impl Permit {
         }
     }
 
-    /// The groups that a WLCG token names; none where it was not asked for any, or there are none.
+    /// Adds the groups of a WLCG token. The claim is omitted if no groups were requested or there are none.
     pub(super) fn put_wlcg_groups(&self, out: &mut Map<String, Value>) {
         let Some(signed_in) = self.signed_in.as_ref().filter(|_| self.profile == Profile::Wlcg) else { return };
         let groups = groups::select(&self.scopes, signed_in.person.groups());

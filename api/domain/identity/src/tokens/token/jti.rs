@@ -1,18 +1,19 @@
-//! Token ids: a `jti` says when the token was issued, and under which grant.
+//! Token IDs. A `jti` encodes the revision at which the token was issued, and its grant.
 //!
-//! Text form, version 1, of URL-safe characters only:
+//! The text form, version 1, has only URL-safe characters:
 //!
 //! ```text
 //! w1.<revision>.<grant>.<random>
 //! ```
 //!
-//! - `revision`: of the state the token was issued from; lower-case hexadecimal without leading zeros.
-//! - `grant`: `0`, or the grant's 128-bit id in base64url (22 characters).
+//! - `revision`: the revision of the state that the token was issued from, in lower-case hexadecimal without leading
+//!   zeros.
+//! - `grant`: `0`, or the grant's 128-bit ID in base64url (22 characters).
 //! - `random`: 128 fresh bits in base64url (22 characters). On a restored or recovered cluster, the first 32 are its
 //!   [tag](crate::restore::IncarnationTag).
 //!
-//! A token is live only if its revision is at least that of every "not before" marker that concerns it: a marker's
-//! revision is that of the commit that killed, and a state at or above it has seen the kill.
+//! A token is active only if its revision is at least that of every "not before" marker that applies to it. A marker's
+//! revision is that of the revoking commit, and a state at or above it has seen the revocation.
 
 use std::fmt;
 
@@ -23,44 +24,44 @@ use raft_store_core::{Revision, key_newtype};
 const VERSION: &str = "w1";
 const NO_GRANT: &str = "0";
 
-/// A grant: what a user allowed a client, or one device flow, or one session; refresh tokens and access tokens hang
-/// on it.
+/// The ID of a grant: a user's authorization of a client, one device flow, or one session. Refresh tokens and access
+/// tokens are issued under it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GrantId(pub [u8; 16]);
 
 key_newtype!(GrantId);
 
 impl GrantId {
-    /// Reads the text form that a `jti` has of it.
+    /// Parses the text form used in a `jti`.
     ///
     /// # Errors
-    /// When it is not that.
+    /// When the text is not in that form.
     pub fn parse(text: &str) -> Result<Self, InvalidJti> {
         bits(text).map(Self)
     }
 }
 
-/// A token's id.
+/// A token ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Jti {
-    /// When it was issued.
+    /// The revision at which the token was issued.
     pub revision: Revision,
-    /// Under which grant; client credentials have none.
+    /// The token's grant. Client credentials tokens have none.
     pub grant: Option<GrantId>,
-    /// Makes it unique and impossible to guess.
+    /// Random bytes that make the ID unique and impossible to guess.
     pub random: [u8; 16],
 }
 
-/// Text that is no `jti` of ours.
+/// The text is not a `jti` of this issuer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a token id of this issuer")]
 pub struct InvalidJti;
 
 impl Jti {
-    /// Parses the one text form that [`fmt::Display`] writes; every other is refused.
+    /// Parses the text form that [`fmt::Display`] writes. Every other form is rejected.
     ///
     /// # Errors
-    /// When it is not that.
+    /// When the text is not in that form.
     pub fn parse(text: &str) -> Result<Self, InvalidJti> {
         let mut parts = text.split('.');
         let (Some(VERSION), Some(revision), Some(grant), Some(random), None) =

@@ -1,4 +1,4 @@
-//! The judgement behind every token decision and behind its explanation.
+//! The evaluation behind every token decision and its explanation.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -17,69 +17,69 @@ use crate::scope::system::{Power, own_part};
 use crate::scope::{Held, MAX_SCOPES, Scope, ScopeList, ScopeRefused, capability_set, decided_by, offer};
 use crate::user;
 
-/// The scope that no policy can deny: it reveals nothing but the user's id.
+/// The scope that no policy can deny, because it reveals nothing but the user's ID.
 pub(super) const OPENID: &str = "openid";
 
-/// Where the scopes come from.
+/// The origin of the scopes to evaluate.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Asked<'a> {
-    /// From a request: if the client does not hold one of them, all are refused.
+    /// A request: if the client does not hold one of the scopes, the whole request is rejected.
     Request(Option<&'a ScopeList>),
-    /// From an earlier grant: scopes that the client no longer holds are dropped.
+    /// An earlier grant: scopes that the client no longer holds are dropped.
     Grant(&'a ScopeList),
 }
 
-/// What is to be judged.
+/// The input of an evaluation.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Case<'a> {
     pub(super) client: &'a Stored<Clients>,
     pub(super) method: AuthMethod,
     pub(super) user: Option<UserId>,
-    /// Their only groups that count; `None`: all.
+    /// The only groups of the user that apply; `None` means all.
     pub(super) groups: Option<&'a GroupLimit>,
-    /// Whether the token is about somebody whose token was exchanged: with `user: None`, another client.
+    /// Whether the subject comes from an exchanged token. With `user: None`, the subject is another client.
     pub(super) exchanged: bool,
-    /// That other client.
+    /// The other client that is the subject, if any.
     pub(super) service: Option<&'a ClientId>,
     pub(super) grant: GrantType,
     pub(super) asked: Asked<'a>,
 }
 
-/// Why a scope is given.
+/// The reason a scope is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GivenBecause {
-    /// The token is about the client itself, which holds the scope.
+    /// The token is the client's own, and the client holds the scope.
     ClientHolds,
-    /// `openid`, which no policy takes away.
+    /// The scope is `openid`, which no policy can deny.
     OpenId,
-    /// A policy permits it.
+    /// A policy permits the scope.
     Policy(DecidedBy),
 }
 
-/// Why a scope is dropped.
+/// The reason a scope is dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DroppedBecause {
-    /// The scope gives power over the realm, and the user has no role that gives all of it. Or the token may speak of a part
-    /// of their groups only: with power over an account or the realm it would reach the others.
+    /// The scope is privileged, and the user has no role that covers it fully. Or the token is limited to some of the
+    /// user's groups, and a privilege over an account or the realm would give access to the others.
     NoRole,
-    /// A policy denies it.
+    /// A policy denies the scope.
     Policy(DecidedBy),
     /// No policy applies to the scope.
     NoPolicy,
-    /// The client does not hold it any more.
+    /// The client no longer holds the scope.
     ClientHoldsNoMore,
-    /// The client's owners chose it, and one of them is blocked or none is left.
+    /// The client's owners chose the scope, and one of them is blocked or none is left.
     OwnerInactive,
 }
 
-/// What becomes of one scope.
+/// The verdict on one scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It is in the token.
+    /// The scope is in the token.
     Given(GivenBecause),
-    /// It is left out of the token, without an error.
+    /// The scope is omitted from the token, without an error.
     Dropped(DroppedBecause),
-    /// Because of it, the whole request is refused.
+    /// The scope causes the whole request to be rejected.
     Refused(ScopeRefused),
 }
 
@@ -91,19 +91,19 @@ impl Verdict {
     }
 }
 
-/// The result of judging a [`Case`].
+/// The result of evaluating a [`Case`].
 #[derive(Clone, Debug)]
 pub(super) struct Judgement {
-    /// Why there is no token, whatever the scopes.
+    /// The reason no token is issued, regardless of the scopes.
     pub(super) refused: Option<IssueRefused>,
-    /// Every scope asked for, in order.
+    /// Every requested scope with its verdict, in order.
     pub(super) scopes: Vec<(Scope, Verdict)>,
     pub(super) profile: Profile,
     pub(super) person: Option<Person>,
 }
 
 impl Judgement {
-    /// The scopes that are given, or the first reason why there is no token.
+    /// Returns the granted scopes, or the first reason no token is issued.
     pub(super) fn scopes(&self) -> Result<ScopeList, IssueRefused> {
         if let Some(refused) = &self.refused {
             return Err(refused.clone());
@@ -114,7 +114,7 @@ impl Judgement {
         });
         match (refused, self.given()) {
             (Some(refused), _) => Err(refused.into()),
-            // Capability sets can bring more than a request may name.
+            // Capability sets can expand to more scopes than a request may contain.
             (None, given) if given.len() > MAX_SCOPES => Err(IssueRefused::TooLarge),
             (None, given) => Ok(given),
         }
@@ -126,7 +126,7 @@ impl Judgement {
     }
 }
 
-/// Judges a case. The client must be of this realm, and both must be read from the same state.
+/// Evaluates a token request. The client must belong to this realm, and both must be read from the same state.
 pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -> Result<Judgement, Abort> {
     let (held, own) = (case.client.row.scopes()?, realm.row.path_scopes.as_slice());
     let profile = Profile::choose(&held, realm.row.default_profile()?);
@@ -136,7 +136,7 @@ pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -
         (None, _) => {
             let mut weighed = weigh((&held, own), case.asked, |_| Verdict::HELD);
             let service = case.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
-            // The owners are absent, as a user is when a token is refreshed.
+            // The owners are not present, just like a user whose token is refreshed.
             let subject = (service.as_ref().unwrap_or(case.client), Way::RefreshToken);
             if !owner_limits::apply(read, realm, subject, &mut weighed)? {
                 refused.get_or_insert(IssueRefused::OwnerInactive);
@@ -147,7 +147,7 @@ pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -
             let (policies, roles) = (person.policies(read, realm)?, roles(read, realm, person, &held)?);
             let of_held = |scope: &Scope| allowed(&policies, person, &roles, scope);
             let weighed = weigh((&held, own), case.asked, of_held);
-            // A grant holds what its person saw, and nothing comes to it later.
+            // A grant holds the scopes that its user saw, and nothing is added later.
             if matches!(case.asked, Asked::Request(_)) {
                 let weighed = with_capability_sets(weighed, (person, &policies), (&held, own), of_held);
                 with_own_parts(weighed, of_held)?
@@ -161,7 +161,7 @@ pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -
     Ok(Judgement { refused, scopes, profile, person })
 }
 
-/// The scopes of an earlier token that its client and its person may still have, in the token's order.
+/// Returns the scopes of an issued token that its client and its user may still have, in the token's order.
 pub(super) fn still_given(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -177,7 +177,8 @@ pub(super) fn still_given(
     Ok(given.map(|(scope, _)| scope).collect())
 }
 
-/// The scopes that are left of an earlier token about a client, in the token's order. An exchanged token is about `service`.
+/// Returns the scopes of an issued client token that are still allowed, in the token's order. For an exchanged token,
+/// `service` is the subject.
 pub(super) fn still_held(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -202,7 +203,7 @@ fn client_refused(case: &Case<'_>) -> Option<IssueRefused> {
             case.user.is_some() && !case.exchanged
         }
         GrantType::RefreshToken => case.user.is_some() || case.exchanged,
-        // Of a token, or of a person's certificate.
+        // The exchange of a token, or of a user's certificate.
         GrantType::TokenExchange => case.exchanged || case.user.is_some(),
         _ => false,
     };
@@ -212,7 +213,7 @@ fn client_refused(case: &Case<'_>) -> Option<IssueRefused> {
     (case.user.is_none() && case.method == AuthMethod::None).then_some(IssueRefused::PublicClient)
 }
 
-/// Whom the token is about, and why they get none.
+/// Loads the token's user, with the reason they may not get a token, if there is one.
 fn person(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -250,7 +251,8 @@ fn weigh(
         .collect()
 }
 
-/// Adds the scopes of each group whose set is given, as far as the client holds them. What gives power in the realm is asked for by name.
+/// Adds the scopes of each granted capability set, as far as the client holds them. Privileged scopes must be requested
+/// explicitly.
 fn with_capability_sets(
     mut weighed: Vec<(Scope, Verdict)>,
     (person, policies): (&Person, &Policies),
@@ -276,7 +278,7 @@ fn with_capability_sets(
     weighed
 }
 
-/// Adds what the person gets in place of scopes that need a role which they don't have.
+/// Adds the self-service scopes that replace scopes for which the user lacks a role.
 fn with_own_parts(
     mut weighed: Vec<(Scope, Verdict)>,
     of_held: impl Fn(&Scope) -> Verdict,
@@ -284,12 +286,13 @@ fn with_own_parts(
     let is_named = |part: &str| weighed.iter().any(|(scope, _)| scope.as_str() == part);
     let lack_role = weighed.iter().filter(|(_, verdict)| *verdict == Verdict::Dropped(DroppedBecause::NoRole));
     let parts = lack_role.filter_map(|(scope, _)| own_part(scope.as_str())).filter(|part| !is_named(part));
-    let parts: ScopeList = parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| Abort::corrupt("own part"))?;
+    let parts: ScopeList = parts.map(Scope::parse).collect::<Result<_, _>>().map_err(|_| Abort::corrupt("self-service scope"))?;
     weighed.extend(parts.iter().map(|part| (part.clone(), of_held(part))));
     Ok(weighed)
 }
 
-/// The roles that decide which of a client's scopes a person may have. Most clients hold none for which it takes a role.
+/// Loads the roles that determine which of a client's scopes a user may have. Most clients hold no scope that needs a
+/// role.
 pub(super) fn roles(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -307,7 +310,7 @@ pub(super) fn roles(
     Ok(roles)
 }
 
-/// Whether a person with these roles may have a scope that the client holds.
+/// Decides whether a user with these roles may have a scope that the client holds.
 pub(super) fn allowed(policies: &Policies, person: &Person, roles: &[Role], scope: &Scope) -> Verdict {
     if scope.as_str() == OPENID {
         return Verdict::Given(GivenBecause::OpenId);

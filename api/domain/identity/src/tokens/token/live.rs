@@ -1,4 +1,4 @@
-//! Whether a verified token still counts.
+//! Checks whether a verified token is still active.
 
 use raft_store_core::{Abort, Marker, MarkerId, Read, Revision, Stored};
 
@@ -12,7 +12,7 @@ use crate::realm::RealmNotBefore;
 use crate::user::{self, UserNotBefore, Users};
 use crate::{restore, tables};
 
-/// A marker: access tokens, codes and refresh families that the person allowed the client before it are invalid.
+/// A marker that invalidates all earlier access tokens, codes and refresh families of one user and client.
 #[derive(Clone, Copy, Debug)]
 pub struct ConsentNotBefore;
 
@@ -21,67 +21,67 @@ impl Marker for ConsentNotBefore {
     const ID: MarkerId = tables::CONSENT_NOT_BEFORE;
 }
 
-/// Why a token does not count. For logs: callers learn only that it is inactive.
+/// The reason a token is inactive, for logging. Callers learn only that it is inactive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Inactive {
-    /// It ended.
+    /// The token has expired.
     #[error("token expired")]
     Expired,
-    /// It has not begun.
+    /// The token is not valid yet.
     #[error("token not yet valid")]
     NotYet,
-    /// It was issued after the point to which the cluster was restored.
-    #[error("token issued after the point that was restored")]
+    /// The token was issued after the point to which the cluster was restored.
+    #[error("token issued after the restore point")]
     NotRestored,
-    /// Another restore or recovery of the same data issued it.
+    /// The token was issued by another restore or recovery of the same data.
     #[error("token issued by another restore or recovery")]
     OtherCluster,
-    /// It was revoked.
+    /// The token was revoked.
     #[error("token revoked")]
     Revoked,
-    /// Every token of the realm of its time was.
-    #[error("tokens of the realm ended")]
+    /// All of the realm's tokens up to some time were revoked.
+    #[error("the realm's tokens were revoked")]
     RealmEnded,
-    /// Every token of the client of its time was.
-    #[error("tokens of the client ended")]
+    /// All of the client's tokens up to some time were revoked.
+    #[error("the client's tokens were revoked")]
     ClientEnded,
-    /// Every token of the grant of its time was.
-    #[error("tokens of the grant ended")]
+    /// All of the grant's tokens up to some time were revoked.
+    #[error("the grant's tokens were revoked")]
     GrantEnded,
-    /// Every token of the person of its time was: suspended, deleted, another password.
-    #[error("tokens of the user ended")]
+    /// All of the user's tokens up to some time were revoked, by suspension, deletion or a password change.
+    #[error("the user's tokens were revoked")]
     UserEnded,
-    /// The person took back what they allowed the client.
-    #[error("approval was removed")]
+    /// The user revoked their consent.
+    #[error("consent was revoked")]
     ConsentRemoved,
-    /// Its client is gone.
-    #[error("client of the token is gone")]
+    /// The token's client was deleted.
+    #[error("the token's client no longer exists")]
     ClientGone,
-    /// Its client is disabled.
-    #[error("client of the token is suspended")]
+    /// The token's client is disabled.
+    #[error("the token's client is suspended")]
     ClientSuspended,
-    /// It is about a client whose owner is blocked or gone.
+    /// The subject is a client whose owner is blocked or deleted.
     #[error("owner of the token's client is not active")]
     OwnerInactive,
-    /// Its person is gone.
-    #[error("user of the token is gone")]
+    /// The token's user was deleted.
+    #[error("the token's user no longer exists")]
     UserGone,
-    /// Something stops its person.
-    #[error("user of the token is stopped: {0}")]
+    /// An access blocker applies to the token's user.
+    #[error("the token's user is blocked: {0}")]
     Stopped(Obstacle),
 }
 
-/// The person and the client of a valid token.
+/// The client and user of an active token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Live {
-    /// Its client.
+    /// The client that the token was issued to.
     pub client: Stored<Clients>,
-    /// The person it is about; `None`: the client itself.
+    /// The user who is the subject; `None` if the subject is a client.
     pub user: Option<Stored<Users>>,
 }
 
-/// The person and the client of a token, if it is valid. `read` must be linearizable: no stale state may call a token
-/// active.
+/// Checks that a token is active, and returns its client and user. `read` must be linearizable, because stale state
+/// must never report a token as active.
 ///
 /// # Errors
 /// Inner: see [`Inactive`]. Outer: when storage fails.
@@ -115,7 +115,7 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
         return Ok(Err(Inactive::Revoked));
     }
     if let Some(service) = &token.service {
-        // An exchanged token ends when its subject could not get one any more.
+        // An exchanged token becomes inactive when its subject could no longer get a token.
         if ended(read.marker::<ClientNotBefore>(&(realm.clone(), service.clone()))?) {
             return Ok(Err(Inactive::ClientEnded));
         }

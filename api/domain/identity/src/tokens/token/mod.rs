@@ -1,7 +1,8 @@
 //! Access tokens: signed JWTs that are never stored.
 //!
-//! The life of a token: [`decide`] whether it may be issued, [`issue`] its claims, sign them; later [`verify`] its
-//! signature and check that it is still [`live`]. [`explain`] gives the reasons for a decision.
+//! A token's lifecycle: [`decide`] determines whether it may be issued, [`issue`] builds its claims, and they are
+//! signed. Later, [`verify`] checks its signature and [`live`] checks that it is still active. [`explain`] gives the
+//! reasons for a decision.
 
 mod act;
 mod affiliation;

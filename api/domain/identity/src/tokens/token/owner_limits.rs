@@ -1,4 +1,4 @@
-//! Limits the tokens that are about a client by its owners' status and scope policies (ADR 0060).
+//! Limits a client's own tokens by its owners' status and scope policies (ADR 0060).
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -17,7 +17,8 @@ fn active_user(read: &impl Read, realm: &RealmId, id: UserId, way: Way) -> Resul
     Ok(obstacle::between(read, &user, way)?.is_none().then_some(user))
 }
 
-/// The client's owners; `None` if it has none, or if one of them is blocked. Each of them can use its credentials.
+/// Loads the client's owners. Returns `None` if it has none or if any of them is blocked, since each of them can use
+/// its credentials.
 fn active_owners(read: &impl Read, client: &Stored<Clients>, way: Way) -> Result<Option<Vec<Stored<Users>>>, Abort> {
     let ((realm, id), mut owners) = (&client.key, Vec::new());
     for id in registration::accountable_owners(read, realm, id)? {
@@ -27,7 +28,7 @@ fn active_owners(read: &impl Read, client: &Stored<Clients>, way: Way) -> Result
     Ok(Some(owners).filter(|owners| !owners.is_empty()))
 }
 
-/// The owners whose status keeps a client from getting the scopes that its owners chose.
+/// Lists the owners whose status prevents a client from getting the scopes that its owners chose.
 pub(crate) fn blocked_owners(read: &impl Read, client: &Stored<Clients>) -> Result<Vec<UserId>, Abort> {
     let ((realm, id), mut blocked) = (&client.key, Vec::new());
     if client.row.acts_for_itself() && !client.row.owner_scope.is_empty() {
@@ -39,8 +40,8 @@ pub(crate) fn blocked_owners(read: &impl Read, client: &Stored<Clients>) -> Resu
     Ok(blocked)
 }
 
-/// Drops the given scopes that the owners of `subject` chose and may not have. Returns `false` if an owner is blocked and no
-/// exempt scope is left: even without scopes, a token would authenticate the client.
+/// Drops the granted scopes that the owners of `subject` chose but may not have. Returns `false` if an owner is blocked
+/// and no exempt scope is left, because even a token without scopes would authenticate the client.
 pub(super) fn apply(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -69,7 +70,7 @@ pub(super) fn apply(
     Ok(true)
 }
 
-/// The scopes of an earlier token about `subject` that its owners don't rule out now.
+/// Returns the scopes of an issued token for `subject` that its owners' status and policies still allow.
 pub(super) fn remaining(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -84,8 +85,9 @@ pub(super) fn remaining(
     Ok(verdicts.into_iter().filter(|(_, verdict)| verdict.is_given()).map(|(scope, _)| scope).collect())
 }
 
-/// Whether an earlier token about `subject` is inactive, because an owner is blocked and it has a scope that they chose, or
-/// none at all. Services that only ask whether a token is active read its scopes from the token itself.
+/// Returns whether an issued token for `subject` is inactive because an owner is blocked and the token has a scope that
+/// the owners chose, or no scope at all. Services that only check whether a token is active read its scopes from the
+/// token itself.
 pub(super) fn blocks(read: &impl Read, subject: &Stored<Clients>, claims: &AccessClaims) -> Result<bool, Abort> {
     if subject.row.owner_scope.is_empty() || active_owners(read, subject, Way::AccessToken)?.is_some() {
         return Ok(false);

@@ -1,7 +1,9 @@
-//! Pairwise subjects (OpenID Connect Core §8.1): the clients of a sector know a person by an id that no other client knows.
+//! Pairwise subjects (OpenID Connect Core §8.1): the clients of a sector know a user by an ID that no other client
+//! knows.
 //!
-//! That id is the person's own, enciphered under a key of the realm and the sector. So nothing is stored for it, and a token that
-//! names its sector can be read back. Only subjects that [another server gave out](crate::import::pairwise_subject) are looked up.
+//! That ID is the user's real ID, encrypted with a key derived from the realm and the sector. Nothing needs to be
+//! stored, and a token that names its sector can be mapped back to the user. Only [subjects imported from another
+//! server](crate::import::pairwise_subject) are looked up.
 
 use aws_lc_rs::cipher::{AES_256, DecryptingKey, DecryptionContext, EncryptingKey, UnboundCipherKey};
 use aws_lc_rs::error::Unspecified;
@@ -13,16 +15,16 @@ use crate::ids::{RealmId, UserId};
 use crate::imported::Ledger;
 use crate::realm::secrets::client_secret_key;
 
-/// The claim of a token whose `sub` is pairwise.
+/// The claim that holds the sector of a token with a pairwise `sub`.
 pub(super) const SECTOR: &str = "sector";
-/// Separates this use of the realm's key from any other.
+/// Domain separation label for this use of the realm's key.
 const PURPOSE: &str = "woad pairwise subject v1";
 
 /// The two directions in which imported subjects are looked up.
 pub(crate) const SUBJECT_OF: &str = "subject of";
 pub(crate) const PERSON_OF: &str = "person of";
 
-/// Under which name the records of imports have it.
+/// Returns the name under which the import records store a mapping.
 pub(crate) fn former_name(direction: &str, sector: &str, id: UserId) -> String {
     format!("\0{direction} {sector} {id}")
 }
@@ -39,7 +41,7 @@ fn former(
     Ok(ledger.get(read, &former_name(direction, sector, id))?.map(|entry| UserId(entry.id)))
 }
 
-/// Runs an id through the cipher. It is one block, so that there is no mode to choose.
+/// Encrypts or decrypts an ID. It is a single block, so no cipher mode needs to be chosen.
 fn through(
     read: &impl Read,
     (realm, sector): (&RealmId, &str),
@@ -55,7 +57,7 @@ fn through(
     Ok(id)
 }
 
-/// What the clients of a sector call a person; without a sector, their own id.
+/// Returns a user's subject in a sector. Without a sector, this is the user's real ID.
 pub(crate) fn subject(read: &impl Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, Abort> {
     if let Some(subject) = former(read, (realm, sector), SUBJECT_OF, user)? {
         return Ok(subject);
@@ -63,7 +65,7 @@ pub(crate) fn subject(read: &impl Read, realm: &RealmId, sector: &str, user: Use
     through(read, (realm, sector), user, |key, block| EncryptingKey::ecb(key)?.encrypt(block).map(drop))
 }
 
-/// The person whom the clients of a sector call so.
+/// Returns the ID of the user who has this subject in a sector.
 pub(crate) fn person(read: &impl Read, realm: &RealmId, sector: &str, subject: UserId) -> Result<UserId, Abort> {
     if let Some(person) = former(read, (realm, sector), PERSON_OF, subject)? {
         return Ok(person);
@@ -73,7 +75,7 @@ pub(crate) fn person(read: &impl Read, realm: &RealmId, sector: &str, subject: U
     })
 }
 
-/// The sector that a token's claims name; empty: none.
+/// Returns the sector in a token's claims; empty if there is none.
 pub(super) fn sector_in(claims: &Map<String, Value>) -> &str {
     claims.get(SECTOR).and_then(Value::as_str).unwrap_or_default()
 }

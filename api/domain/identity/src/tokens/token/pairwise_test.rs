@@ -1,4 +1,4 @@
-//! What a client of a sector calls a person.
+//! Tests for the subject by which the clients of a sector know a user.
 
 use serde_json::json;
 

@@ -1,4 +1,5 @@
-//! What tokens and userinfo tell of a person, by scope (OpenID Connect Core §5.4, INDIGO's additions).
+//! The claims that tokens and userinfo release about a user, by scope (OpenID Connect Core §5.4, and INDIGO IAM's
+//! additions).
 
 use raft_store_core::{Abort, Read, Stored, Timestamp};
 use serde_json::{Map, Value, json};
@@ -16,7 +17,7 @@ use crate::realm::Realms;
 use crate::scope::{ScopeList, single_claim};
 use crate::user::{Address, Name, User, Users};
 
-/// Claims of access and ID tokens and of introspection that depend on the user's present data, but for those of
+/// The claims of access tokens, ID tokens and introspection that depend on the user's current data, apart from those of
 /// [`affiliation`].
 const PERSONAL: [&str; 14] = [
     ROLES_OF,
@@ -35,12 +36,12 @@ const PERSONAL: [&str; 14] = [
     PROXY_GROUPS,
 ];
 
-/// Whether a claim depends on the user's present data.
+/// Returns whether a claim depends on the user's current data.
 pub(super) fn is_personal(claim: &str) -> bool {
     PERSONAL.contains(&claim) || affiliation::CLAIMS.contains(&claim)
 }
 
-/// How well somebody's identity was checked.
+/// The claim for the user's identity assurance.
 pub(super) const ASSURANCE: &str = "eduperson_assurance";
 /// The claims about a user that the discovery document lists, for ID tokens and userinfo.
 pub(crate) const CLAIMS: [&str; 25] = [
@@ -70,34 +71,34 @@ pub(crate) const CLAIMS: [&str; 25] = [
     "attr",
     ASSURANCE,
 ];
-/// The claim that names roles of applications; in the profile `kc`, groups.
+/// The claim for application roles or, in the `kc` profile, for groups.
 pub(super) const ROLES: &str = "roles";
-/// The claim that says whose roles these are.
+/// The claim that lists the applications that the roles belong to.
 pub(super) const ROLES_OF: &str = "roles_of";
-/// Keycloak's claim for the roles of the realm.
+/// Keycloak's claim for realm roles.
 pub(super) const REALM_ACCESS: &str = "realm_access";
-/// Keycloak's claim for the roles of applications.
+/// Keycloak's claim for application roles.
 pub(super) const RESOURCE_ACCESS: &str = "resource_access";
-/// The claim of a WLCG token that names groups.
+/// The claim for the groups in a WLCG token.
 pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 
 /// A user with their groups, as read from one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Person {
     id: UserId,
-    /// The id by which the client knows them.
+    /// The ID by which the client knows the user.
     subject: UserId,
     row: User,
     organisation: String,
     affiliation: Affiliation,
     group_ids: Vec<GroupId>,
     groups: Vec<TokenGroup>,
-    /// The groups that are not told, if some may not be.
+    /// The groups that are withheld, if the token is limited to some groups.
     withheld: Option<Vec<GroupId>>,
 }
 
 impl Person {
-    /// Reads a user's groups.
+    /// Loads a user's groups.
     pub(super) fn of(read: &impl Read, realm: &Stored<Realms>, user: Stored<Users>) -> Result<Self, Abort> {
         let id = user.key.1;
         let mut person = Self {
@@ -117,7 +118,7 @@ impl Person {
         Ok(person)
     }
 
-    /// As [`Self::of`], as far as a token that was issued earlier may speak of them.
+    /// Loads the user like [`Self::of`], with the group limit and the sector of an issued token.
     pub(super) fn behind(
         read: &impl Read,
         realm: &Stored<Realms>,
@@ -128,22 +129,22 @@ impl Person {
         person.in_sector(read, realm, pairwise::sector_in(&claims.rest))
     }
 
-    /// The same person as the clients of a sector know them; empty: as all others do.
+    /// Gives the user their pairwise subject in a sector, or their real ID if `sector` is empty.
     pub(super) fn in_sector(self, read: &impl Read, realm: &Stored<Realms>, sector: &str) -> Result<Self, Abort> {
         Ok(Self { subject: pairwise::subject(read, &realm.key, sector, self.id)?, ..self })
     }
 
-    /// Their `sub`.
+    /// Returns the user's `sub`.
     pub(super) const fn subject(&self) -> UserId {
         self.subject
     }
 
-    /// The group of this full name, if they are in it.
+    /// Finds the group with this full name among the user's groups.
     pub(super) fn group_named(&self, full_name: &str) -> Option<GroupId> {
         self.group_ids.iter().zip(&self.groups).find(|(_, group)| group.full_name == full_name).map(|(id, _)| *id)
     }
 
-    /// The same person with no other groups than these. Policies that deny something to the others still count.
+    /// Limits the user to these groups. Policies that deny scopes to the other groups still apply.
     pub(super) fn within(mut self, limit: Option<&GroupLimit>) -> Self {
         let Some(limit) = limit else { return self };
         let ids = std::mem::take(&mut self.group_ids);
@@ -154,7 +155,7 @@ impl Person {
         self
     }
 
-    /// Whether a token may speak of a part of their groups only.
+    /// Returns whether tokens are limited to some of the user's groups.
     pub(super) const fn is_limited(&self) -> bool {
         self.withheld.is_some()
     }
@@ -167,7 +168,7 @@ impl Person {
         &self.row
     }
 
-    /// Their groups by full name.
+    /// Returns the user's groups, ordered by full name.
     pub(super) fn groups(&self) -> &[TokenGroup] {
         &self.groups
     }
@@ -176,18 +177,18 @@ impl Person {
         Policies::among(&policy::list(read, &realm.key)?, self.facts())
     }
 
-    /// What scope policies ask about them.
+    /// Returns the facts that scope policies are evaluated against.
     pub(super) fn facts(&self) -> Facts<'_> {
         let withheld = self.withheld.as_deref().unwrap_or_default();
         Facts { user: self.id, groups: &self.group_ids, withheld, attributes: &self.row.attributes }
     }
 
-    /// The few claims that tokens and introspection carry, by scope and profile; without WLCG groups.
+    /// Builds the few claims that tokens and introspection carry, by scope and profile, without WLCG groups.
     pub(super) fn brief(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
         with_single_claims(scopes, |scopes| self.brief_by_scope(scopes, profile))
     }
 
-    /// All that userinfo tells, by scope; without WLCG groups.
+    /// Builds all claims that userinfo returns, by scope, without WLCG groups.
     pub(super) fn whole(&self, scopes: &ScopeList, profile: Profile) -> Map<String, Value> {
         with_single_claims(scopes, |scopes| self.whole_by_scope(scopes, profile))
     }
@@ -275,14 +276,14 @@ impl Person {
         out
     }
 
-    /// What a token of the `aarc` profile tells.
+    /// Adds the claims of the `aarc` profile.
     fn put_affiliation(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
         out.insert(VOPERSON_ID.into(), self.affiliation.person(self.subject).into());
         self.affiliation.put(out, scopes, &self.groups);
         affiliation::put_assurance(out, scopes, &self.row.assurance);
     }
 
-    /// The groups that an access token names, in its order and spelling.
+    /// Returns the groups that an access token contains, in its order and spelling.
     pub(super) fn named_groups(&self, scopes: &ScopeList, profile: Profile) -> Vec<String> {
         match profile {
             Profile::Wlcg => groups::select(scopes, &self.groups),
@@ -316,12 +317,12 @@ impl Person {
     }
 }
 
-/// What scopes tell, and the claims that some of them tell alone.
+/// Builds the claims that the scopes release, including those of single-claim scopes.
 fn with_single_claims(scopes: &ScopeList, tell: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
     let mut out = tell(scopes);
     for (claim, whole) in scopes.iter().filter_map(|scope| single_claim(scope.as_str())) {
         let all = ScopeList::parse(whole).map(|whole| tell(&whole)).unwrap_or_default();
-        // Some clients trust an address unless they are told that it is unverified.
+        // Some clients trust an email address unless it is explicitly marked as unverified.
         out.extend(
             all.into_iter().filter(|(name, _)| name == claim || (claim, name.as_str()) == ("email", "email_verified")),
         );

@@ -1,4 +1,4 @@
-//! What a token issued earlier still allows.
+//! Determines what an issued token still allows.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde_json::Value;
@@ -13,12 +13,12 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 
 impl AccessClaims {
-    /// The scopes as they were issued. What is no list of scopes allows nothing.
+    /// Returns the scopes as issued. A malformed claim allows nothing.
     pub(crate) fn scopes(&self) -> ScopeList {
         self.scope.as_deref().map(ScopeList::parse).and_then(Result::ok).unwrap_or_default()
     }
 
-    /// The strings of a claim that is an array of them; none when it is anything else.
+    /// Returns the strings of an array claim, or nothing if the claim is of another type.
     pub(super) fn names(&self, claim: &str) -> Vec<String> {
         let values = self.rest.get(claim).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
@@ -26,7 +26,7 @@ impl AccessClaims {
 }
 
 impl Profile {
-    /// The profile that a token was issued with.
+    /// Returns the profile that a token was issued with.
     pub(super) fn of_token(claims: &AccessClaims) -> Self {
         let told = |claim| claims.rest.contains_key(claim);
         if told(WLCG_VERSION_CLAIM) {
@@ -41,8 +41,8 @@ impl Profile {
     }
 }
 
-/// The scopes that a live token allows now: those that its client still holds, and about a person those that the
-/// policies of today still give; a former administrator's token has no power over the realm. In the token's order.
+/// Returns the scopes that an active token allows now, in the token's order: those that its client still holds and, for
+/// a user's token, that current policies still permit. A former administrator's token has no privileges in the realm.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,34 +1,34 @@
-//! JWT profiles: which claims a token carries.
+//! JWT profiles, which determine the claims that a token carries.
 
 use raft_store_core::Abort;
 
 use crate::scope::ScopeList;
 
-/// The audience of a WLCG token that names none: every service of the infrastructure.
+/// The audience of a WLCG token for which none was requested: every service of the infrastructure.
 pub const WLCG_ANY_AUDIENCE: &str = "https://wlcg.cern.ch/jwt/v1/any";
-/// The profile's version; stays so until all relying parties accept newer ones.
+/// The WLCG profile's version. It stays at this value until all relying parties accept newer ones.
 pub(super) const WLCG_VERSION: &str = "1.0";
-/// The claim that says the version, and by that which profile a token has.
+/// The claim that holds the version, and thereby identifies a token as a WLCG token.
 pub(super) const WLCG_VERSION_CLAIM: &str = "wlcg.ver";
 
 /// A JWT profile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Profile {
-    /// INDIGO IAM's own.
+    /// INDIGO IAM's own profile.
     Iam,
     /// The WLCG Common JWT Profile, version 1.
     Wlcg,
-    /// AARC's guidelines for services of research infrastructures.
+    /// The AARC guidelines for services of research infrastructures.
     Aarc,
-    /// As Keycloak names groups.
+    /// Groups are listed in Keycloak's style.
     Kc,
 }
 
 impl Profile {
-    /// All of them.
+    /// All profiles.
     pub const ALL: [Self; 4] = [Self::Iam, Self::Wlcg, Self::Aarc, Self::Kc];
 
-    /// The scope that chooses it.
+    /// Returns the profile's name, which is also the scope that selects it.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -39,7 +39,7 @@ impl Profile {
         }
     }
 
-    /// By its name.
+    /// Parses a profile's name.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|profile| profile.name() == name)
@@ -58,7 +58,8 @@ impl Profile {
         Self::ALL.into_iter().find(|profile| profile.stored() == value).ok_or_else(|| Abort::corrupt("profile"))
     }
 
-    /// The profile of a client's tokens: the one its scopes name, if they name exactly one; else the realm's.
+    /// Chooses the profile of a client's tokens: the one that its scopes name, if they name exactly one, or else the
+    /// realm's default.
     #[must_use]
     pub fn choose(client: &ScopeList, default: Self) -> Self {
         let mut named = Self::ALL.into_iter().filter(|profile| client.has(profile.name()));
@@ -68,7 +69,8 @@ impl Profile {
         }
     }
 
-    /// Whether access tokens say from when on they count, in a realm that wants it of the `iam` profile or does not.
+    /// Returns whether access tokens have an `nbf` claim. `wanted` is the realm's setting, which applies only to the
+    /// `iam` profile.
     pub(super) const fn has_nbf(self, wanted: bool) -> bool {
         match self {
             Self::Iam => wanted,

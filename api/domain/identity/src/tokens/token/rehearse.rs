@@ -1,7 +1,7 @@
-//! What a client would be told if somebody signed in there now.
+//! Previews the claims that a client would receive if a user signed in to it now.
 //!
-//! The claims come from the functions that make tokens. Nothing is issued: nobody signs these claims, and what ties a token to its
-//! answer is left out, so that they open nothing.
+//! The claims come from the functions that build real tokens, but nothing is issued: the claims are not signed, and
+//! those that bind a token to its response are omitted, so they grant no access.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde_json::{Map, Value};
@@ -21,31 +21,33 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::session::LiveSession;
 
-/// The id of the client that asks where none is named.
+/// The ID of the example client that is used if none is specified.
 const NOBODYS: &str = "example";
-/// What it asks for unless somebody says otherwise.
+/// The scopes that the example client requests by default.
 const USUAL: &str = "openid profile email";
 
-/// What the answers would hold.
+/// The claims that the token and userinfo responses would contain.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rehearsal {
-    /// The client; one that is nowhere stored if none was named.
+    /// The client. If none was specified, this is an example client that is not stored.
     pub client: Stored<Clients>,
-    /// What becomes of each scope; its outcome says why there would be no token.
+    /// The verdict on each scope. Its outcome gives the reason if no token would be issued.
     pub explained: Explanation,
-    /// The claims of the access token; empty: there would be none.
+    /// The claims of the access token; empty if there would be none.
     pub access_token: Map<String, Value>,
-    /// The claims of the ID token; empty: there would be none.
+    /// The claims of the ID token; empty if there would be none.
     pub id_token: Map<String, Value>,
-    /// What userinfo would answer; empty: nothing.
+    /// The userinfo response; empty if there would be none.
     pub userinfo: Map<String, Value>,
 }
 
-/// What a client would be told of the person of a session who signs in there, or of itself if it signs nobody in. `None`: a client
-/// that holds just what it asks for. Without scopes it asks for all that it holds.
+/// Previews the claims that a client would receive for the session's user, or for itself if it signs no users in. If
+/// `id` is `None`, an example client is used that holds exactly the requested scopes. Without `scopes`, the client
+/// requests all that it holds.
 ///
 /// # Errors
-/// Inner: there is no such client. Outer: when the caller neither owns the client nor may see all clients, or storage fails.
+/// Inner: the client does not exist. Outer: when the caller neither owns the client nor may read all clients, or
+/// storage fails.
 pub fn rehearse(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -92,7 +94,7 @@ pub fn rehearse(
     Ok(Ok(told))
 }
 
-/// The client, for its owners and whoever may see all.
+/// Loads the client, if the caller owns it or may read all clients.
 fn known(read: &impl Read, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<Option<Stored<Clients>>, Abort> {
     let owners = registration::owners(read, realm, id)?;
     let owns = caller.person().is_some_and(|person| owners.contains(&person));
@@ -100,7 +102,7 @@ fn known(read: &impl Read, realm: &RealmId, id: &ClientId, caller: &Caller) -> R
     client::get(read, realm, id)
 }
 
-/// A client that signs people in, and holds these scopes alone.
+/// Builds an example client that signs users in and holds only these scopes.
 fn nobodys(realm: &RealmId, scopes: Option<&ScopeList>) -> Result<Stored<Clients>, Abort> {
     let id = ClientId::parse(NOBODYS).map_err(|_| Abort::corrupt("client id"))?;
     let row = Client {
@@ -113,7 +115,7 @@ fn nobodys(realm: &RealmId, scopes: Option<&ScopeList>) -> Result<Stored<Clients
     Ok(Stored::uncommitted((realm.clone(), id), row))
 }
 
-/// The members of an object that one of our own functions wrote.
+/// Parses a JSON object that one of this crate's functions wrote.
 fn members(json: &[u8]) -> Result<Map<String, Value>, Abort> {
     serde_json::from_slice(json).map_err(|_| Abort::corrupt("claims"))
 }
@@ -129,7 +131,7 @@ impl Rehearsal {
             }
         };
         self.access_token = members(&claims)?;
-        // Each token has another.
+        // Every real token has a different ID.
         self.access_token.remove("jti");
         if let Ok(claims) = id_token::claims(permit, false, Tie::default()) {
             self.id_token = members(&claims)?;
@@ -142,7 +144,7 @@ impl Rehearsal {
         Ok(())
     }
 
-    /// Why there would be no token.
+    /// Returns the reason no token would be issued.
     #[must_use]
     pub const fn refused(&self) -> Option<&IssueRefused> {
         match &self.explained.outcome {

@@ -1,7 +1,9 @@
-//! All that ends access tokens before their time, for services that check them offline.
+//! The revocation list: everything that invalidates access tokens before they expire, for services that validate tokens
+//! offline.
 //!
-//! An entry is a digest of what it is about, with a revision: a token that it concerns is revoked if the revision in its `jti` is
-//! lower. The list is read from the records that [`live`](super::live) reads, so nothing is written for it.
+//! An entry is a digest of its target, with a revision. A token that it applies to is revoked if the revision in its
+//! `jti` is lower. The list is built from the records that [`live`](super::live) reads, so nothing extra is written for
+//! it.
 
 use std::collections::BTreeMap;
 
@@ -25,14 +27,15 @@ use crate::{audit, tables};
 
 /// The `typ` of a page.
 const TYPE: &str = "revocations+jwt";
-/// Records that one page looks at.
+/// Maximum number of records that one page scans.
 const PAGE: usize = 2_000;
-/// After so long every token has expired that was issued before, also from a state that lagged.
+/// The time in ms after which every token issued earlier has expired, even one issued from a lagging state.
 const LONGEST_MS: u64 = (Settings::MAX_ACCESS_TOKEN as u64 + 60 * SKEW_SECONDS) * 1000;
-/// Under which sector the ids of erased people are enciphered. No client has it.
+/// The sector under which the IDs of erased users are encrypted. No client has this sector.
 const ERASED: &str = "\0erased";
 
-/// People whose marker was erased with them, by enciphered id, while a token of theirs may live.
+/// Erased users whose marker was erased with them, by encrypted ID. They are kept as long as one of their tokens may be
+/// valid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ErasedSubjects;
 
@@ -50,7 +53,7 @@ impl Table for ErasedSubjects {
     }
 }
 
-/// Keeps somebody on the list whose marker is about to be forgotten.
+/// Keeps a user on the revocation list when their marker is about to be erased.
 pub(crate) fn keep_erased(tx: &mut Tx<'_>, realm: &RealmId, person: UserId) -> Result<(), Abort> {
     let (at, expires_ms) =
         ((realm.clone(), pairwise::subject(tx, realm, ERASED, person)?), tx.now().plus_ms(LONGEST_MS).0);
@@ -58,28 +61,28 @@ pub(crate) fn keep_erased(tx: &mut Tx<'_>, realm: &RealmId, person: UserId) -> R
     tx.put::<ErasedSubjects>(at, EndedGrant { expires_ms }).map(drop)
 }
 
-/// Why there is no page.
+/// The reason a page of the revocation list is not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoRevocations {
     /// The client may not introspect.
     #[error("Client is not allowed to perform introspection")]
     NotAllowed,
-    /// The cursor is none.
-    #[error("page must be the next of an earlier page")]
+    /// The cursor is invalid.
+    #[error("page must be the value of next from an earlier page")]
     Page,
-    /// The realm has no key that signs.
+    /// The realm has no active signing key.
     #[error("The list can't be signed now")]
     Unsigned,
 }
 
-/// One page while it is read.
+/// A page of the list while it is being built.
 struct Reading<'a> {
     view: &'a View<'a>,
     realm: &'a RealmId,
     sector: &'a str,
-    /// What was written up to here is left out.
+    /// Records written up to this revision are omitted.
     since: Revision,
-    /// The key after which the present kind of records goes on.
+    /// The key after which the scan of the current kind of record continues.
     after: Option<Vec<u8>>,
     room: usize,
     entries: BTreeMap<String, u64>,
@@ -97,7 +100,7 @@ impl Reading<'_> {
         pairwise::subject(self.view, self.realm, self.sector, person)
     }
 
-    /// Notes where a kind of records goes on, if these filled the page.
+    /// Accounts for scanned records and, if they filled the page, remembers where the scan continues.
     fn took(&mut self, count: usize, last: Option<&impl Key>) {
         self.room -= count;
         self.after = last.filter(|_| self.room == 0).map(Key::to_bytes);
@@ -118,7 +121,7 @@ impl Reading<'_> {
         Ok(all)
     }
 
-    /// Reads on in one kind of records; `false`: there is no such kind.
+    /// Continues the scan of one kind of record. Returns `false` if there is no such kind.
     fn kind(&mut self, kind: u8) -> Result<bool, Abort> {
         match kind {
             0 => {
@@ -137,7 +140,7 @@ impl Reading<'_> {
                     .iter()
                     .filter(|one| one.row.status_changed_revision != 0 || !one.row.active)
                 {
-                    // A disabled client's record is written after the state that it names.
+                    // A disabled client's record is written after the revision that it stores.
                     let last = if client.row.active { client.row.status_changed_revision } else { client.revision.0 };
                     self.add(&format!("client {}", client.key.1), last + 1);
                 }
@@ -169,7 +172,8 @@ impl Reading<'_> {
     }
 }
 
-/// A signed page of the list: what was written after the position `since`, from the cursor `page` on. `view` must be linearizable.
+/// Builds a signed page of the list with the entries written after the position `since`, starting at the cursor `page`.
+/// `view` must be linearizable.
 ///
 /// # Errors
 /// Inner: see [`NoRevocations`]. Outer: when storage fails, or this node is sealed.
@@ -214,7 +218,7 @@ pub fn revocations(
         .ok_or(NoRevocations::Unsigned))
 }
 
-/// Whether a cursor's key is one of this kind and realm.
+/// Returns whether a cursor's key belongs to this kind of record and this realm.
 fn is_key(kind: u8, key: &[u8], realm: &RealmId) -> bool {
     key.starts_with(&realm.to_bytes())
         && match kind {

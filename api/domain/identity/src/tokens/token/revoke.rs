@@ -1,4 +1,4 @@
-//! Revocation (RFC 7009).
+//! Token revocation (RFC 7009).
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -16,16 +16,16 @@ use crate::realm::{RealmNotBefore, Realms, Settings};
 use crate::refresh::{self, RefreshRevocation};
 use crate::{Decided, refuse};
 
-/// The outcome of a revocation. The client gets a success response for each.
+/// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Revocation {
-    /// It is revoked; no replica calls it active once the transaction is committed.
+    /// The token was revoked. No replica reports it as active once the transaction is committed.
     Revoked,
-    /// It was already invalid.
+    /// The token was already inactive.
     Dead(Inactive),
-    /// Not a token of this realm.
+    /// The token was not issued by this realm.
     Unknown(TokenFault),
-    /// Not a refresh token of this realm, or its family has ended.
+    /// The refresh token was not issued by this realm, or its family has expired or was revoked.
     UnknownRefresh,
     /// The token belongs to another client, so it was not revoked.
     NotTheCallers,
@@ -41,8 +41,8 @@ impl From<RefreshRevocation> for Revocation {
     }
 }
 
-/// Revokes a token of the client: an access token alone, a refresh token with its whole grant. Nothing is written
-/// unless the token is live.
+/// Revokes a client's token: a single access token, or a refresh token with its whole grant. Nothing is written unless
+/// the token is active.
 ///
 /// # Errors
 /// When storage fails.
@@ -82,7 +82,7 @@ pub fn revoke(
     Ok(TxDecision::Commit(Revocation::Revoked))
 }
 
-/// There was never such a token.
+/// No token with this ID can have been issued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not the id of an access token of this realm")]
 pub struct NoSuchToken;
@@ -93,11 +93,11 @@ impl Refusal for NoSuchToken {
     }
 }
 
-/// Revokes the access token with this `jti`, which an administrator found in a log. Tokens are not stored, so that nobody
-/// can say whether there was one: the id is refused for as long as any token may live.
+/// Revokes the access token with this `jti`, which an administrator found in a log. Tokens are not stored, so there is
+/// no way to know whether it was issued; the ID is rejected for the longest possible token lifetime.
 ///
 /// # Errors
-/// Inner: no token can have this id.
+/// Inner: no token can have this ID.
 pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller) -> Decided<(), NoSuchToken> {
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     if !Jti::parse(id).is_ok_and(|jti| jti.revision <= tx.revision()) {
@@ -116,7 +116,7 @@ pub fn revoke_by_id(tx: &mut Tx<'_>, realm: &RealmId, id: &str, caller: &Caller)
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Kills every token of the realm issued so far, in one write.
+/// Revokes all tokens that the realm has issued so far, in one write.
 ///
 /// # Errors
 /// When storage fails.

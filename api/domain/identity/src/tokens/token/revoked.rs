@@ -1,23 +1,23 @@
-//! Ids of revoked tokens, kept until the token would have ended.
+//! The IDs of revoked tokens, kept until the tokens expire.
 
 use raft_store_core::{Table, TableId, Timestamp};
 
 use crate::ids::RealmId;
 use crate::tables;
 
-/// How long a revocation is kept after the token's end: the skew that cluster time may have.
+/// How long a revocation is kept after the token's expiry, in seconds: the maximum skew of cluster time.
 pub const SKEW_SECONDS: u64 = 60;
 
-/// A revocation's record.
+/// The stored record of a revocation.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct RevokedToken {
-    /// The client that the token was issued to; empty: it was revoked by its id alone.
+    /// The client that the token was issued to; empty if the token was revoked by its ID.
     #[prost(string, tag = "1")]
     pub client_id: String,
-    /// When the record may go, cluster time in ms.
+    /// When the record may be deleted, in ms of cluster time.
     #[prost(uint64, tag = "2")]
     pub expires_ms: u64,
-    /// When it was revoked, cluster time in ms.
+    /// Time of revocation, in ms of cluster time.
     #[prost(uint64, tag = "3")]
     pub revoked_ms: u64,
 }

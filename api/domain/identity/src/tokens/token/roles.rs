@@ -1,5 +1,5 @@
-//! Roles of applications in tokens: only those of the token's audience, so that a token stays small and tells an application nothing
-//! of the others.
+//! Application roles in tokens. A token has only the roles in its audience, so that it stays small and reveals nothing
+//! to one application about the others.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,17 +14,18 @@ use crate::app_role::{Catalogues, HeldRole};
 use crate::client::Clients;
 use crate::ids::ClientId;
 
-/// Roles that a person has in some applications.
+/// The roles that a user has in some applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Roles(Vec<HeldRole>);
 
-/// Whose roles an access token has: those of its audiences, or of its own client if it names none.
+/// Returns the applications whose roles an access token has: its audiences, or its own client if it has none.
 pub(super) fn applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
     if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
 }
 
 impl Roles {
-    /// Reads the roles in those of these applications that `client` is allowed. A token that is limited to some groups has none.
+    /// Loads the user's roles in those of the applications whose roles `client` may carry. A token that is limited to
+    /// some groups has no roles.
     pub(super) fn of<'a>(
         read: &impl Read,
         client: &Stored<Clients>,
@@ -49,7 +50,8 @@ impl Roles {
         self.0.is_empty()
     }
 
-    /// Seconds until the first of them is gone, in whichever way the person has it; at least one.
+    /// Returns the seconds until the first role expires, at least one. A role that the user holds in several ways lasts
+    /// until the last of them expires.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
         let end = |held: &HeldRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
         let ends = self.0.chunk_by(|one, other| one.role == other.role).filter_map(|ways| ways.iter().map(end).max());
@@ -57,12 +59,12 @@ impl Roles {
         u32::try_from(left).unwrap_or(u32::MAX).max(1)
     }
 
-    /// Their names with their applications.
+    /// Returns the roles' names, qualified by their applications.
     pub(super) fn names(&self) -> BTreeSet<String> {
         self.0.iter().map(|held| held.role.to_string()).collect()
     }
 
-    /// The claims of a token for these applications; none if the person has no role there.
+    /// Builds the role claims of a token for these applications. There are none if the user has no role in them.
     pub(super) fn claims(&self, profile: Profile, applications: &[&str]) -> Map<String, Value> {
         let mut by_application: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
         for HeldRole { role, .. } in &self.0 {
@@ -77,7 +79,7 @@ impl Roles {
                 out.insert(RESOURCE_ACCESS.to_owned(), each.collect::<Map<_, _>>().into());
             }
         } else if !by_application.is_empty() {
-            // In a token for several, one application's `admin` must not pass for another's.
+            // In a token for several applications, one application's `admin` must not be mistaken for another's.
             let name =
                 |id: &str, name: &str| if applications.len() == 1 { name.to_owned() } else { format!("{id}/{name}") };
             let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|one| name(id, one)));
@@ -88,7 +90,7 @@ impl Roles {
     }
 }
 
-/// The claims about roles that an access token has, without the roles that its person has lost since.
+/// Returns an access token's role claims, without the roles that its user has since lost.
 pub(super) fn still_held(
     read: &impl Read,
     client: &Stored<Clients>,
@@ -100,7 +102,7 @@ pub(super) fn still_held(
     }
     let profile = Profile::of_token(claims);
     let mut applications = applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id);
-    // Some profiles write an audience of their own into a token for which none was asked.
+    // Some profiles add a default audience to a token for which none was requested.
     if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
         applications = vec![&claims.client_id];
     }
@@ -110,7 +112,7 @@ pub(super) fn still_held(
     Ok(now)
 }
 
-/// Leaves in `now` what `then` has as well.
+/// Retains in `now` only what `then` also contains.
 fn keep_common(now: &mut Map<String, Value>, then: &Map<String, Value>) {
     now.retain(|name, value| match (value, then.get(name)) {
         (Value::Array(now), Some(Value::Array(then))) => {

@@ -1,4 +1,4 @@
-//! A realm with people, groups and an application, for tests.
+//! Test fixture: a realm with users, groups and a client.
 
 use raft_store_core::Revision;
 use serde_json::Value;
@@ -41,8 +41,8 @@ impl std::ops::Deref for Scene {
 }
 
 impl Scene {
-    /// Alice (1) is in `cms` (1), `cms/uscms` (2) and `cms/ALARM` (3), the last two of which are optional; the client
-    /// `app` holds `scope`, and `storage` introspects.
+    /// Creates the fixture. Alice (1) is in `cms` (1), `cms/uscms` (2) and `cms/ALARM` (3), of which the last two are
+    /// optional. The client `app` holds `scope`, and `storage` introspects.
     pub(crate) fn new(realm: &NewRealm, scope: &str) -> Self {
         let scene = Self(World::with(realm));
         scene.person(1, "alice");
@@ -154,7 +154,7 @@ impl Scene {
         explained.unwrap()
     }
 
-    /// What the token endpoint decides for a grant that was made with these scopes.
+    /// Returns the token endpoint's decision for a grant with these scopes.
     pub(crate) fn redeem(
         &self,
         app: &str,
@@ -181,7 +181,7 @@ impl Scene {
         self.store.look(|view| token::decide(view, &realm, &ask)).unwrap()
     }
 
-    /// What is permitted when Alice allows `app` these scopes.
+    /// Returns the permit for when Alice grants `app` these scopes.
     pub(crate) fn permit(&self, scopes: &str) -> Permit {
         let granted = self.explain("app", 1, scopes).outcome.unwrap();
         self.redeem("app", 1, &granted, GrantType::AuthorizationCode).unwrap()
@@ -191,7 +191,7 @@ impl Scene {
         serde_json::from_str(&self.text(permit)).unwrap()
     }
 
-    /// The claims of an access token as they are signed.
+    /// Returns the claims of an access token as the text that is signed.
     pub(crate) fn text(&self, permit: &Permit) -> String {
         let prepared = token::issue(permit, &self.signer(), [3; 16], Some(Revision(0x77))).unwrap();
         String::from_utf8(prepared.claims().to_vec()).unwrap()
@@ -206,7 +206,7 @@ impl Scene {
         IdTokenSigner::of_key(self.signer())
     }
 
-    /// An access token of Alice with these scopes.
+    /// Issues an access token for Alice with these scopes.
     pub(crate) fn access(&self, scopes: &str) -> String {
         token::issue(&self.permit(scopes), &self.signer(), [3; 16], None).unwrap().sign(&self.signer()).unwrap()
     }

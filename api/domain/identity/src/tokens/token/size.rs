@@ -1,4 +1,4 @@
-//! How long a token would be, and which roles it would have.
+//! Estimates a token's size and the roles that it would have.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -10,21 +10,22 @@ use crate::audience::Audience;
 use crate::realm::Realms;
 use crate::session::Amr;
 
-/// From this length on a token leaves little room in the 8 KiB that many proxies allow a header.
+/// The size in bytes from which a token leaves little room in the 8 KiB that many proxies allow for a header.
 pub const LARGE_TOKEN_BYTES: usize = 4096;
-/// The header and a signature of RSA with 2048 bits, encoded.
+/// The encoded size of the header and a 2048-bit RSA signature.
 const AROUND_CLAIMS: usize = 420;
 
-/// See the module's documentation.
+/// The estimated size of a user's access token, and the roles in the tokens.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Foreseen {
-    /// Roles of applications, as `wiki/editor`; also those that only the ID token has.
+    /// The application roles, such as `wiki/editor`, including those that only the ID token has.
     pub roles: Vec<String>,
-    /// About how long the access token is.
+    /// The approximate size of the access token in bytes.
     pub bytes: usize,
 }
 
-/// Looks at the token that a person would get; `None`: there would be none, or it is about no person.
+/// Estimates the token that a user would get. Returns `None` if no token would be issued, or if its subject is not a
+/// user.
 ///
 /// # Errors
 /// When storage fails.

@@ -13,7 +13,7 @@ fn introspecting() -> ClientPatch {
     ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() }
 }
 
-/// A world with the client `robot`, which gets tokens, and `storage`, which introspects them.
+/// Creates a fixture with the client `robot`, which gets tokens, and `storage`, which introspects them.
 fn world() -> World {
     let world = World::new();
     world.client("robot", "openid storage.read:/ wlcg.groups iam:admin.read", ClientPatch::default());
@@ -126,7 +126,7 @@ fn introspection_tells_what_the_caller_may_see() {
     );
 }
 
-/// IAM's EGI-SVG-2023-53: a token allows no more than its client may have now.
+/// INDIGO IAM's EGI-SVG-2023-53: a token allows no more than its client may have now.
 #[test]
 fn what_a_client_lost_its_own_tokens_lose() {
     let world = world();

@@ -1,4 +1,4 @@
-//! Which scopes a person may have, whichever client asks: today, and if a scope policy were changed.
+//! Determines the scopes that a user may have regardless of the client, both now and after a change to a scope policy.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::realm_scope;
 use crate::scope::{Scope, ScopeList};
 use crate::user::Users;
 
-/// The scopes that a realm knows, that its clients hold, and that its policies name.
+/// Lists the scopes that a realm knows, that its clients hold, and that its policies name.
 ///
 /// # Errors
 /// When storage fails.
@@ -33,7 +33,7 @@ pub fn scopes_in_use(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Scop
     Ok(all.iter().filter_map(|scope| Scope::parse(scope).ok()).collect())
 }
 
-/// Those of the scopes that these policies give, each with the one that does.
+/// Returns the scopes that these policies permit, each with the deciding policy.
 fn given(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -48,7 +48,7 @@ fn given(
     Ok(scopes.iter().filter_map(by).collect())
 }
 
-/// Those of the scopes that a person may have, each with the policy that permits it.
+/// Lists those of `scopes` that a user may have, each with the policy that permits it.
 ///
 /// # Errors
 /// When storage fails.
@@ -61,16 +61,16 @@ pub fn permitted(
     given(read, realm, (&Person::of(read, realm, user)?, &policy::list(read, &realm.key)?), scopes)
 }
 
-/// A change of one scope policy, to be tried on people.
+/// A change to one scope policy, to be simulated for users.
 #[derive(Debug)]
 pub struct ScopeTrial {
     draft: Draft,
-    /// Those in use that the policy is about, before or after.
+    /// The scopes in use that the policy applies to, before or after the change.
     scopes: ScopeList,
 }
 
 impl ScopeTrial {
-    /// Finds the scopes about which the change may make a difference.
+    /// Prepares the simulation by finding the scopes that the change may affect.
     ///
     /// # Errors
     /// When storage fails.
@@ -79,7 +79,7 @@ impl ScopeTrial {
         Ok(Self { draft, scopes })
     }
 
-    /// The scopes that somebody would gain, and those that they would lose.
+    /// Returns the scopes that a user would gain, and those that they would lose.
     ///
     /// # Errors
     /// When storage fails.

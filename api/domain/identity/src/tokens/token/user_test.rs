@@ -1,4 +1,4 @@
-//! Tokens about people: what they say, and when they cease to count.
+//! Tests for the claims of user tokens, and for when such tokens become inactive.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -73,7 +73,7 @@ fn authentication_facts_stand_in_access_tokens_where_the_realm_wants_them() {
     assert_eq!(claims["name"], Value::Null);
 }
 
-/// The WLCG profile's examples, in every place that shows groups, and after a refresh.
+/// The WLCG profile's examples, everywhere that groups are shown, and after a refresh.
 #[test]
 fn groups_keep_the_order_in_which_they_were_asked_for() {
     let scene = wlcg();
@@ -225,7 +225,7 @@ fn only_grants_about_people_are_about_people() {
     assert_eq!(refreshed.unwrap_err(), IssueRefused::Grant(GrantType::RefreshToken));
 }
 
-/// A grant that has lost all its scopes gives a token without scopes, not one with all scopes.
+/// A grant that has lost all its scopes yields a token without scopes, not one with all scopes.
 #[test]
 fn a_grant_without_scopes_stays_without() {
     let scene = Scene::plain(ALL);
@@ -347,7 +347,7 @@ fn an_id_token_says_who_signed_in_when_and_how() {
     assert_eq!(without, Err(IdTokenError::NotPermitted));
 }
 
-/// OpenID Connect Core §A.3 has this access token and hash.
+/// This access token and hash are from OpenID Connect Core §A.3.
 #[test]
 fn at_hash_is_the_left_half_of_the_tokens_hash() {
     let scene = Scene::plain(ALL);
@@ -463,7 +463,7 @@ fn people_in_as_many_groups_as_there_may_be_sign_in() {
     assert_eq!(hinted.unwrap().user, uid(1), "and sign out");
 }
 
-/// INDIGO's WLCG tokens carry the attributes that are asked for, whatever the realm's setting.
+/// INDIGO IAM's WLCG tokens carry the requested attributes, whatever the realm's setting.
 #[test]
 fn attributes_stand_in_a_wlcg_token_that_asks_for_them() {
     let scene = wlcg();
@@ -481,7 +481,7 @@ fn how_well_an_identity_was_checked_is_told_by_scope() {
     assert_eq!(told("openid profile"), Value::Null);
 }
 
-/// Groups that somebody has left are gone from what is told of an older token, in each profile's own claim.
+/// Groups that the user has left are no longer reported for an older token, in each profile's own claim.
 #[test]
 fn other_profiles_tell_groups_in_their_own_way() {
     let of = |profile: Profile, scopes: &str| {

@@ -1,4 +1,4 @@
-//! Userinfo (OpenID Connect Core §5.3): what a client may know of the person its token is about, as of now.
+//! Userinfo (OpenID Connect Core §5.3): the current claims that a client may read about its token's user.
 
 use raft_store_core::{Abort, Read, Stored};
 use serde_json::{Map, Value};
@@ -17,47 +17,47 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::session::Amr;
 
-/// Why nothing is told.
+/// The reason a userinfo request fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UserinfoRefused {
-    /// The token does not count.
+    /// The token is inactive.
     #[error(transparent)]
     Inactive(#[from] Inactive),
-    /// The token is about a client.
-    #[error("the token is not about a user")]
+    /// The token's subject is a client.
+    #[error("the token's subject is not a user")]
     NoUser,
-    /// The token has not the scope `openid`.
-    #[error("the token has not the scope openid")]
+    /// The token lacks the scope `openid`.
+    #[error("the token does not have the scope openid")]
     NoOpenId,
-    /// The client wants a signed answer, and there is no key for it.
+    /// The client requires a signed response, and there is no key to sign it.
     #[error(transparent)]
     NoKey(#[from] NoKey),
 }
 
-/// What a client is told.
+/// The content of a userinfo response.
 #[derive(Debug)]
 pub struct Userinfo {
-    /// The claims; with `iss` and `aud` if they are to be signed (OpenID Connect Core §5.3.2).
+    /// The claims, with `iss` and `aud` if they are to be signed (OpenID Connect Core §5.3.2).
     pub claims: Map<String, Value>,
     signer: Option<IdTokenSigner>,
 }
 
 impl Userinfo {
-    /// The claims as the signed JWT for which the client is registered; `None`: it gets them as plain JSON.
+    /// Returns the claims as a signed JWT if the client is registered for one, or `None` if it gets plain JSON.
     ///
     /// # Errors
-    /// When the machine's cryptography fails.
+    /// When the cryptographic operation fails.
     pub fn signed(&self) -> Result<Option<String>, SignError> {
         let Some(signer) = &self.signer else { return Ok(None) };
-        // Claims hold strings, numbers and objects of these, so writing them cannot fail.
+        // Claims contain only strings, numbers and objects of these, so serialisation cannot fail.
         let claims = serde_json::to_vec(&self.claims).map_err(|_| SignError)?;
-        // It travels in a body, and is as long as the plain answer.
+        // No size limit applies: the JWT is sent in a body, and is about as long as the plain response.
         signer.sign(&claims, usize::MAX)
     }
 }
 
-/// The claims that the token's scopes tell, as far as today's policies leave them. Groups of a WLCG token are the
-/// token's own, in its order, less those that the person is not in any more. `read` must be linearizable.
+/// Builds the claims that the token's scopes release, as far as current policies allow. The groups of a WLCG token are
+/// the token's own, in its order, without those that the user has left. `read` must be linearizable.
 ///
 /// # Errors
 /// Inner: see [`UserinfoRefused`]. Outer: when storage fails.
@@ -97,7 +97,8 @@ pub fn userinfo(
     Ok(Ok(Userinfo { claims: out, signer }))
 }
 
-/// What a client that gets no tokens may know of somebody by these scopes. Groups stand under `groups` in every profile.
+/// Builds the claims that these scopes release about a user to a client that gets no tokens. Groups are in `groups` for
+/// every profile.
 pub(crate) fn claims_without_token(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -114,7 +115,7 @@ pub(crate) fn claims_without_token(
     Ok(out)
 }
 
-/// What a token with these claims tells of its person by these scopes.
+/// Builds the user claims that these scopes release for a token with these claims.
 pub(super) fn told(person: &Person, scopes: &ScopeList, claims: &AccessClaims) -> Map<String, Value> {
     let mut out = Map::new();
     out.insert("sub".into(), claims.sub.clone().into());

@@ -1,4 +1,4 @@
-//! What userinfo tells, and to whom it is signed.
+//! Tests for the claims that userinfo releases.
 
 use serde_json::{Value, json};
 
@@ -11,7 +11,7 @@ use crate::user::{self, Phone, Photo, Provenance, UserPatch};
 
 const ALL: &str = "openid profile email phone";
 
-/// Alice, of whom all is known that can be told.
+/// Creates a fixture in which Alice has a value for every claim.
 fn scene() -> Scene {
     let scene = Scene::plain(ALL);
     let web = |path: &str| Some(format!("https://alice.example/{path}"));

@@ -1,4 +1,4 @@
-//! Removing the roles of people and groups that are deleted.
+//! Removes the application roles of deleted users and groups.
 
 use raft_store_core::{Abort, Tx};
 
@@ -15,7 +15,7 @@ fn remove(tx: &mut Tx<'_>, realm: &RealmId, holder: Holder, limit: usize) -> Res
     Ok(all.len().min(limit))
 }
 
-/// Removes at most `limit` roles of somebody who is being deleted; says how many.
+/// Removes at most `limit` roles of a user who is being deleted, and returns how many were removed.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId, limit: usize) -> Result<usize, Abort> {
     remove(tx, realm, Holder::Person(person), limit)
 }

@@ -1,4 +1,4 @@
-//! Who has which role of an application.
+//! Resolves which application roles a user has.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,20 +11,20 @@ use crate::group;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::Holder;
 
-/// A role that somebody has, and why. They may have it in several ways.
+/// An application role that a user has, and its origin. A user may have the same role in several ways.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HeldRole {
     /// The role.
     pub role: RoleName,
-    /// The role that was given and includes it; `None`: it was given itself.
+    /// The assigned role that includes this one; `None` if this role was assigned itself.
     pub through: Option<RoleName>,
-    /// The group to which it was given; `None`: to the person.
+    /// The group to which the role was assigned; `None` if it was assigned to the user directly.
     pub by: Option<GroupId>,
-    /// When it ends, cluster time in ms; zero: never.
+    /// The expiry, as cluster time in ms; zero means never.
     pub ends_ms: u64,
 }
 
-/// The roles that a realm defines, each application's read once.
+/// The application roles that a realm defines. Each application's catalogue is read only once.
 #[derive(Debug)]
 pub struct Catalogues<'a, R> {
     read: &'a R,
@@ -32,14 +32,14 @@ pub struct Catalogues<'a, R> {
     known: BTreeMap<String, Catalogue>,
 }
 
-#[expect(clippy::missing_errors_doc, reason = "they fail only when storage fails")]
+#[expect(clippy::missing_errors_doc, reason = "these methods fail only when storage fails")]
 impl<'a, R: Read> Catalogues<'a, R> {
-    /// At this state.
+    /// Creates an empty cache over this state.
     pub const fn new(read: &'a R, realm: &'a RealmId) -> Self {
         Self { read, realm, known: BTreeMap::new() }
     }
 
-    /// The roles of a client; with the empty id, those of the realm.
+    /// Returns the roles of a client or, for the empty ID, those of the realm.
     pub fn of(&mut self, application: &str) -> Result<&Catalogue, Abort> {
         Ok(match self.known.entry(application.to_owned()) {
             Entry::Occupied(known) => known.into_mut(),
@@ -51,17 +51,17 @@ impl<'a, R: Read> Catalogues<'a, R> {
         })
     }
 
-    /// One role.
+    /// Returns the definition of a role.
     pub fn role(&mut self, role: &RoleName) -> Result<Option<&Definition>, Abort> {
         Ok(self.of(role.application())?.roles.get(role.name()))
     }
 
-    /// The role that was defined at this revision; `None`: it was deleted since.
+    /// Returns the role that was defined at this revision, or `None` if it has since been deleted.
     pub fn live(&mut self, role: &RoleName, born: u64) -> Result<Option<&Definition>, Abort> {
         Ok(self.role(role)?.filter(|definition| definition.born == born))
     }
 
-    /// A role and all that it includes, however deep, of the applications that are `wanted`.
+    /// Returns a role and all roles that it includes, transitively, limited to the applications that `wanted` accepts.
     pub fn expand(
         &mut self,
         role: &RoleName,
@@ -70,7 +70,7 @@ impl<'a, R: Read> Catalogues<'a, R> {
     ) -> Result<BTreeSet<RoleName>, Abort> {
         let (mut found, mut next) = (BTreeSet::new(), vec![(role.clone(), born)]);
         while let Some((role, born)) = next.pop() {
-            // Only roles of the realm include those of other applications.
+            // Only realm roles can include roles of other applications.
             if found.contains(&role) || !(role.application().is_empty() || wanted(role.application())) {
                 continue;
             }
@@ -85,7 +85,7 @@ impl<'a, R: Read> Catalogues<'a, R> {
         Ok(found)
     }
 
-    /// The roles that a person has now in the applications that are `wanted`, by name.
+    /// Returns the roles that a user currently has in the applications that `wanted` accepts, sorted by name.
     pub fn held_by(&mut self, person: UserId, wanted: &dyn Fn(&str) -> bool) -> Result<Vec<HeldRole>, Abort> {
         let (read, realm) = (self.read, self.realm);
         let mut holders = vec![(Holder::Person(person), None, 0)];
@@ -115,7 +115,8 @@ fn any_group_had_one(read: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
         && read.epoch::<AssignmentsOfGroups>(&AssignmentsOfGroups::of(realm))?.is_some())
 }
 
-/// What was given to a person or a group, also what has not begun, and what names a deleted role.
+/// Lists the assignments of a user or group, including those that have not started and those that refer to a deleted
+/// role.
 ///
 /// # Errors
 /// When storage fails.
@@ -127,7 +128,7 @@ pub fn given_to(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<Vec
     }
 }
 
-/// The roles that were given to these groups, now or from a later time on.
+/// Returns the roles assigned to these groups, including assignments that start later.
 ///
 /// # Errors
 /// When storage fails.
@@ -145,7 +146,8 @@ pub fn of_groups(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Resul
     Ok(roles)
 }
 
-/// Whether a person has all these roles without an end. Whoever has one for a time must not give themselves more time.
+/// Returns whether a user has all these roles without an expiry. A user who has a role temporarily must not be able to
+/// extend it.
 pub(crate) fn has_for_ever(
     read: &impl Read,
     realm: &RealmId,
@@ -157,7 +159,7 @@ pub(crate) fn has_for_ever(
     Ok(roles.iter().all(|role| held.iter().any(|held| held.role == *role && held.ends_ms == 0)))
 }
 
-/// Whether a person has, or will have, a role that needs approval.
+/// Returns whether a user has, or will have, a role that needs approval.
 pub(crate) fn has_approved(read: &impl Read, realm: &RealmId, person: UserId) -> Result<bool, Abort> {
     let mut catalogues = Catalogues::new(read, realm);
     for given in given_to(read, realm, Holder::Person(person))? {

@@ -1,6 +1,8 @@
-//! Roles of applications: what somebody is in a wiki or a portal. They give no right in Woad itself, where [`crate::role`] decides.
+//! Application roles, such as a user's role in a wiki or a portal. They grant no permission in Woad itself, where
+//! [`crate::role`] applies.
 //!
-//! Here are their records, and what tokens and rights rest on. They are defined and given in `woad-authorization`.
+//! This module holds their records, and the lookups that tokens and permissions depend on. Roles are defined and
+//! assigned in `woad-authorization`.
 
 mod forget;
 pub(crate) mod held;

@@ -1,4 +1,4 @@
-//! What a role of an application is called.
+//! Names of application roles.
 
 use std::fmt;
 
@@ -9,20 +9,22 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::ClientId;
 use crate::text;
 
-/// Characters of a name, without the application.
+/// The maximum number of characters in a role's name, excluding the client ID.
 const MAX_NAME: usize = 128;
 
-/// `wiki/editor`: a client's id and a name. A name alone is a role of the realm, which bundles those of several applications.
+/// The name of an application role: a client ID and a name, such as `wiki/editor`. A name without a client ID is a
+/// realm role, which bundles roles of several applications.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RoleName {
     application: String,
     name: String,
 }
 
-/// Text that names no role.
+/// The error for text that is not a valid role name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "a role is called CLIENT/NAME, as wiki/editor, or NAME if it is the realm's; a name has 1 to {MAX_NAME} characters"
+    "a role must be CLIENT/NAME, such as wiki/editor, or NAME for a realm role; NAME must have 1 to {MAX_NAME} \
+     characters"
 )]
 pub struct InvalidRoleName;
 
@@ -33,7 +35,7 @@ impl Refusal for InvalidRoleName {
 }
 
 impl RoleName {
-    /// Reads one. The name is what follows the last slash: a client's id may have others.
+    /// Parses a role name. The name is the part after the last slash, because a client ID may contain slashes.
     ///
     /// # Errors
     /// See [`InvalidRoleName`].
@@ -48,19 +50,19 @@ impl RoleName {
         Ok(Self { application, name })
     }
 
-    /// The role that stands under this name in a [`Catalogue`](super::Catalogue).
+    /// Builds the name of a role that is stored under `name` in a [`Catalogue`](super::Catalogue).
     #[must_use]
     pub fn stored(application: &str, name: &str) -> Self {
         Self { application: application.to_owned(), name: name.to_owned() }
     }
 
-    /// The client's id; empty: it is a role of the realm.
+    /// Returns the client ID, which is empty for a realm role.
     #[must_use]
     pub fn application(&self) -> &str {
         &self.application
     }
 
-    /// What the application calls it.
+    /// Returns the role's name within its application.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name

@@ -1,4 +1,4 @@
-//! The stored records of the roles of applications.
+//! The stored records of application roles.
 
 use std::collections::BTreeMap;
 
@@ -9,32 +9,33 @@ use crate::ids::RealmId;
 use crate::role::Holder;
 use crate::tables;
 
-/// A role.
+/// The definition of an application role.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Definition {
-    /// The revision at which it was defined. What names a deleted role does not count for a later one of its name.
+    /// The revision at which the role was defined. It keeps references to a deleted role from applying to a later role
+    /// of the same name.
     #[prost(uint64, tag = "1")]
     pub born: u64,
-    /// For people.
+    /// A human-readable description.
     #[prost(string, tag = "2")]
     pub description: String,
-    /// The roles that its holders have as well, each with its `born`.
+    /// The roles that this role includes, each with the revision at which it was defined.
     #[prost(btree_map = "string, uint64", tag = "3")]
     pub includes: BTreeMap<String, u64>,
-    /// Whether it takes two administrators to give it.
+    /// Whether assigning the role requires two administrators.
     #[prost(bool, tag = "4")]
     pub needs_approval: bool,
 }
 
-/// All roles of an application in one record, so that a token reads one however many there are.
+/// All roles of an application in one record, so that issuing a token reads one record however many roles there are.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Catalogue {
-    /// By name.
+    /// The roles by name.
     #[prost(btree_map = "string, message", tag = "1")]
     pub roles: BTreeMap<String, Definition>,
 }
 
-/// Roles by realm and client; under the empty id those of the realm.
+/// Role catalogues by realm and client ID. Realm roles are under the empty ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleCatalogues;
 
@@ -48,27 +49,27 @@ impl Table for RoleCatalogues {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// A person or a group has a role. Times are cluster time in ms.
+/// The assignment of a role to a user or group. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct Assignment {
     /// The role's [`Definition::born`].
     #[prost(uint64, tag = "1")]
     pub born: u64,
-    /// When it was given.
+    /// When the role was assigned.
     #[prost(uint64, tag = "2")]
     pub since_ms: u64,
-    /// From when it counts; zero: at once.
+    /// When the assignment takes effect; zero means immediately.
     #[prost(uint64, tag = "3")]
     pub starts_ms: u64,
-    /// Until when; zero: for ever.
+    /// When the assignment expires; zero means never.
     #[prost(uint64, tag = "4")]
     pub ends_ms: u64,
 }
 
-/// The realm, who has a role, and the role.
+/// The key of an assignment: the realm, the holder and the role.
 pub type AssignmentKey = (RealmId, Holder, RoleName);
 
-/// Who has which role.
+/// Role assignments by realm, holder and role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Assignments;
 
@@ -86,7 +87,7 @@ impl Table for Assignments {
     }
 }
 
-/// Those of one person or group.
+/// The assignments of one user or group.
 #[derive(Clone, Copy, Debug)]
 pub struct AssignmentsOfHolder;
 
@@ -101,7 +102,7 @@ impl Set for AssignmentsOfHolder {
     }
 }
 
-/// Those of all groups of a realm.
+/// The assignments of all groups in a realm.
 #[derive(Clone, Copy, Debug)]
 pub struct AssignmentsOfGroups;
 
@@ -117,29 +118,29 @@ impl Set for AssignmentsOfGroups {
 }
 
 impl AssignmentsOfGroups {
-    /// The set of this realm.
+    /// Returns the prefix of this realm's set.
     #[must_use]
     pub fn of(realm: &RealmId) -> (RealmId, u8) {
         (realm.clone(), Holder::GROUP)
     }
 }
 
-/// An assignment that waits for a second administrator.
+/// A proposed assignment that awaits approval by a second administrator.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Proposal {
     /// The role's [`Definition::born`].
     #[prost(uint64, tag = "1")]
     pub born: u64,
-    /// As in an [`Assignment`].
+    /// The start time, as in an [`Assignment`].
     #[prost(uint64, tag = "2")]
     pub starts_ms: u64,
-    /// As in an [`Assignment`].
+    /// The expiry, as in an [`Assignment`].
     #[prost(uint64, tag = "3")]
     pub ends_ms: u64,
-    /// The administrator who proposed it.
+    /// The administrator who proposed the assignment.
     #[prost(bytes = "vec", tag = "4")]
     pub by: Vec<u8>,
-    /// When it lapses, cluster time in ms.
+    /// When the proposal expires, as cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub expires_ms: u64,
 }

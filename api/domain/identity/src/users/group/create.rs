@@ -1,4 +1,4 @@
-//! Making a group.
+//! Creates groups.
 
 use raft_store_core::{Level, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -20,26 +20,26 @@ use crate::{Decided, refuse};
 /// A group to create.
 #[derive(Clone, Debug)]
 pub struct NewGroup {
-    /// Its id, which never changes.
+    /// The group's ID, which never changes.
     pub id: GroupId,
-    /// Its leaf name.
+    /// The leaf name.
     pub name: String,
-    /// The group right above it.
+    /// The parent group, if any.
     pub parent: Option<GroupId>,
-    /// Free text for people; may be empty.
+    /// A human-readable description; may be empty.
     pub description: String,
-    /// Each prefix and name at most once.
+    /// The labels. Each combination of prefix and name may occur only once.
     pub labels: Vec<Label>,
-    /// Each name at most once.
+    /// The attributes. Each name may occur only once.
     pub attributes: Vec<Attribute>,
-    /// The id that the provisioning client gave it; may be empty.
+    /// The external ID assigned by the provisioning client; may be empty.
     pub external_id: String,
-    /// The identity manager whose group it is.
+    /// The identity source that owns the group, if any.
     pub manager: Option<ManagerId>,
 }
 
 impl Default for NewGroup {
-    /// Sets nothing: the caller must fill in an id and a name.
+    /// Returns empty fields. The caller must fill in an ID and a name.
     fn default() -> Self {
         Self {
             id: ROOT,
@@ -54,31 +54,31 @@ impl Default for NewGroup {
     }
 }
 
-/// Why no group was made.
+/// An error from creating a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateGroupError {
-    /// A group has this id.
+    /// A group with this ID already exists.
     #[error("the id is in use")]
     IdInUse,
-    /// A group with this id was deleted, and not all of its memberships are gone yet.
-    #[error("the id is that of a deleted group that is still being removed; try again in a moment")]
+    /// A group with this ID was deleted, and some of its memberships have not been removed yet.
+    #[error("the id belongs to a deleted group that is still being removed; try again in a moment")]
     BeingRemoved,
-    /// A sibling has this name.
-    #[error("a group with this name exists there")]
+    /// A sibling group has this name.
+    #[error("a group with this name already exists under the same parent")]
     NameTaken,
-    /// References to the name prevent it.
+    /// References to groups by name prevent the use of this name.
     #[error(transparent)]
     Name(GroupNameError),
-    /// There is no such parent.
+    /// The parent group does not exist.
     #[error("no such parent group")]
     NoSuchParent,
-    /// More than [`MAX_DEPTH`] groups in a chain.
-    #[error("more than {MAX_DEPTH} groups in a chain")]
+    /// The group would be more than [`MAX_DEPTH`] levels deep.
+    #[error("groups can be nested at most {MAX_DEPTH} levels deep")]
     TooDeep,
     /// The full name has more than [`MAX_FULL_NAME`] characters.
     #[error("the full name has more than {MAX_FULL_NAME} characters")]
     NameTooLong,
-    /// A field is at fault.
+    /// A field has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidGroup),
 }
@@ -101,21 +101,21 @@ impl Refusal for CreateGroupError {
     }
 }
 
-/// Makes a group without members. Managers make groups below their own.
+/// Creates a group without members. Group managers may create subgroups of the groups they manage.
 ///
 /// # Errors
-/// Inner: see [`CreateGroupError`]; nothing is written then.
+/// Returns [`CreateGroupError`] as the inner error, in which case nothing is written.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     new: &NewGroup,
     caller: &Caller,
 ) -> Decided<Stored<Groups>, CreateGroupError> {
-    // What tokens say about a group needs the same right for a new group as for an existing one.
+    // Fields that tokens expose need the same permission for a new group as for an existing one.
     let gives_rights = !new.labels.is_empty() || !new.attributes.is_empty() || new.manager.is_some();
     let right = match new.parent {
         _ if gives_rights => Right::Administer,
-        // The id at a provisioning client is that client's.
+        // Setting an external ID is reserved for provisioning clients.
         Some(parent) if new.external_id.is_empty() => Right::ManageGroup(parent),
         _ => Right::Provision,
     };
@@ -125,7 +125,7 @@ pub fn create(
         Err(invalid) => return refuse(invalid.into()),
     };
     let at = (realm.clone(), new.id);
-    // The root's id stands for "no parent" in keys.
+    // The root's ID means "no parent" in keys.
     if new.id == ROOT || tx.get::<Groups>(&at)?.is_some() {
         return refuse(CreateGroupError::IdInUse);
     }
@@ -163,7 +163,7 @@ pub fn create(
     {
         return refuse(CreateGroupError::Name(GroupNameError::SameAsId));
     }
-    // The id was found free above, and the only unique index is the one on names.
+    // The ID was checked above, and the only unique index is the one on names.
     if tx.insert::<Groups>(at.clone(), row.clone())?.is_err() {
         return refuse(CreateGroupError::NameTaken);
     }

@@ -1,4 +1,4 @@
-//! Deleting a group: only an empty one.
+//! Deletes empty groups.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -13,20 +13,21 @@ use crate::references::find::blockers;
 use crate::references::{Referrers, Target};
 use crate::{Decided, app_role, organisation, refuse, role, user};
 
-/// Membership rows that are searched for a user who is not being deleted: each is one of the 1024 guards that a
-/// transaction may hold. A group with more rows counts as not empty. The job that deletes users soon removes theirs.
+/// The maximum number of membership rows searched for a user who is not being deleted. Each takes one of the 1024
+/// guards that a transaction may hold. A group with more rows is treated as not empty; the job that deletes users soon
+/// removes their rows.
 const MAX_GHOSTS: usize = 100;
 
-/// Why a group was not deleted.
+/// An error from deleting a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeleteGroupError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NotFound,
-    /// It has members or subgroups.
+    /// The group has members or subgroups.
     #[error("the group is not empty")]
     NotEmpty,
-    /// Settings or policies refer to it.
+    /// Settings or policies refer to the group.
     #[error("the group is used by {0}: remove it there first")]
     InUse(Referrers),
 }
@@ -41,10 +42,10 @@ impl Refusal for DeleteGroupError {
     }
 }
 
-/// Deletes a group without members and subgroups.
+/// Deletes a group that has no members and no subgroups.
 ///
 /// # Errors
-/// Inner: see [`DeleteGroupError`]; nothing is written then.
+/// Returns [`DeleteGroupError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) -> Decided<(), DeleteGroupError> {
     let allowed = access::may(tx, realm, caller, Right::ManageGroup(id))?;
     let Some(stored) = get(tx, realm, id)? else { return refuse(DeleteGroupError::NotFound) };

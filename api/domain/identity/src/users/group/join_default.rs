@@ -1,4 +1,4 @@
-//! The groups that everybody joins.
+//! Default groups, which every new user joins.
 
 use raft_store_core::{Abort, Stored, Tx};
 
@@ -9,7 +9,8 @@ use crate::access::Allowed;
 use crate::ids::{RealmId, UserId};
 use crate::user::Provenance;
 
-/// Puts a new person into groups and those above them, whoever makes the account: the realm has decided that.
+/// Adds a new user to the default groups and their ancestors. This does not depend on who creates the account, because
+/// the realm's settings have decided it.
 ///
 /// # Errors
 /// When storage fails.
@@ -24,7 +25,7 @@ pub(crate) fn join_default(
     for group in groups {
         let id = group.key.1;
         let chain = chain(tx, realm, id)?.unwrap_or_default();
-        // Nobody is cut out of a group below, since all these memberships are for ever.
+        // No subgroup membership needs shortening, because all these memberships are permanent.
         let Ok(joining) = joining(tx, realm, user, &chain, Span::ALWAYS, provenance, |_| Ok(false))? else { continue };
         if joining.len() > 0 {
             joining.write(tx, realm, user, id, allowed)?;
@@ -41,7 +42,7 @@ mod tests {
     use crate::testing::{World, root, vo};
     use crate::user::{self, NewUser, Provenance, UserPatch};
 
-    /// Also those whom a directory or an import makes.
+    /// This includes users created by a directory or an import.
     #[test]
     fn every_new_person_joins_the_realms_groups_that_are_there() {
         let world = World::new();

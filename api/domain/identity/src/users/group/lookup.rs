@@ -1,4 +1,4 @@
-//! Finding groups, and who is in them.
+//! Lookups of groups, memberships and managers.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::text::fold;
 use crate::user::{self, Label};
 
-/// One group.
+/// Returns the group with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -21,7 +21,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Stor
     read.get::<Groups>(&(realm.clone(), id))
 }
 
-/// The group with this full name, `a/b/c`, ignoring case, width and Unicode normal form.
+/// Finds the group with this full name, such as `a/b/c`, ignoring case, width and Unicode normal form.
 ///
 /// # Errors
 /// When storage fails.
@@ -40,7 +40,7 @@ pub fn by_full_name(read: &impl Read, realm: &RealmId, full_name: &str) -> Resul
     Ok(found)
 }
 
-/// A group's full name, `a/b/c`; `None`: there is no such group.
+/// Returns a group's full name, such as `a/b/c`, or `None` if the group does not exist.
 ///
 /// # Errors
 /// When storage fails.
@@ -48,7 +48,7 @@ pub fn full_name(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Optio
     Ok(chain(read, realm, id)?.map(|chain| joined(&chain)))
 }
 
-/// The group and those above it, itself first; `None`: there is no such group.
+/// Returns a group followed by its ancestors, or `None` if the group does not exist.
 ///
 /// # Errors
 /// When storage fails.
@@ -58,7 +58,7 @@ pub fn chain(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Ve
     let mut chain = vec![group];
     while let Some(id) = parent {
         if chain.len() == MAX_DEPTH {
-            return Err(Abort::corrupt("group chain too long"));
+            return Err(Abort::corrupt("group nested too deeply"));
         }
         let group = get(read, realm, id)?.ok_or_else(|| Abort::corrupt("group without its parent"))?;
         parent = group.row.parent();
@@ -67,13 +67,13 @@ pub fn chain(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<Option<Ve
     Ok(Some(chain))
 }
 
-/// The full name of a chain that begins at its lowest group.
+/// Builds the full name from a group followed by its ancestors.
 pub(super) fn joined(chain: &[Stored<Groups>]) -> String {
     let names: Vec<&str> = chain.iter().rev().map(|group| group.row.name.as_str()).collect();
     names.join("/")
 }
 
-/// The direct subgroups of a group (`None`: the groups without parent), by folded name.
+/// Lists a group's direct subgroups, or the top-level groups for `None`, sorted by folded name.
 ///
 /// # Errors
 /// When storage fails.
@@ -81,7 +81,7 @@ pub fn subgroups(read: &impl Read, realm: &RealmId, parent: Option<GroupId>) -> 
     read.all::<Subgroups>(&(realm.clone(), parent.unwrap_or(ROOT)))
 }
 
-/// The groups that a provisioning client knows under this id. Unguarded: for listings.
+/// Finds the groups with this external ID. The read is unguarded, so use it only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +89,8 @@ pub(crate) fn by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Resu
     view.scan_index::<GroupByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
-/// At most `limit` groups of a realm by id, after `after`. Unguarded: for listings.
+/// Lists at most `limit` groups of a realm in order of ID, starting after `after`. The read is unguarded, so use it
+/// only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -102,8 +103,8 @@ pub fn list(
     view.scan::<Groups>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit)
 }
 
-/// At most `limit` memberships in a group by user id, after `after`, including those that have not begun. Leaves out
-/// users who are being deleted. Unguarded: for listings.
+/// Lists at most `limit` memberships of a group in order of user ID, starting after `after`. Includes memberships that
+/// have not started, and skips users who are being deleted. The read is unguarded, so use it only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -115,7 +116,7 @@ pub fn members(
     limit: usize,
 ) -> Result<Vec<Stored<Memberships>>, Abort> {
     let mut out = Vec::new();
-    // A deleted group may still have membership rows for a while. They don't count.
+    // A deleted group may still have membership rows for a while. They are ignored.
     if get(view, realm, group)?.is_none() {
         return Ok(out);
     }
@@ -140,7 +141,8 @@ pub fn members(
     Ok(out)
 }
 
-/// All memberships of a user, including those not in force yet because they, or one in a group above, have not begun.
+/// Lists all memberships of a user, including those not yet in effect because they, or a membership in an ancestor
+/// group, have not started.
 ///
 /// # Errors
 /// When storage fails.
@@ -148,23 +150,23 @@ pub fn memberships_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result
     read.all::<GroupsOfUser>(&(realm.clone(), user))
 }
 
-/// A group that a user is in now.
+/// A group of which a user is currently a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupOf {
-    /// Its id.
+    /// The group's ID.
     pub id: GroupId,
-    /// `a/b/c`.
+    /// The group's full name, such as `a/b/c`.
     pub full_name: String,
-    /// Whether tokens carry it only when it is asked for by name.
+    /// Whether tokens include the group only when it is requested by name.
     pub optional: bool,
-    /// Its labels.
+    /// The group's labels.
     pub labels: Vec<Label>,
-    /// When the membership ends, cluster time in ms; zero: never.
+    /// When the membership expires, as cluster time in ms; zero means never.
     pub ends_ms: u64,
 }
 
-/// The groups that a user is in now, by full name: those where the membership has begun and not ended, in the group
-/// itself and in every group above it.
+/// Returns a user's current groups, sorted by full name. A group is included if the user's memberships in it and in all
+/// its ancestors have started and not expired.
 ///
 /// # Errors
 /// When storage fails.
@@ -193,7 +195,7 @@ pub fn groups_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<
     Ok(out)
 }
 
-/// A group's full name, if `groups` holds every group above it as well.
+/// Returns a group's full name, if `groups` also contains all its ancestors.
 fn counted_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option<String> {
     let mut names: Vec<&str> = Vec::new();
     let mut next = Some(id);
@@ -209,7 +211,7 @@ fn counted_name(groups: &BTreeMap<GroupId, Group>, id: GroupId) -> Option<String
     Some(names.join("/"))
 }
 
-/// The managers of a group, by user id. Users who are being deleted may be among them for a while.
+/// Lists the managers of a group in order of user ID. Users who are being deleted may be included for a while.
 ///
 /// # Errors
 /// When storage fails.
@@ -217,7 +219,7 @@ pub fn managers(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec
     read.all::<ManagersOfGroup>(&(realm.clone(), group))
 }
 
-/// The groups that a user manages for ever, without those below them.
+/// Lists the groups that a user manages permanently, without their subgroups.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! Managers: users who look after a group and those below it.
+//! Group managers: users who administer a group and its subgroups.
 
 use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::json;
@@ -11,20 +11,20 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::{self, Holder, Role};
 use crate::{Decided, refuse, user};
 
-/// Managers that a group may have: they are deleted with it, in one transaction.
+/// The maximum number of managers of a group. They are deleted with the group, in one transaction.
 pub const MAX_MANAGERS: usize = 100;
 
-/// Why a group's managers were not changed.
+/// An error from adding or removing a group manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManagerError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// The group has [`MAX_MANAGERS`].
-    #[error("a group has at most {MAX_MANAGERS} managers")]
+    /// The group already has [`MAX_MANAGERS`] managers.
+    #[error("a group can have at most {MAX_MANAGERS} managers")]
     TooMany,
 }
 
@@ -41,7 +41,7 @@ impl Refusal for ManagerError {
 /// Makes a user a manager of a group; does nothing if they are one already.
 ///
 /// # Errors
-/// Inner: see [`ManagerError`]; nothing is written then.
+/// Returns [`ManagerError`] as the inner error, in which case nothing is written.
 pub fn add_manager(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -67,10 +67,11 @@ pub fn add_manager(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes a manager from a group, also one for a time; does nothing if the user is none. Who manages it by a group goes on.
+/// Removes a permanent or temporary manager from a group, and does nothing if the user is neither. A manager role that
+/// the user has through a group is not affected.
 ///
 /// # Errors
-/// Inner: see [`ManagerError`]; nothing is written then.
+/// Returns [`ManagerError`] as the inner error, in which case nothing is written.
 pub fn remove_manager(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Who manages a group.
+//! Checks whether a user is a group manager.
 
 use raft_store_core::{Abort, Read};
 
@@ -7,7 +7,8 @@ use super::record::GroupManagers;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::{self, Role};
 
-/// Whether a user manages the group, or one above it: for ever, for a time, or by a group that they are in.
+/// Returns whether a user manages the group or one of its ancestors: permanently, temporarily, or through a group of
+/// which they are a member.
 ///
 /// # Errors
 /// When storage fails.
@@ -22,7 +23,7 @@ pub fn manages(read: &impl Read, realm: &RealmId, user: UserId, group: GroupId) 
     Ok(!chain.is_empty() && role::given(read, realm, user)?.iter().any(|held| is_above(held.role)))
 }
 
-/// Whether a user manages any group.
+/// Returns whether a user manages any group.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,5 @@
-//! Joining and leaving. Joining a group includes all groups above it; leaving one includes all groups below it.
+//! Adds and removes group members. Joining a group also joins its ancestors; leaving a group also leaves its
+//! descendants.
 
 use std::collections::BTreeMap;
 
@@ -15,28 +16,28 @@ use crate::restore::{self, InheritedEnd};
 use crate::user::{self, Provenance};
 use crate::{Decided, refuse};
 
-/// Groups that a user may be in. Leaving a group also leaves all groups below it in one transaction, which may hold 1024
-/// mutations and needs three for each group. Also, tokens list the groups.
+/// The maximum number of groups that a user can be in. Leaving a group also leaves all its descendants in one
+/// transaction, which may hold 1024 mutations and needs three for each group. Tokens also list the groups.
 pub const MAX_MEMBERSHIPS: usize = 300;
 
-/// When a membership is in force, cluster time in ms.
+/// The period during which a membership is in effect, in cluster time in ms.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Span {
-    /// Its beginning; zero: at once.
+    /// The start; zero means immediately.
     pub starts_ms: u64,
-    /// Its end; zero: never.
+    /// The expiry; zero means never.
     pub ends_ms: u64,
 }
 
 impl Span {
-    /// At once and for ever.
+    /// A period that starts immediately and never expires.
     pub const ALWAYS: Self = Self { starts_ms: 0, ends_ms: 0 };
 
     fn of(row: &Membership) -> Self {
         Self { starts_ms: row.starts_ms, ends_ms: row.ends_ms }
     }
 
-    /// The time that both spans include.
+    /// Returns the intersection of two periods.
     fn within(self, other: Self) -> Self {
         let ends_ms = match (self.ends_ms, other.ends_ms) {
             (0, end) | (end, 0) => end,
@@ -45,29 +46,30 @@ impl Span {
         Self { starts_ms: self.starts_ms.max(other.starts_ms), ends_ms }
     }
 
-    /// Whether the span includes any time after `now`.
+    /// Returns whether the period includes any time after `now`.
     fn is_possible(self, now: Timestamp) -> bool {
         self.ends_ms == 0 || (self.ends_ms > now.0 && self.ends_ms > self.starts_ms)
     }
 }
 
-/// Why a user did not join or leave.
+/// An error from adding or removing a group member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MemberError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
     /// The user would be in more than [`MAX_MEMBERSHIPS`] groups.
-    #[error("a person may be in at most {MAX_MEMBERSHIPS} groups")]
+    #[error("a user can be in at most {MAX_MEMBERSHIPS} groups")]
     TooMany,
-    /// The membership would end before it begins, has ended already, or would begin after the one above has ended.
-    #[error("the membership would never count")]
+    /// The membership would expire before it starts, has already expired, or would start after the membership in the
+    /// parent group has expired.
+    #[error("the membership would never be in effect")]
     Span,
-    /// The membership comes from the person's identity manager.
-    #[error("the membership comes from the person's identity manager: end it there")]
+    /// The user's identity source manages the membership.
+    #[error("the membership is managed by the user's identity source: remove it there")]
     Owned,
 }
 
@@ -85,23 +87,23 @@ impl Refusal for MemberError {
 
 /// The writes that a new membership needs.
 pub(super) struct Joining {
-    /// The memberships that change. Those that would never be in force any more are deleted.
+    /// The memberships that change. Those that would never be in effect again are deleted.
     changes: Vec<(GroupId, Membership)>,
-    /// The span of the membership in the group that is joined.
+    /// The period of the membership in the group being joined.
     span: Span,
-    /// The changes that only pass on the end of a membership in a parent group.
+    /// The changes that only propagate the expiry of a membership in a parent group.
     inherited_ends: Vec<InheritedEnd>,
     /// The groups that the user was not in before.
     pub(super) new_groups: Vec<GroupId>,
 }
 
 impl Joining {
-    /// The topmost group in which the user gets a new membership or another span.
+    /// Returns the topmost group in which the user gets a new membership or a different period.
     fn topmost(&self) -> Option<GroupId> {
         self.changes.first().map(|(group, _)| *group)
     }
 
-    /// The groups whose memberships change, each with the new end time.
+    /// Iterates over the groups whose memberships change, each with the new expiry.
     pub(super) fn ends(&self) -> impl Iterator<Item = (GroupId, u64)> {
         self.changes.iter().map(|(id, row)| (*id, row.ends_ms))
     }
@@ -114,7 +116,7 @@ impl Joining {
         (user, group): (UserId, GroupId),
         caller: &Caller,
     ) -> Result<(), Abort> {
-        // A manager of a subgroup may not add anybody to the groups above it.
+        // A manager of a subgroup may not add users to its ancestors.
         if let Some(topmost) = self.topmost().filter(|topmost| *topmost != group) {
             access::may(read, realm, caller, Right::ManageGroup(topmost))?;
         }
@@ -124,12 +126,12 @@ impl Joining {
         own_roles.map_or(Ok(()), |roles| roles.check_memberships(read, realm, self.ends()))
     }
 
-    /// How many memberships change.
+    /// Returns the number of memberships that change.
     pub(super) const fn len(&self) -> usize {
         self.changes.len()
     }
 
-    /// Writes the changes; `group` is the one that is joined.
+    /// Writes the changes. `group` is the group being joined.
     pub(super) fn write(
         &self,
         tx: &mut Tx<'_>,
@@ -153,15 +155,15 @@ impl Joining {
     }
 }
 
-/// Adds a user to a group and to all groups above it.
+/// Adds a user to a group and to all its ancestors.
 ///
-/// With `span`, an existing membership is changed to it. A membership never extends beyond the one in the group above:
-/// `span` is cut to that, and the memberships in the groups below are cut to `span`, so that a member of a group is in
-/// all groups above it at any time. Without `span`, a new membership begins at once and lasts as long as the one above,
-/// and an existing one stays as it is.
+/// With `span`, an existing membership is changed to that period. A membership never extends beyond the one in the
+/// parent group: `span` is clamped to that membership, and memberships in descendant groups are clamped to `span`, so
+/// that a member of a group is always in all its ancestors. Without `span`, a new membership starts immediately and
+/// lasts as long as the one in the parent group, and an existing membership is unchanged.
 ///
 /// # Errors
-/// Inner: see [`MemberError`]; nothing is written then.
+/// Returns [`MemberError`] as the inner error, in which case nothing is written.
 pub fn add_member(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -188,7 +190,8 @@ pub fn add_member(
         Ok(joining) => joining,
         Err(error) => return refuse(error),
     };
-    // Specifying the end that a membership has already inherited changes no row, but replaces a date that a restore has held.
+    // Specifying the expiry that a membership has already inherited changes no row, but it replaces a date that a
+    // restore has put on hold.
     let ends_ms = joining.span.ends_ms;
     let confirms_end = span.is_some_and(|span| span.ends_ms != 0)
         && tx.get::<Memberships>(&at)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
@@ -206,11 +209,12 @@ pub fn add_member(
     Ok(if changed { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) })
 }
 
-/// Checks that a caller may add an existing user to these groups, as [`add_member`] does, without writing. For decisions that
-/// take effect later or in the user's own request. Groups that the user is in or cannot join are ignored.
+/// Checks that a caller may add an existing user to these groups, as [`add_member`] does, but without writing. Use it
+/// for decisions that take effect later or in the user's own request. Groups that the user is already in or cannot join
+/// are ignored.
 ///
 /// # Errors
-/// When the caller may not, or storage fails.
+/// When the caller lacks permission, or storage fails.
 pub fn may_add_member(
     read: &impl Read,
     realm: &RealmId,
@@ -231,8 +235,8 @@ pub fn may_add_member(
     Ok(())
 }
 
-/// The writes that are needed when a user joins the first group of `chain` for `span`. `is_below` says whether another
-/// group of the user is below that one.
+/// Plans the writes needed for a user to join the first group of `chain` for the period `span`. `is_below` tells
+/// whether another of the user's groups is a descendant of that group.
 pub(super) fn joining(
     read: &impl Read,
     realm: &RealmId,
@@ -250,7 +254,7 @@ pub(super) fn joining(
     if theirs.len() + new_groups.len() > MAX_MEMBERSHIPS {
         return Ok(Err(MemberError::TooMany));
     }
-    // From the top down, because each membership must lie within the one above.
+    // Go from the top down, because each membership must lie within the one in the parent group.
     let mut allowed = Span::ALWAYS;
     let mut changes: Vec<(GroupId, Membership)> = Vec::new();
     for (height, one) in chain.iter().enumerate().rev() {
@@ -270,7 +274,7 @@ pub(super) fn joining(
         }
     }
     if !changes.is_empty() {
-        // The groups below are cut to the span of this one.
+        // Clamp memberships in descendant groups to the period of this one.
         for (id, row) in theirs.iter().filter(|(id, _)| chain.iter().all(|one| one.key.1 != **id)) {
             let cut = Span::of(row).within(allowed);
             if cut != Span::of(row) && is_below(*id)? {
@@ -281,7 +285,7 @@ pub(super) fn joining(
     let joined = chain.first().map(|group| group.key.1);
     let inherited_end = |(group, row): &(GroupId, Membership)| {
         let old_ms = theirs.get(group)?.ends_ms;
-        // A span without an end asks for the parent's. A move passes the old span.
+        // A period without an expiry inherits the parent's. A group move passes the old period.
         let is_requested = Some(*group) == joined && span.ends_ms != 0 && span.ends_ms != old_ms;
         (row.ends_ms != old_ms && !is_requested).then_some(InheritedEnd { group: *group, old_ms, new_ms: row.ends_ms })
     };
@@ -289,13 +293,13 @@ pub(super) fn joining(
     Ok(Ok(Joining { changes, span: allowed, inherited_ends, new_groups }))
 }
 
-/// The row of a membership with this span.
+/// Builds the membership row for this period.
 fn spanned(known: Option<&Membership>, span: Span, now: Timestamp, provenance: Provenance) -> Membership {
     let fresh = || Membership { created_ms: now.0, provenance: provenance.stored(), ..Membership::default() };
     Membership { starts_ms: span.starts_ms, ends_ms: span.ends_ms, ..known.cloned().unwrap_or_else(fresh) }
 }
 
-/// Writes a membership, or deletes one that would never be in force.
+/// Writes a membership, or deletes it if it would never be in effect.
 fn write(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -314,7 +318,7 @@ fn write(
     Ok(())
 }
 
-/// Tells which groups are below one. Reads each group once, however many there are.
+/// A cache of which groups are descendants of one group. It reads each group only once, however many are checked.
 struct Below {
     group: GroupId,
     known: BTreeMap<GroupId, bool>,
@@ -333,7 +337,7 @@ impl Below {
                 break *known;
             }
             if passed.len() == MAX_DEPTH {
-                return Err(Abort::corrupt("group chain too long"));
+                return Err(Abort::corrupt("group nested too deeply"));
             }
             passed.push(id);
             next = super::get(tx, realm, id)?.and_then(|group| group.row.parent());
@@ -346,7 +350,7 @@ impl Below {
     }
 }
 
-/// The user's groups among `group` and those below it, including memberships that start later.
+/// Returns the user's groups among `group` and its descendants, including memberships that start later.
 ///
 /// # Errors
 /// When storage fails.
@@ -360,10 +364,10 @@ pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: Gro
     Ok(groups)
 }
 
-/// Removes a user from a group and from all groups below it; does nothing if the user is in none of them.
+/// Removes a user from a group and from all its descendants. Does nothing if the user is in none of them.
 ///
 /// # Errors
-/// Inner: see [`MemberError`]; nothing is written then.
+/// Returns [`MemberError`] as the inner error, in which case nothing is written.
 pub fn remove_member(
     tx: &mut Tx<'_>,
     realm: &RealmId,

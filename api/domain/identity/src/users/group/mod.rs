@@ -1,7 +1,7 @@
-//! Groups: a tree of names, and who is in them.
+//! Groups: the group tree, its memberships and its managers.
 //!
-//! A member of a group is in every group above it as well. Functions that write return the new record. Its revision is
-//! zero if this transaction wrote it: the true one, the commit's, is not known yet.
+//! A member of a group is also a member of all its ancestors. Functions that write return the new record. Its revision
+//! is zero if this transaction wrote it, because the revision of the commit is not known yet.
 
 mod create;
 mod delete;

@@ -1,4 +1,4 @@
-//! Checks of a group's leaf name and of its other fields.
+//! Validation of a group's leaf name and other fields.
 
 use raft_store_core::Level;
 use unicode_normalization::UnicodeNormalization;
@@ -7,26 +7,26 @@ use crate::domain_error::{Class, Refusal};
 use crate::text::{self, TextFault};
 use crate::user::{self, Attribute, is_assigned};
 
-/// Characters of a leaf name.
+/// The maximum number of characters in a leaf name.
 pub const MAX_LEAF: usize = 255;
-/// Characters of a full name, `/` included: as many as INDIGO's database column holds.
+/// The maximum number of characters in a full name, including `/`. This is the size of INDIGO IAM's database column.
 pub const MAX_FULL_NAME: usize = 512;
-/// Groups in a chain from the root: a membership is written for each.
+/// The maximum depth of the group tree. Joining a group writes a membership for each level.
 pub const MAX_DEPTH: usize = 16;
 /// The cluster level from which groups have attributes.
 const ATTRIBUTES_SINCE: Level = Level(2);
-/// Characters of a description.
+/// The maximum number of characters in a description.
 pub(super) const MAX_DESCRIPTION: usize = 1024;
-/// Characters of a provisioning client's id.
+/// The maximum number of characters in an external ID.
 pub(super) const MAX_EXTERNAL_ID: usize = 256;
 
 /// A field of a group has an invalid value. The error names the field, as SCIM does, and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid {field}: {why}")]
 pub struct InvalidGroup {
-    /// SCIM's name of the attribute.
+    /// The SCIM name of the attribute.
     pub field: &'static str,
-    /// What is wrong with the value.
+    /// The reason why the value is invalid.
     pub why: &'static str,
 }
 
@@ -40,41 +40,41 @@ impl Refusal for InvalidGroup {
     }
 }
 
-/// A leaf name: 1 to [`MAX_LEAF`] characters, no `/`, no `.` at its beginning.
+/// A leaf name: 1 to [`MAX_LEAF`] characters, with no `/` and no leading `.`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupName(String);
 
 impl GroupName {
-    /// Checks a name, and converts it to NFC.
+    /// Validates a name and converts it to NFC.
     ///
     /// # Errors
-    /// When the text is no valid name.
+    /// When the text is not a valid leaf name.
     pub fn parse(text: &str) -> Result<Self, InvalidGroup> {
         let fault = |why| InvalidGroup { field: "displayName", why };
-        // A character has at most four bytes, so a longer text is refused without looking at it.
+        // A character has at most four bytes, so longer text is rejected without being inspected.
         if text.is_empty() || text.len() > MAX_LEAF * 4 {
-            return Err(fault("has not 1 to 255 characters"));
+            return Err(fault("must have 1 to 255 characters"));
         }
         let name: String = text.nfc().collect();
         text::check(&name, 1, MAX_LEAF).map_err(|why| match why {
-            TextFault::Length => fault("has not 1 to 255 characters"),
-            TextFault::Character => fault("holds a character that is not allowed"),
+            TextFault::Length => fault("must have 1 to 255 characters"),
+            TextFault::Character => fault("contains a character that is not allowed"),
         })?;
         if !is_assigned(&name) || name.trim() != name {
-            return Err(fault("holds a character that is not allowed"));
+            return Err(fault("contains a character that is not allowed"));
         }
-        // Also refuses characters that are compared as if they were a slash or a dot.
+        // Also reject characters that compare equal to a slash or a dot.
         let compatible: String = name.nfkc().collect();
         if compatible.contains('/') {
-            return Err(fault("holds a /"));
+            return Err(fault("must not contain /"));
         }
         if compatible.starts_with('.') {
-            return Err(fault("begins with a dot"));
+            return Err(fault("must not begin with a dot"));
         }
         Ok(Self(name))
     }
 
-    /// The name.
+    /// Returns the name.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -82,17 +82,17 @@ impl GroupName {
 }
 
 pub(super) fn check_description(text: &str) -> Result<(), InvalidGroup> {
-    let fault = |_| InvalidGroup { field: "description", why: "is too long, or holds a character that is not allowed" };
+    let fault = |_| InvalidGroup { field: "description", why: "is too long, or contains a character that is not allowed" };
     text::check(text, 0, MAX_DESCRIPTION).map_err(fault)
 }
 
 pub(super) fn check_external_id(text: &str) -> Result<(), InvalidGroup> {
-    let fault = |_| InvalidGroup { field: "externalId", why: "is too long, or holds a character that is not allowed" };
+    let fault = |_| InvalidGroup { field: "externalId", why: "is too long, or contains a character that is not allowed" };
     text::check(text, 0, MAX_EXTERNAL_ID).map_err(fault)
 }
 
-/// Checks the attributes of a group. A node of the first level does not know them: when it changes the group, it writes the
-/// record without them.
+/// Validates the attributes of a group. A node at the first cluster level does not know them, and would drop them when
+/// it updates the group.
 pub(super) fn check_attributes(attributes: &[Attribute], level: Level) -> Result<(), InvalidGroup> {
     if !attributes.is_empty() && level < ATTRIBUTES_SINCE {
         let why = "can be set once the cluster's upgrade is finalised";

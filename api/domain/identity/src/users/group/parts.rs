@@ -1,4 +1,4 @@
-//! Setting and removing one label or attribute of a group.
+//! Sets and removes single labels and attributes of a group.
 
 use raft_store_core::{Stored, Tx};
 
@@ -10,10 +10,10 @@ use crate::ids::{GroupId, RealmId};
 use crate::user::{Attribute, Label};
 use crate::{Decided, refuse};
 
-/// Adds a label, or replaces the one of this prefix and name.
+/// Adds a label, or replaces the one with the same prefix and name.
 ///
 /// # Errors
-/// Inner: no such group, or a label at fault.
+/// Returns an inner error if the group does not exist or the label is invalid.
 pub fn set_label(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -27,10 +27,10 @@ pub fn set_label(
     })
 }
 
-/// Removes one label; nothing happens if there is none of this prefix and name.
+/// Removes the label with this prefix and name, if there is one.
 ///
 /// # Errors
-/// Inner: no such group.
+/// Returns an inner error if the group does not exist.
 pub fn remove_label(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -45,10 +45,10 @@ pub fn remove_label(
     })
 }
 
-/// Adds an attribute, or replaces the one of this name.
+/// Adds an attribute, or replaces the one with the same name.
 ///
 /// # Errors
-/// Inner: no such group, or an attribute at fault.
+/// Returns an inner error if the group does not exist or the attribute is invalid.
 pub fn set_attribute(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -63,10 +63,10 @@ pub fn set_attribute(
     })
 }
 
-/// Removes one attribute; nothing happens if there is none of this name.
+/// Removes the attribute with this name, if there is one.
 ///
 /// # Errors
-/// Inner: no such group.
+/// Returns an inner error if the group does not exist.
 pub fn remove_attribute(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -80,7 +80,7 @@ pub fn remove_attribute(
     })
 }
 
-/// The labels that have another prefix or name.
+/// Returns the labels except the one with this prefix and name.
 fn others(labels: Vec<Label>, prefix: &str, name: &str) -> impl Iterator<Item = Label> {
     labels.into_iter().filter(move |known| known.prefix != prefix || known.name != name)
 }

@@ -1,11 +1,11 @@
-//! Removing what hangs on somebody who is being deleted.
+//! Removes the memberships and manager roles of a user who is being deleted.
 
 use raft_store_core::{Abort, Read, Tx};
 
 use super::record::{GroupManagers, GroupsManagedBy, GroupsOfUser, Memberships};
 use crate::ids::{RealmId, UserId};
 
-/// Removes at most `limit` of their memberships; says how many.
+/// Removes at most `limit` of the user's memberships, and returns how many were removed.
 pub(crate) fn purge_memberships(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let mut removed = 0;
     for stored in tx.all::<GroupsOfUser>(&(realm.clone(), user))?.into_iter().take(limit) {
@@ -14,7 +14,7 @@ pub(crate) fn purge_memberships(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, 
     Ok(removed)
 }
 
-/// Removes at most `limit` of their managements; says how many.
+/// Removes at most `limit` of the user's group manager records, and returns how many were removed.
 pub(crate) fn purge_managements(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let mut removed = 0;
     for stored in tx.all::<GroupsManagedBy>(&(realm.clone(), user))?.into_iter().take(limit) {

@@ -7,56 +7,57 @@ use crate::tables;
 use crate::text::fold;
 use crate::user::{Attribute, Label};
 
-/// Stands for "no parent" in keys: no group has this id.
+/// The ID that means "no parent" in keys. No group has this ID.
 pub const ROOT: GroupId = GroupId([0; 16]);
 
-/// A group: its leaf name and its parent. The full name is never stored.
+/// A group's record, with its leaf name and its parent. The full name is never stored.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Group {
-    /// The leaf, NFC; unique among its siblings when folded.
+    /// The leaf name, in NFC. Its folded form is unique among the group's siblings.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// The parent's id; empty: none.
+    /// The parent's ID; empty for a top-level group.
     #[prost(bytes = "vec", tag = "2")]
     pub parent: Vec<u8>,
-    /// For people.
+    /// A human-readable description.
     #[prost(string, tag = "3")]
     pub description: String,
-    /// By prefix and name. `wlcg.optional-group` makes it optional.
+    /// The labels, identified by prefix and name. `wlcg.optional-group` makes the group optional.
     #[prost(message, repeated, tag = "4")]
     pub labels: Vec<Label>,
-    /// The provisioning client's own id of it.
+    /// The external ID assigned by the provisioning client.
     #[prost(string, tag = "5")]
     pub external_id: String,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
-    /// When a field last changed, cluster time in ms. Not its members: people join side by side.
+    /// When a field last changed, as cluster time in ms. Membership changes do not update it, so that users can join
+    /// concurrently.
     #[prost(uint64, tag = "7")]
     pub modified_ms: u64,
-    /// Attributes, each name once. They say something of the group, and travel in no token.
+    /// The attributes, with unique names. They describe the group and are not included in any token.
     #[prost(message, repeated, tag = "8")]
     pub attributes: Vec<Attribute>,
-    /// The identity manager whose group it is; empty: the realm's own.
+    /// The identity source that owns the group; empty for a local group.
     #[prost(string, tag = "9")]
     pub manager: String,
 }
 
 impl Group {
-    /// The parent, if it has one.
+    /// Returns the parent's ID, if the group has a parent.
     #[must_use]
     pub fn parent(&self) -> Option<GroupId> {
         <[u8; 16]>::try_from(self.parent.as_slice()).ok().map(GroupId)
     }
 
-    /// Whether tokens carry it only when it is asked for by name.
+    /// Returns whether tokens include the group only when it is requested by name.
     #[must_use]
     pub fn is_optional(&self) -> bool {
         self.labels.iter().any(|label| label.prefix.is_empty() && label.name == "wlcg.optional-group")
     }
 }
 
-/// Groups by realm and id.
+/// Groups by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Groups;
 
@@ -69,7 +70,7 @@ impl Table for Groups {
     const NAME: &'static str = "groups";
 }
 
-/// A group by its parent ([`ROOT`]: none) and folded leaf name.
+/// The index of groups by parent ([`ROOT`] for top-level groups) and folded leaf name.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupByName;
 
@@ -86,7 +87,7 @@ impl Index for GroupByName {
 
 impl Unique for GroupByName {}
 
-/// Groups by the provisioning client's id.
+/// The index of groups by external ID.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupByExternalId;
 
@@ -101,7 +102,7 @@ impl Index for GroupByExternalId {
     }
 }
 
-/// The direct subgroups of a group ([`ROOT`]: the groups without parent), by name.
+/// The direct subgroups of a group, or the top-level groups for [`ROOT`], by name.
 #[derive(Clone, Copy, Debug)]
 pub struct Subgroups;
 
@@ -115,19 +116,19 @@ impl Set for Subgroups {
     }
 }
 
-/// A membership. It counts only while the person is in every group above, too.
+/// A user's membership in a group. It is in effect only while the user is also in all of the group's ancestors.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Membership {
-    /// When it was made, cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub created_ms: u64,
-    /// From when it counts, cluster time in ms; zero: from its making.
+    /// When the membership takes effect, as cluster time in ms; zero means from its creation.
     #[prost(uint64, tag = "2")]
     pub starts_ms: u64,
-    /// When it ends, cluster time in ms; zero: never.
+    /// When the membership expires, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "3")]
     pub ends_ms: u64,
-    /// A [`crate::user::Provenance`].
+    /// The source of the membership, as a stored [`crate::user::Provenance`].
     #[prost(int32, tag = "4")]
     pub provenance: i32,
 }
@@ -163,7 +164,7 @@ impl Index for MembersByGroup {
     }
 }
 
-/// Every membership of somebody.
+/// All memberships of one user.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupsOfUser;
 
@@ -177,7 +178,7 @@ impl Set for GroupsOfUser {
     }
 }
 
-/// Every membership in a group.
+/// All memberships in one group.
 #[derive(Clone, Copy, Debug)]
 pub struct MembersOfGroup;
 
@@ -191,10 +192,10 @@ impl Set for MembersOfGroup {
     }
 }
 
-/// A person manages a group.
+/// The record that makes a user a permanent manager of a group.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Management {
-    /// Since when, cluster time in ms.
+    /// When the user became a manager, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub created_ms: u64,
 }
@@ -241,7 +242,7 @@ impl Set for ManagersOfGroup {
     }
 }
 
-/// Managed groups by person.
+/// The groups that one user manages.
 #[derive(Clone, Copy, Debug)]
 pub struct GroupsManagedBy;
 

@@ -1,4 +1,4 @@
-//! Deleting a group that has members: one write deletes the group, and a job removes the memberships (store.md 4).
+//! Deletes a group that has members: one write deletes the group, and a job removes the memberships (store.md 4).
 
 use raft_store_core::{Abort, Read, Table, TableId, Tx, TxDecision, View};
 
@@ -10,16 +10,16 @@ use crate::ids::{GroupId, RealmId};
 use crate::user::Purge;
 use crate::{Decided, refuse, tables};
 
-/// Memberships that one step removes: each is four mutations of the 1024 that a transaction may hold.
+/// The number of memberships that one step removes. Each takes four of the 1024 mutations that a transaction may hold.
 const STEP: usize = 100;
 
 /// Deleted groups that still have membership rows. These rows have no effect, because their group is gone.
 pub struct GroupRemains;
 
-/// The record of such a group.
+/// The record of a deleted group whose memberships are still being removed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Remains {
-    /// When the group was deleted, cluster time in ms.
+    /// When the group was deleted, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub deleted_ms: u64,
 }
@@ -33,11 +33,11 @@ impl Table for GroupRemains {
     const NAME: &'static str = "group remains";
 }
 
-/// Deletes a group without subgroups, even if it has members. From the commit on nobody is in it, and its name is free.
-/// [`remove_step`] removes the membership rows later.
+/// Deletes a group that has no subgroups, even if it has members. Once this commits, the group has no members and its
+/// name is free. [`remove_step`] removes the membership rows later.
 ///
 /// # Errors
-/// Inner: see [`DeleteGroupError`]; nothing is written then.
+/// Returns [`DeleteGroupError`] as the inner error, in which case nothing is written.
 pub fn delete_with_members(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -61,7 +61,7 @@ pub fn delete_with_members(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes some of a deleted group's membership rows. May run twice, or on two nodes.
+/// Removes a batch of a deleted group's membership rows. It is safe to run twice, or on two nodes.
 ///
 /// # Errors
 /// When storage fails.
@@ -81,7 +81,7 @@ pub fn remove_step(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId) -> Result<TxDe
     Ok(TxDecision::Commit(Purge::Done))
 }
 
-/// The deleted groups, in all realms, that still have membership rows; at most `limit`.
+/// Lists at most `limit` deleted groups, across all realms, that still have membership rows.
 ///
 /// # Errors
 /// When storage fails.
@@ -133,7 +133,7 @@ mod tests {
         group(&world, GroupId([8; 16])).expect("its name is free");
         assert!(group(&world, GROUP).is_err(), "its id is not");
 
-        // The leader takes a step and fails; the next leader finds the rest in the replicated state and goes on.
+        // The leader runs one step and fails. The next leader finds the rest in the replicated state and continues.
         let pending = || world.store.look(|view| being_removed(view, 10)).unwrap();
         let step = || world.store.run(|tx| remove_step(tx, &vo(), GROUP)).unwrap();
         assert_eq!((pending(), step()), (vec![(vo(), GROUP)], Purge::More));

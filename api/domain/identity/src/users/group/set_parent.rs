@@ -1,4 +1,4 @@
-//! Moving a group, with all below it, to another place in the tree.
+//! Moves a group, with all its descendants, to another parent.
 
 use std::collections::BTreeSet;
 
@@ -16,50 +16,52 @@ use crate::references::{self, GroupNameError};
 use crate::user::{self, Provenance};
 use crate::{Decided, refuse, restore};
 
-/// Members that a moved group may have: reading the groups of each takes two of the 1024 guards that a transaction may
-/// hold.
+/// The maximum number of members of a group that is moved. Reading each member's groups takes two of the 1024 guards
+/// that a transaction may hold.
 pub const MAX_MOVED_MEMBERS: usize = 20;
-/// Memberships that a move may write, in the groups above and below. Each takes at most four of the 1024 mutations that
-/// a transaction may hold: the record, its index entry, the epoch of its group and a held end date.
+/// The maximum number of memberships that a move may write, in ancestor and descendant groups. Each takes at most four
+/// of the 1024 mutations that a transaction may hold: the record, its index entry, the epoch of its group and a held
+/// end date.
 pub const MAX_MOVED_MEMBERSHIPS: usize = 160;
-/// Groups below the moved one, which must all fit in the new place: checking each takes a guard.
+/// The maximum number of descendants of a group that is moved. All must fit under the new parent, and checking each
+/// takes a guard.
 const MAX_TRIED: usize = 100;
 
-/// Why a group was not moved.
+/// An error from moving a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MoveGroupError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NotFound,
-    /// There is no such parent.
+    /// The parent group does not exist.
     #[error("no such parent group")]
     NoSuchParent,
-    /// The group would be below itself.
-    #[error("a group can't be below itself")]
+    /// The group would become its own descendant.
+    #[error("a group cannot be moved under itself or one of its subgroups")]
     Cycle,
-    /// A group there has its name.
-    #[error("a group with this name exists there")]
+    /// The new parent already has a subgroup with this name.
+    #[error("a group with this name already exists under the new parent")]
     NameTaken,
-    /// References to the name prevent it.
+    /// References to groups by name prevent the change.
     #[error(transparent)]
     Name(GroupNameError),
-    /// More than [`MAX_DEPTH`] groups in a chain.
-    #[error("more than {MAX_DEPTH} groups in a chain")]
+    /// A group would be more than [`MAX_DEPTH`] levels deep.
+    #[error("groups can be nested at most {MAX_DEPTH} levels deep")]
     TooDeep,
     /// A full name would have more than [`MAX_FULL_NAME`] characters.
     #[error("a full name would have more than {MAX_FULL_NAME} characters")]
     NameTooLong,
-    /// There are more groups below it than one transaction can check.
-    #[error("a group with more than {MAX_TRIED} groups below it can't be moved")]
+    /// The group has more descendants than one transaction can check.
+    #[error("a group with more than {MAX_TRIED} subgroups in total cannot be moved")]
     TooManyBelow,
-    /// There are more members than one transaction can add to the groups above.
-    #[error("a group with more than {MAX_MOVED_MEMBERS} members can't be moved")]
+    /// The group has more members than one transaction can add to the new ancestors.
+    #[error("a group with more than {MAX_MOVED_MEMBERS} members cannot be moved")]
     TooManyMembers,
-    /// There are more memberships to be written than one transaction may hold.
-    #[error("a move that would change more than {MAX_MOVED_MEMBERSHIPS} memberships is not possible")]
+    /// The move would write more memberships than one transaction may hold.
+    #[error("the move would change more than {MAX_MOVED_MEMBERSHIPS} memberships, which is the limit")]
     TooManyMemberships,
-    /// A member can't be in the groups above.
-    #[error("a member can't be in the groups above: {0}")]
+    /// A member cannot join the new ancestors.
+    #[error("a member cannot be added to the new parent groups: {0}")]
     Member(MemberError),
 }
 
@@ -79,11 +81,12 @@ impl Refusal for MoveGroupError {
     }
 }
 
-/// Moves a group below `parent` (`None`: to the root). Its members join the new groups above it, and their memberships
-/// are cut to those they have there. They also stay in the groups that were above it before.
+/// Moves a group under `parent`, or to the top level for `None`. Its members join the new ancestors, and their
+/// memberships are clamped to those they already have there. They also remain members of the former ancestors.
 ///
 /// # Errors
-/// Inner: see [`MoveGroupError`]. The transaction may then hold a part of the move, and must not be committed.
+/// Returns [`MoveGroupError`] as the inner error. The transaction may then hold part of the move, and must not be
+/// committed.
 pub fn set_parent(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -111,7 +114,8 @@ pub fn set_parent(
         Ok(below) => below,
         Err(error) => return refuse(error),
     };
-    // Members join the groups above, and those of a group with a role may only count at the new place.
+    // Members join the new ancestors, and memberships in a group that has a role may take effect only under the new
+    // parent.
     let concerned: Vec<GroupId> =
         above.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
     access::at_least(tx, realm, caller, Whose::Groups(&concerned))?;
@@ -149,7 +153,7 @@ pub fn set_parent(
     }
 }
 
-/// The writes that are needed for the members of the first group of `chain`, in the groups above it and in those below.
+/// Plans the writes for the members of the first group of `chain`, in its ancestors and descendants.
 fn joinings(
     tx: &Tx<'_>,
     realm: &RealmId,
@@ -174,7 +178,7 @@ fn joinings(
     Ok(if writes > MAX_MOVED_MEMBERSHIPS { Err(MoveGroupError::TooManyMemberships) } else { Ok(out) })
 }
 
-/// The members, without users who are being deleted; `None`: there are too many.
+/// Returns a group's members, excluding users who are being deleted, or `None` if there are too many.
 fn members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(UserId, Membership)>>, Abort> {
     let all: Vec<Stored<Memberships>> = tx.all::<MembersOfGroup>(&(realm.clone(), id))?;
     if all.len() > MAX_MOVED_MEMBERS {
@@ -189,8 +193,8 @@ fn members(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Vec<(User
     Ok(Some(out))
 }
 
-/// Whether a group and all groups below it fit below `depth` groups, whose names take `length` characters of each full
-/// name. Returns the groups below it.
+/// Checks that a group and its descendants fit under `depth` ancestors, whose names take `length` characters of each
+/// full name. Returns the descendants.
 fn fits(
     tx: &Tx<'_>,
     realm: &RealmId,
@@ -290,7 +294,7 @@ mod tests {
         assert_eq!(ends, [(GroupId([1; 16]), START.0 + 5_000), (GroupId([2; 16]), START.0 + 5_000)]);
     }
 
-    /// A move that is too large for a transaction is refused with an error of its own, and every other move succeeds.
+    /// A move that is too large for a transaction is rejected with a specific error, and every other move succeeds.
     #[test]
     fn a_move_that_would_not_fit_into_a_transaction_is_refused() {
         let members = MAX_MOVED_MEMBERS;
@@ -322,7 +326,7 @@ mod tests {
         }
     }
 
-    /// Each membership that is cut is in another group, which takes the most mutations.
+    /// Each shortened membership is in a different group, which takes the most mutations.
     #[test]
     fn what_a_move_cuts_below_counts_as_well() {
         let ends = Span { starts_ms: 0, ends_ms: START.0 + 9_000 };

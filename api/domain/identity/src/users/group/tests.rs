@@ -34,7 +34,7 @@ pub(super) fn leave(world: &World, user: u8, group: u8) -> Result<(), MemberErro
     world.decided(|tx| remove_member(tx, &vo(), uid(user), gid(group), &root()))
 }
 
-/// Full names of the groups that a user is in now.
+/// Returns the full names of a user's current groups.
 pub(super) fn groups(world: &World, user: u8) -> Vec<String> {
     let groups = world.store.look(|view| groups_of(view, &vo(), uid(user))).unwrap();
     groups.into_iter().map(|group| group.full_name).collect()
@@ -60,7 +60,7 @@ fn until(ends: u64) -> Span {
     Span { starts_ms: 0, ends_ms: START.0 + ends }
 }
 
-/// The groups 1 to 5 are a, a/b, a/b/c, a/d and e. There are three users.
+/// Creates three users and the groups 1 to 5: a, a/b, a/b/c, a/d and e.
 fn world() -> World {
     let world = World::new();
     for (n, name, parent) in [(1, "a", None), (2, "b", Some(1)), (3, "c", Some(2)), (4, "d", Some(1)), (5, "e", None)] {
@@ -236,7 +236,7 @@ fn a_membership_counts_from_its_start_to_its_end() {
     assert_eq!(groups(&world, 1), ["a", "a/b"]);
     world.pass(1);
     assert_eq!(groups(&world, 1).len(), 0);
-    // A membership that has ended leaves no trace.
+    // An expired membership leaves no trace.
     join(&world, 1, 2, None).unwrap();
     assert_eq!(groups(&world, 1), ["a", "a/b"]);
 }
@@ -247,7 +247,8 @@ fn no_membership_reaches_beyond_the_one_above() {
     join(&world, 1, 1, Some(until(20_000))).unwrap();
     assert_eq!(join(&world, 1, 3, None).unwrap().ends_ms, START.0 + 20_000);
     assert_eq!(join(&world, 1, 4, Some(until(10_000))).unwrap().ends_ms, START.0 + 10_000);
-    // A longer membership above does not lengthen those below; a shorter one cuts them.
+    // Extending the membership in a parent group does not extend those in its descendants, but shortening it shortens
+    // them.
     join(&world, 1, 1, Some(Span::ALWAYS)).unwrap();
     assert_eq!(join(&world, 1, 3, None).unwrap().ends_ms, START.0 + 20_000);
     join(&world, 1, 1, Some(until(5_000))).unwrap();
@@ -280,7 +281,7 @@ fn a_membership_that_would_never_count_is_refused() {
     join(&world, 1, 1, Some(until(1_000))).unwrap();
     let later = Span { starts_ms: START.0 + 1_000, ends_ms: 0 };
     assert_eq!(join(&world, 1, 2, Some(later)), Err(MemberError::Span));
-    // If the membership above now begins after the one below ends, the one below is deleted.
+    // If the parent membership now starts after the subgroup membership expires, the latter is deleted.
     join(&world, 1, 2, Some(until(500))).unwrap();
     join(&world, 1, 1, Some(Span { starts_ms: START.0 + 600, ends_ms: 0 })).unwrap();
     assert_eq!(rows(&world, 1), 1);
@@ -346,7 +347,7 @@ fn groups_that_somebody_may_be_in_are_counted() {
         add(n).unwrap();
     }
     assert_eq!(add(MAX_MEMBERSHIPS - 1).unwrap_err(), MemberError::TooMany);
-    // One transaction can cut or delete as many memberships as a user may have.
+    // One transaction can shorten or delete as many memberships as a user may have.
     join(&world, 1, 1, Some(until(5_000))).unwrap();
     leave(&world, 1, 1).unwrap();
     assert_eq!(rows(&world, 1), 0);

@@ -1,4 +1,4 @@
-//! What is true of every group tree, after any sequence of operations.
+//! Invariants of every group tree, after any sequence of operations.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Changing a group. A rename is one write: the groups below keep the parent's id.
+//! Updates groups. A rename is a single write, because subgroups refer to their parent by ID.
 
 use raft_store_core::{Abort, Level, Read, Revision, Stored, Tx, TxDecision};
 use serde_json::{Map, Value, json};
@@ -13,47 +13,47 @@ use crate::references::{self, GroupNameError};
 use crate::user::{Attribute, Label, check_labels};
 use crate::{Decided, refuse};
 
-/// Groups below one that gets a longer name: checking the full name of each takes one of the 1024 guards of a
-/// transaction.
+/// The maximum number of descendants of a group that gets a longer name. Checking each one's full name takes one of the
+/// 1024 guards of a transaction.
 const MAX_TRIED: usize = 200;
 
-/// The fields to set; those that are `None` stay. An empty text or list unsets.
+/// The fields to set. Fields that are `None` are unchanged, and an empty string or list unsets a field.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GroupPatch {
     /// The leaf name.
     pub name: Option<String>,
-    /// Free text for people.
+    /// A human-readable description.
     pub description: Option<String>,
-    /// Each prefix and name at most once; replaces all labels.
+    /// Replaces all labels. Each combination of prefix and name may occur only once.
     pub labels: Option<Vec<Label>>,
-    /// Each name at most once; replaces all attributes.
+    /// Replaces all attributes. Each name may occur only once.
     pub attributes: Option<Vec<Attribute>>,
-    /// The id that the provisioning client gave it.
+    /// The external ID assigned by the provisioning client.
     pub external_id: Option<String>,
 }
 
-/// Why a group was not changed.
+/// An error from updating a group.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UpdateGroupError {
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NotFound,
-    /// The group was changed since the given revision.
-    #[error("the group was changed meanwhile")]
+    /// The group has been modified since the given revision.
+    #[error("the group has been modified since it was read")]
     Changed,
-    /// A sibling has this name.
-    #[error("a group with this name exists there")]
+    /// A sibling group has this name.
+    #[error("a group with this name already exists under the same parent")]
     NameTaken,
-    /// References to the name prevent it.
+    /// References to groups by name prevent the change.
     #[error(transparent)]
     Name(GroupNameError),
-    /// Its full name, or that of a group below, would have more than [`MAX_FULL_NAME`] characters.
+    /// The full name of the group or of a descendant would have more than [`MAX_FULL_NAME`] characters.
     #[error("a full name would have more than {MAX_FULL_NAME} characters")]
     NameTooLong,
-    /// There are more groups below it than one transaction can check.
-    #[error("a group with more than {MAX_TRIED} groups below it cannot be given a longer name")]
+    /// The group has more descendants than one transaction can check.
+    #[error("a group with more than {MAX_TRIED} subgroups in total cannot be given a longer name")]
     TooManyBelow,
-    /// A field is at fault.
+    /// A field has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidGroup),
 }
@@ -75,10 +75,10 @@ impl Refusal for UpdateGroupError {
     }
 }
 
-/// Sets fields.
+/// Updates a group's fields.
 ///
 /// # Errors
-/// Inner: see [`UpdateGroupError`]; nothing is written then.
+/// Returns [`UpdateGroupError`] as the inner error, in which case nothing is written.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -125,8 +125,8 @@ pub fn update(
 }
 
 impl GroupPatch {
-    /// The right that this change needs. Managers may change a group's description, but nothing that tokens say about
-    /// it.
+    /// Returns the permission that this change needs. Group managers may change a group's description, but nothing that
+    /// tokens expose.
     fn right(&self, id: GroupId, group: Option<&Stored<Groups>>) -> Right {
         let Some(Stored { row, .. }) = group else { return Right::ManageGroup(id) };
         let differs = |new: &Option<String>, old: &String| new.as_ref().is_some_and(|new| new != old);
@@ -165,7 +165,7 @@ impl GroupPatch {
     }
 }
 
-/// Whether every full name in the subtree may grow by this many characters.
+/// Checks that every full name in the subtree can grow by this many characters.
 fn fits(tx: &Tx<'_>, realm: &RealmId, id: GroupId, longer_by: usize) -> Result<Result<(), UpdateGroupError>, Abort> {
     let Some(chain) = chain(tx, realm, id)? else { return Ok(Err(UpdateGroupError::NotFound)) };
     let mut rest = vec![(id, joined(&chain).chars().count() + longer_by)];

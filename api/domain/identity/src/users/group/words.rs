@@ -1,4 +1,4 @@
-//! Groups that a setting of the realm names: those that people apply to, and those that everybody joins.
+//! Lists of groups in realm settings, such as the groups that users can request at registration and the default groups.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -8,20 +8,20 @@ use super::record::Groups;
 use crate::ids::{GroupId, RealmId};
 use crate::realm::{self, Realm};
 
-/// A setting that names groups, by full name or id, between commas.
+/// A comma-separated list of groups, each given by full name or ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupWords<'a>(Vec<&'a str>);
 
-/// It names a group that can't be.
+/// The error for a list that contains an invalid group name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a list of groups")]
 pub struct InvalidWords;
 
 impl<'a> GroupWords<'a> {
-    /// Reads a setting.
+    /// Parses the value of a setting.
     ///
     /// # Errors
-    /// When it is none.
+    /// When an entry is not a valid group name.
     pub fn parse(text: &'a str) -> Result<Self, InvalidWords> {
         let words: Vec<&str> = text.split(',').map(str::trim).filter(|word| !word.is_empty()).collect();
         let is_name = |word: &&str| {
@@ -33,12 +33,13 @@ impl<'a> GroupWords<'a> {
         if words.iter().all(is_name) { Ok(Self(words)) } else { Err(InvalidWords) }
     }
 
-    /// How many it names.
+    /// Returns the number of entries.
     pub(crate) const fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// The groups, each once, and the words that name none: groups can be deleted and renamed.
+    /// Returns the listed groups without duplicates, and the entries that match no group, since groups can be deleted
+    /// and renamed.
     ///
     /// # Errors
     /// When storage fails.
@@ -57,27 +58,27 @@ impl<'a> GroupWords<'a> {
 }
 
 impl Realm {
-    /// The groups that people can apply to together with their account.
+    /// Returns the groups that users can request when they register.
     #[must_use]
     pub fn registration_groups(&self) -> GroupWords<'_> {
-        // Checked when it was set.
+        // The setting was validated when it was set.
         GroupWords::parse(&self.registration_groups).unwrap_or(GroupWords(Vec::new()))
     }
 
-    /// The groups that every new person joins.
+    /// Returns the groups that every new user joins.
     #[must_use]
     pub fn default_groups(&self) -> GroupWords<'_> {
         GroupWords::parse(&self.default_groups).unwrap_or(GroupWords(Vec::new()))
     }
 
-    /// The groups whose members have to have a second factor.
+    /// Returns the groups whose members must have a second factor.
     #[must_use]
     pub fn second_factor_groups(&self) -> GroupWords<'_> {
         GroupWords::parse(&self.second_factor_groups).unwrap_or(GroupWords(Vec::new()))
     }
 }
 
-/// Whether people can apply to a group together with their account.
+/// Returns whether users can request this group when they register.
 pub(crate) fn takes_applications(read: &impl Read, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
     let Some(stored) = realm::get(read, realm)? else { return Ok(false) };
     let (groups, _) = stored.row.registration_groups().find(read, realm)?;

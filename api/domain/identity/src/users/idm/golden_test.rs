@@ -1,4 +1,4 @@
-//! The bytes of the records.
+//! Checks the stored encoding of identity source records.
 
 use prost::Message as _;
 

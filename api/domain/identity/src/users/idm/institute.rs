@@ -1,4 +1,4 @@
-//! The stored records of SAML identity providers, from their metadata.
+//! The stored records of SAML identity providers (IdPs), taken from their metadata.
 
 use std::collections::BTreeMap;
 
@@ -7,42 +7,43 @@ use raft_store_core::{Level, Table, TableId};
 use crate::ids::{ManagerId, RealmId};
 use crate::tables;
 
-/// An institute's record. It counts only while its [`Feed`](super::Feed) does. Addresses that it does not have are empty.
+/// The record of a SAML IdP. It is valid only while its [`Feed`](super::Feed) is. URLs that the IdP does not have are
+/// empty.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct InstituteRecord {
-    /// Its entity id.
+    /// The IdP's entity ID.
     #[prost(string, tag = "1")]
     pub entity_id: String,
-    /// What it is called, by language.
+    /// Its display names by language.
     #[prost(btree_map = "string, string", tag = "2")]
     pub names: BTreeMap<String, String>,
-    /// Further words by which people look for it.
+    /// Additional keywords by which users can search for it.
     #[prost(string, tag = "3")]
     pub keywords: String,
-    /// Those of its signing keys, in DER.
+    /// The certificates of its signing keys, in DER.
     #[prost(bytes = "vec", repeated, tag = "4")]
     pub certificates: Vec<Vec<u8>>,
-    /// Where people sign in.
+    /// The URL at which users sign in.
     #[prost(string, tag = "5")]
     pub sign_in_url: String,
-    /// Where it takes requests to log out.
+    /// The URL that receives logout requests.
     #[prost(string, tag = "6")]
     pub logout_url: String,
-    /// Where it takes the answers to its own.
+    /// The URL that receives responses to the IdP's own logout requests.
     #[prost(string, tag = "7")]
     pub logout_response_url: String,
-    /// The domains for which it may speak.
+    /// The domains for which the IdP is authoritative.
     #[prost(string, repeated, tag = "8")]
     pub scopes: Vec<String>,
     /// Its entity categories and certifications.
     #[prost(string, repeated, tag = "9")]
     pub categories: Vec<String>,
-    /// When its own description ends, in seconds since 1970.
+    /// When the IdP's own metadata entry expires, in seconds since 1970.
     #[prost(uint64, optional, tag = "10")]
     pub valid_until: Option<u64>,
 }
 
-/// Institutes by realm, identity manager, and the SHA-256 of their source's address and of their entity id.
+/// SAML IdPs by realm, identity source, and the SHA-256 hashes of their feed's URL and of their entity ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Institutes;
 

@@ -1,7 +1,8 @@
-//! Identity managers: directories and providers from which people come.
+//! Identity sources: the directories and identity providers that users come from.
 //!
-//! Here are their records, and what sessions and tokens rest on: whose a person is, and who has suspended them. What their settings
-//! mean is in `woad-identity-sources`. Somebody without a [`Managed`](crate::user::Managed) belongs to the realm itself.
+//! This module holds their records, and the facts that sessions and tokens depend on: which source owns a user, and who
+//! has suspended them. Their settings are interpreted in `woad-identity-sources`. A user without a
+//! [`Managed`](crate::user::Managed) is a local user of the realm.
 
 mod institute;
 mod posted_answer;
@@ -23,10 +24,11 @@ pub use synchronisation::{Feed, Report, Synchronisation, Synchronisations};
 use crate::ids::{ManagerId, RealmId};
 use crate::user::Users;
 
-/// From which level on there are any: nodes of 0.2 would let their people in by a password that is kept here.
+/// The cluster level from which identity sources exist. Nodes of 0.2 would let a source's users sign in with a local
+/// password.
 pub const SINCE: Level = Level::PEOPLE;
 
-/// One identity manager.
+/// Returns the identity source with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -34,7 +36,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: &ManagerId) -> Result<Option<S
     if read.level() < SINCE { Ok(None) } else { read.get::<IdentityManagers>(&(realm.clone(), id.clone())) }
 }
 
-/// All of a realm, by id.
+/// Lists a realm's identity sources in order of ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,7 +44,8 @@ pub fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<IdentityMana
     if read.level() < SINCE { Ok(Vec::new()) } else { read.all::<ManagersOfRealm>(realm) }
 }
 
-/// The identity manager that checks this person's password; `None`: it is kept here, if they have one.
+/// Returns the identity source that verifies this user's password, or `None` if their password, if any, is stored
+/// locally.
 ///
 /// # Errors
 /// When storage fails.
@@ -51,7 +54,7 @@ pub fn checker_of(read: &impl Read, person: &Stored<Users>) -> Result<Option<Man
     Ok(get(read, &person.key.0, &id)?.is_some_and(|manager| manager.row.checks_passwords).then_some(id))
 }
 
-/// Whether a user's identity source is deleted, no longer lists them, or last authenticated them too long ago.
+/// Returns whether a user's identity source is deleted, no longer lists them, or last authenticated them too long ago.
 pub(crate) fn is_unconfirmed(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort> {
     let (Some(managed), Some(id)) = (&person.row.managed, person.row.manager()?) else { return Ok(false) };
     if managed.missing {

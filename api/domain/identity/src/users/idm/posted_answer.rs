@@ -1,4 +1,5 @@
-//! Verified answers of institutes, between the form that another site posts and the request that has our cookies.
+//! Verified responses from SAML IdPs, stored between the cross-site form post and the following request, which carries
+//! our cookies.
 
 use raft_store_core::{Level, Table, TableId, Timestamp};
 
@@ -6,18 +7,18 @@ use crate::ids::RealmId;
 use crate::opaque::TokenHash;
 use crate::tables;
 
-/// An answer's record.
+/// The record of a verified SAML response.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PostedAnswer {
-    /// What it says, sealed.
+    /// The content of the response, sealed.
     #[prost(bytes = "vec", tag = "1")]
     pub sealed: Vec<u8>,
-    /// When it ends, cluster time in ms.
+    /// When the record expires, as cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
 }
 
-/// Answers by realm and the hash of a token that is good once.
+/// Verified SAML responses by realm and the hash of a single-use token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PostedAnswers;
 

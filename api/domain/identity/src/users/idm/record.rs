@@ -1,4 +1,4 @@
-//! The stored record of an identity manager.
+//! The stored record of an identity source.
 
 use std::collections::BTreeMap;
 
@@ -8,51 +8,51 @@ use woad_settings::idm::{Kind, LOCAL_PASSWORDS, NAME};
 use crate::ids::{ManagerId, RealmId};
 use crate::tables;
 
-/// An identity manager's record. The last three fields follow from its settings.
+/// An identity source's record. The last three fields are derived from its settings.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct IdentityManager {
-    /// How it is spoken to: `ldap`, `oidc`.
+    /// The protocol, such as `ldap` or `oidc`.
     #[prost(string, tag = "1")]
     pub kind: String,
-    /// The settings that are set, by name.
+    /// The settings that have a value, by name.
     #[prost(btree_map = "string, string", tag = "2")]
     pub settings: BTreeMap<String, String>,
-    /// The secret ones, each sealed.
+    /// The secret settings by name, each sealed.
     #[prost(btree_map = "string, bytes", tag = "3")]
     pub secrets: BTreeMap<String, Vec<u8>>,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub created_ms: u64,
-    /// Cluster time in ms.
+    /// The time of the last modification, as cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub modified_ms: u64,
-    /// Whether its people's passwords are checked there, and none that is kept here counts.
+    /// Whether the source verifies its users' passwords, in which case local passwords are not accepted.
     #[prost(bool, tag = "6")]
     pub checks_passwords: bool,
-    /// For how long after their last sign-in there its people get sessions and tokens; zero: for ever.
+    /// How long after their last sign-in at the source its users can get sessions and tokens; zero means indefinitely.
     #[prost(uint64, tag = "7")]
     pub vouches_for_ms: u64,
-    /// Whether its keys open its SCIM address.
+    /// Whether the source's keys give access to its SCIM endpoint.
     #[prost(bool, tag = "8")]
     pub takes_scim: bool,
 }
 
 impl IdentityManager {
-    /// Whether its users sign in there, and no administrator has allowed them local passwords.
+    /// Returns whether users sign in at the source itself, and no administrator has allowed them local passwords.
     #[must_use]
     pub fn forbids_local_passwords(&self) -> bool {
         Kind::ALL.iter().any(|kind| kind.is_provider() && kind.name() == self.kind)
             && self.settings.get(LOCAL_PASSWORDS.name).is_none_or(|value| value != "true")
     }
 
-    /// The name that users see, if it is not the id.
+    /// Returns the name shown to users, if one is set instead of the ID.
     #[must_use]
     pub fn display_name(&self) -> Option<&str> {
         self.settings.get(NAME.name).map(String::as_str).filter(|name| !name.is_empty())
     }
 }
 
-/// Identity managers by realm and id.
+/// Identity sources by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct IdentityManagers;
 
@@ -66,7 +66,7 @@ impl Table for IdentityManagers {
     const SINCE: Level = Level::PEOPLE;
 }
 
-/// A realm's identity managers.
+/// The identity sources of one realm.
 #[derive(Clone, Copy, Debug)]
 pub struct ManagersOfRealm;
 

@@ -1,4 +1,4 @@
-//! The keys that open an identity manager's SCIM address.
+//! The keys that give access to an identity source's SCIM endpoint.
 
 use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Timestamp};
 
@@ -7,21 +7,21 @@ use crate::ids::{ManagerId, RealmId};
 use crate::opaque::TokenHash;
 use crate::{restore, tables};
 
-/// A key's record. All times are cluster time in ms.
+/// The record of a SCIM key. All times are cluster time in ms.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ScimKey {
-    /// When it was made.
+    /// When the key was created.
     #[prost(uint64, tag = "1")]
     pub created_ms: u64,
-    /// When it ends; zero: never.
+    /// When the key expires; zero means never.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
-    /// When it was last used, to within an hour; zero: never.
+    /// When the key was last used, to within an hour; zero means never.
     #[prost(uint64, tag = "3")]
     pub used_ms: u64,
 }
 
-/// Keys by realm, identity manager and hash.
+/// SCIM keys by realm, identity source and hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScimKeys;
 
@@ -38,7 +38,7 @@ impl Table for ScimKeys {
     }
 }
 
-/// An identity manager's keys.
+/// The SCIM keys of one identity source.
 #[derive(Clone, Copy, Debug)]
 pub struct KeysOfManager;
 
@@ -52,7 +52,8 @@ impl Set for KeysOfManager {
     }
 }
 
-/// Whether a key still counts. None from before a restore does: it may have been removed since the restored point.
+/// Returns whether a key is still valid. Keys from before a restore are not, because they may have been removed after
+/// the restore point.
 ///
 /// # Errors
 /// When storage fails.
@@ -60,7 +61,7 @@ pub fn key_counts(read: &impl Read, key: &Stored<ScimKeys>) -> Result<bool, Abor
     Ok(!restore::is_of_past_life(read, key.revision)?)
 }
 
-/// The key with this hash, if it opens the manager's SCIM address now.
+/// Returns the key with this hash, if it currently gives access to the identity source's SCIM endpoint.
 ///
 /// # Errors
 /// When storage fails.

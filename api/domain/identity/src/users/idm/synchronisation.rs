@@ -1,4 +1,4 @@
-//! The stored record of how the reading of a directory, or of SAML metadata, went.
+//! The stored state of the synchronisation with a directory or with SAML metadata.
 
 use raft_store_core::{Level, Table, TableId};
 use schemars::JsonSchema;
@@ -7,119 +7,119 @@ use serde::Serialize;
 use crate::ids::{ManagerId, RealmId};
 use crate::tables;
 
-/// What one run found. In a run over metadata, what is counted is institutes.
+/// The result of one synchronisation run. For SAML metadata, the counts refer to identity providers.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
 pub struct Report {
-    /// When it began, cluster time in ms.
+    /// When the run started, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub began_ms: u64,
-    /// When it ended, cluster time in ms.
+    /// When the run finished, as cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub ended_ms: u64,
-    /// Whether it read everybody, and not only those who were changed.
+    /// Whether this was a full sync, which reads all users rather than only those that changed.
     #[prost(bool, tag = "3")]
     pub full: bool,
-    /// Whether it only counted what it would do.
+    /// Whether this was a dry run, which only counts the changes it would make.
     #[prost(bool, tag = "4")]
     pub dry_run: bool,
-    /// Why it broke off; empty: it did not.
+    /// The error that stopped the run; empty if there was none.
     #[prost(string, tag = "5")]
     pub fault: String,
-    /// People whom the directory listed.
+    /// The number of users that the directory listed.
     #[prost(uint64, tag = "6")]
     pub read: u64,
-    /// New accounts.
+    /// The number of accounts created.
     #[prost(uint64, tag = "7")]
     pub created: u64,
-    /// Accounts that were changed.
+    /// The number of accounts updated.
     #[prost(uint64, tag = "8")]
     pub changed: u64,
-    /// Accounts that came from another identity manager.
+    /// The number of accounts moved from another identity source.
     #[prost(uint64, tag = "9")]
     pub moved: u64,
-    /// Accounts that were suspended.
+    /// The number of accounts suspended.
     #[prost(uint64, tag = "10")]
     pub suspended: u64,
-    /// People who got no account.
+    /// The number of users for whom no account was created.
     #[prost(uint64, tag = "11")]
     pub left_out: u64,
-    /// People who are not suspended until somebody agrees, because they are many.
+    /// The number of users whose suspension awaits approval, because there are so many.
     #[prost(uint64, tag = "12")]
     pub waiting: u64,
-    /// The first things that could not be taken as they were.
+    /// Notes on the first entries that could not be imported unchanged.
     #[prost(string, repeated, tag = "13")]
     pub notes: Vec<String>,
-    /// How many more there were.
+    /// The number of further notes that were omitted.
     #[prost(uint64, tag = "14")]
     pub more_notes: u64,
-    /// Institutes that are no longer in the metadata.
+    /// The number of identity providers that are no longer in the metadata.
     #[prost(uint64, tag = "15")]
     pub removed: u64,
 }
 
-/// How one source of SAML metadata stands.
+/// The state of one SAML metadata feed.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
 pub struct Feed {
-    /// Its address.
+    /// The URL of the feed.
     #[prost(string, tag = "1")]
     pub url: String,
-    /// Institutes in the last good document; zero: there was none.
+    /// The number of identity providers in the last valid document; zero if there has been none.
     #[prost(uint64, tag = "2")]
     pub institutes: u64,
-    /// When that document ends, in ms; zero: never.
+    /// When that document expires, in ms; zero means never.
     #[prost(uint64, tag = "3")]
     pub valid_until_ms: u64,
-    /// Why the last attempt failed; empty: it did not.
+    /// The error of the last attempt; empty if it succeeded.
     #[prost(string, tag = "4")]
     pub fault: String,
 }
 
-/// How a directory's runs stand. All times are cluster time in ms; zero: never.
+/// The synchronisation state of an identity source. All times are cluster time in ms; zero means never.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
 pub struct Synchronisation {
-    /// How many runs somebody has asked for.
+    /// The number of runs that have been requested.
     #[prost(uint64, tag = "1")]
     pub asked: u64,
-    /// How many of these have ended.
+    /// The number of requested runs that have finished.
     #[prost(uint64, tag = "2")]
     pub answered: u64,
-    /// Whether the last one that was asked for is a dry run.
+    /// Whether the last requested run is a dry run.
     #[prost(bool, tag = "3")]
     pub dry_run_asked: bool,
-    /// So many people the run that was asked for may suspend, however many they are.
+    /// The number of users that the requested run is approved to suspend, even if that exceeds the usual limit.
     #[prost(uint64, tag = "4")]
     pub agreed: u64,
-    /// The last run.
+    /// The report of the last run.
     #[prost(message, optional, tag = "5")]
     pub last: Option<Report>,
-    /// When the last run began that ended well.
+    /// When the last successful run started.
     #[prost(uint64, tag = "6")]
     pub succeeded_ms: u64,
-    /// The same of one that read everybody.
+    /// When the last successful full sync started.
     #[prost(uint64, tag = "7")]
     pub full_ms: u64,
-    /// People whom that one left waiting.
+    /// The number of users whose suspension awaits approval after that sync.
     #[prost(uint64, tag = "8")]
     pub waiting: u64,
-    /// The server that the last good run read.
+    /// The server that the last successful run read from.
     #[prost(string, tag = "9")]
     pub server: String,
-    /// When that server's certificate ends.
+    /// When that server's certificate expires.
     #[prost(uint64, tag = "10")]
     pub certificate_ends_ms: u64,
-    /// The revision of the settings with which the last run was made that was no dry run.
+    /// The revision of the settings used by the last run that was not a dry run.
     #[prost(uint64, tag = "11")]
     pub settings_revision: u64,
-    /// The sources of SAML metadata.
+    /// The SAML metadata feeds.
     #[prost(message, repeated, tag = "12")]
     pub feeds: Vec<Feed>,
-    /// Rises whenever institutes are written, so that nodes know when their lists are out of date.
+    /// Incremented whenever SAML identity providers are written, so that nodes know when their lists are stale.
     #[prost(uint64, tag = "13")]
     #[serde(skip)]
     pub generation: u64,
 }
 
-/// By realm and identity manager.
+/// Synchronisation states by realm and identity source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Synchronisations;
 

@@ -1,8 +1,8 @@
-//! What still stands between a person and a session or token.
+//! Access blockers: conditions that keep a user from getting or using a session or token.
 //!
-//! Every way in and every use of a session or token asks [`between`], in the view or transaction that decides; nothing else
-//! decides it. A new obstacle is a variant of [`Obstacle`]: the compiler then names the places that have to say what it
-//! stops, and what people and programs are told of it.
+//! Every sign-in and every use of a session or token calls [`between`], in the view or transaction that makes the
+//! decision; no other code decides this. To add a blocker, add a variant to [`Obstacle`]. The compiler then points out
+//! the places that must define which access methods it blocks, and how it is reported to users and clients.
 
 mod way;
 
@@ -20,7 +20,7 @@ use crate::{ending, factor, idm, password};
 
 pub use way::Way;
 
-/// Declares an enum with a list of its variants and their names, from which none can be missing.
+/// Declares an enum together with the list of its variants and their names, so that none can be omitted.
 macro_rules! listed {
     ($(#[$of_enum:meta])* $name:ident { $($(#[$of_variant:meta])* $variant:ident $text:literal,)+ }) => {
         $(#[$of_enum])*
@@ -30,10 +30,10 @@ macro_rules! listed {
         }
 
         impl $name {
-            /// Every one there is.
+            /// All variants.
             pub const ALL: &'static [Self] = &[$(Self::$variant),+];
 
-            /// Its name in logs, metrics and audit events.
+            /// Returns the name used in logs, metrics and audit events.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self {
@@ -46,42 +46,44 @@ macro_rules! listed {
 use listed;
 
 listed! {
-    /// Something that has to change before a person gets in or goes on.
+    /// A condition that must be resolved before a user can sign in or continue.
     Obstacle {
-        /// An administrator suspended them.
+        /// An administrator has suspended the user.
         Suspended "suspended",
-        /// Their account's end time has passed, and the realm grants them no grace.
+        /// The account's end time has passed, and the realm grants the user no grace period.
         Ended "ended",
-        /// Their [identity source](crate::idm) no longer lists them, or last authenticated them too long ago.
+        /// The user's [identity source](crate::idm) no longer lists them, or last authenticated them too long ago.
         Unconfirmed "unconfirmed",
-        /// They have a [second factor](crate::factor), and have not shown it.
+        /// The user has a [second factor](crate::factor) and has not presented it.
         FactorNotShown "factor-not-shown",
-        /// Somebody else chose their password, and they have not chosen another one yet.
+        /// The user's password was set for them, and they have not replaced it yet.
         TemporaryPassword "temporary-password",
-        /// They have no second factor, and the realm [requires one](crate::factor::is_required).
+        /// The user has no second factor, and the realm [requires one](crate::factor::is_required).
         FactorMissing "factor-missing",
-        /// The realm has [rules of use](crate::rules), and waits no longer for their signature.
+        /// The realm has an [acceptable use policy](crate::rules), and the user's signature is overdue.
         RulesUnsigned "rules-unsigned",
-        /// Their profile lacks something that the [realm asks for](crate::realm::ProfileFields).
+        /// The user's profile lacks a field that the [realm requires](crate::realm::ProfileFields).
         ProfileIncomplete "profile-incomplete",
     }
 }
 
 impl Obstacle {
-    /// Whether it stops this way. One that people can remove themselves doesn't stop [`Way::PendingSignIn`], where they do so.
+    /// Returns whether this blocks an access method. A blocker that users can resolve themselves does not block
+    /// [`Way::PendingSignIn`], which is where they resolve it.
     #[must_use]
     pub const fn stops(self, way: Way) -> bool {
         match self {
             Self::Suspended | Self::Ended | Self::Unconfirmed => true,
-            // Whatever they got otherwise has nothing to do with that password.
+            // Access obtained by other methods does not depend on that password.
             Self::TemporaryPassword => matches!(way, Way::Password | Way::PasswordGrant),
-            // What they got before goes on with the level that it began with, and so does what a certificate gets without a browser.
+            // Existing access continues at the authentication level it started with, and so does access by certificate
+            // without a browser.
             Self::FactorNotShown | Self::FactorMissing => {
                 matches!(way, Way::Password | Way::Certificate | Way::Provider | Way::PasswordGrant)
             }
-            // They are asked when they sign in. No job of theirs waits for it.
+            // Users are asked when they sign in. None of their jobs has to wait for that.
             Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate | Way::Passkey | Way::Provider),
-            // What they have goes on, so that they can sign. They get nothing new.
+            // Existing access continues so that the user can sign, but nothing new is issued.
             Self::RulesUnsigned => match way {
                 Way::Password
                 | Way::Certificate
@@ -100,7 +102,8 @@ impl Obstacle {
         }
     }
 
-    /// Whether it is there now. `realm` is the person's, where it was read before.
+    /// Returns whether this blocker currently applies to the user. `realm` is the user's realm, if the caller has
+    /// already read it.
     fn stands(self, read: &impl Read, realm: Option<&Realm>, person: &Stored<Users>) -> Result<bool, Abort> {
         Ok(match self {
             Self::Suspended => person.row.status != Status::Active.stored(),
@@ -143,7 +146,8 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// The first obstacle that stops a person on this way; `None`: nothing does. The person must be read from the same state.
+/// Returns the first blocker that applies to a user for this access method, or `None` if there is none. The user must
+/// have been read from the same state.
 ///
 /// # Errors
 /// When storage fails.
@@ -151,13 +155,14 @@ pub fn between(read: &impl Read, person: &Stored<Users>, way: Way) -> Result<Opt
     first(read, None, person, |obstacle| obstacle.stops(way))
 }
 
-/// The first obstacle to a session of somebody who has proved this so far, which is never nothing.
+/// Returns the first blocker that keeps a user from getting a session, given the proofs presented so far. `proved` must
+/// not be empty.
 ///
 /// # Errors
 /// When storage fails.
 pub fn after(read: &impl Read, person: &Stored<Users>, proved: &[Amr]) -> Result<Option<Obstacle>, Abort> {
-    let way = Way::of_proof(*proved.first().ok_or_else(|| Abort::corrupt("a sign-in without a proof"))?);
-    // A provider may have checked a factor of somebody who has none here.
+    let way = Way::of_proof(*proved.first().ok_or_else(|| Abort::corrupt("sign-in without an authentication method"))?);
+    // An identity provider may have verified a second factor for a user who has none here.
     let by_provider = way == Way::Provider && proved.contains(&Amr::UserVerified);
     let is_met = |obstacle| match obstacle {
         Obstacle::FactorNotShown => Amr::are_two_factors(proved),
@@ -167,7 +172,8 @@ pub fn after(read: &impl Read, person: &Stored<Users>, proved: &[Amr]) -> Result
     first(read, None, person, |obstacle| obstacle.stops(way) && !is_met(obstacle))
 }
 
-/// As [`between`], for who has read the realm, too, from the same state: it is not read again.
+/// Works like [`between`], for a caller that has already read the realm from the same state, so that it is not read
+/// again.
 pub(crate) fn between_in(
     read: &impl Read,
     realm: &Realm,
@@ -177,8 +183,9 @@ pub(crate) fn between_in(
     first(read, Some(realm), person, |obstacle| obstacle.stops(way))
 }
 
-/// The same without what only keeps new things back. A grant of somebody who has to sign rules of use stays, can be seen and
-/// taken back; whether there is a token for it now is for [`token::decide`](crate::token::decide) to say.
+/// Works like [`between`], but ignores blockers that only prevent new issuance. The grant of a user who must sign the
+/// AUP remains, and can be viewed and revoked; [`token::decide`](crate::token::decide) determines whether a token is
+/// issued for it now.
 pub(crate) fn before_what_is_there(
     read: &impl Read,
     person: &Stored<Users>,
@@ -201,12 +208,12 @@ fn first(
     Ok(None)
 }
 
-/// Who is stopped, and by what, as programs are told that present something of theirs.
+/// The error that tells a client, which presented a user's credential or token, that the user is blocked and why.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub struct Stopped {
-    /// The person's user name.
+    /// The name of the blocked user.
     pub user_name: String,
-    /// What stops them.
+    /// The blocker that applies.
     pub by: Obstacle,
 }
 
@@ -220,7 +227,7 @@ impl fmt::Display for Stopped {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = &self.user_name;
         match self.by {
-            // INDIGO's text.
+            // The same text as in INDIGO IAM.
             Obstacle::Suspended | Obstacle::Ended => write!(f, "User {name} is not active."),
             Obstacle::Unconfirmed => write!(f, "User {name} has to sign in again at their identity provider."),
             Obstacle::TemporaryPassword => {
@@ -229,7 +236,7 @@ impl fmt::Display for Stopped {
             Obstacle::FactorNotShown | Obstacle::FactorMissing => {
                 write!(f, "User {name} needs a second factor: sign in with a browser, or use the device flow.")
             }
-            // INDIGO's text, which clients look for.
+            // The same text as in INDIGO IAM. Clients match on it.
             Obstacle::RulesUnsigned => {
                 write!(f, "User {name} needs to sign AUP for this organization in order to proceed.")
             }

@@ -1,4 +1,4 @@
-//! Every obstacle on every way.
+//! Tests every access blocker against every access method.
 
 use std::collections::BTreeSet;
 
@@ -37,8 +37,8 @@ use crate::voms::{self, Asked, VoSettings};
 const HOUR: std::time::Duration = std::time::Duration::from_secs(3600);
 const PROVED: Proof = Proof { verified: true, rehash: None };
 
-/// Anna, who has a password and a certificate, and is in the VO `cms`; `web` may use every grant, and `other` may exchange its
-/// tokens.
+/// A realm with the user Anna, who has a password and a certificate and is in the VO `cms`. The client `web` may use
+/// every grant, and `other` may exchange its tokens.
 struct Scene {
     devices: Devices,
     certificate: CertificateIdentity,
@@ -67,7 +67,7 @@ impl Scene {
         world.decided(|tx| group::add_member(tx, &vo(), ANNA, group.id, None, by, &root())).unwrap();
         let settings = VoSettings::at("voms.example.org", 15000);
         world.decided(|tx| voms::create(tx, &vo(), &scene.vo, &settings, &root())).unwrap();
-        // That ends the session that she had.
+        // Setting the password terminates her existing session.
         world.decided(|tx| crate::password::set(tx, &vo(), ANNA, &right_hash(), &root())).unwrap();
         scene.flow().sign_in(ANNA);
         scene
@@ -81,7 +81,7 @@ impl Scene {
         &self.flow().world
     }
 
-    /// Puts an obstacle there, and ends nothing that Anna has.
+    /// Makes a blocker apply to Anna, without revoking anything that she has.
     fn put(&self, obstacle: Obstacle) {
         let at = (vo(), ANNA);
         let person = |change: &dyn Fn(&mut User)| {
@@ -115,7 +115,7 @@ impl Scene {
         }
     }
 
-    /// An access token of `web` about Anna.
+    /// Issues an access token for Anna to `web`.
     fn access_token(&self) -> String {
         let permit = self.flow().redeem(&self.flow().code(WEB)).unwrap().permit;
         self.flow().access_token(&permit)
@@ -127,7 +127,7 @@ impl Scene {
         NewSession { seed, old: None, device: [0; 16], going: String::new() }
     }
 
-    /// Gives Anna what she needs for a way; what it returns says whether she gets through.
+    /// Gives Anna what she needs for an access method. The returned closure tells whether she gets access.
     #[expect(clippy::too_many_lines, reason = "a few lines for each way")]
     fn prepare(&self, way: Way) -> Box<dyn Fn() -> bool + '_> {
         let (flow, world) = (self.flow(), self.world());
@@ -268,7 +268,7 @@ fn each_obstacle_stops_its_own_ways_and_no_other() {
     }
 }
 
-/// The names that a whole-system test goes through.
+/// A system test iterates over these names.
 #[test]
 fn every_way_has_a_name_of_its_own() {
     let names: Vec<_> = Way::ALL.iter().map(|way| way.name()).collect();

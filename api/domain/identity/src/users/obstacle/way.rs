@@ -1,54 +1,55 @@
-//! The ways in, and the uses of what people have got by them.
+//! Access methods: the ways to sign in, and the uses of the resulting sessions and tokens.
 
 use super::listed;
 use crate::client::GrantType;
 use crate::session::Amr;
 
 listed! {
-    /// Something for which a person may have to do something else first.
+    /// A kind of access that an access blocker can prevent.
     ///
-    /// A whole-system test tries each as somebody whom another node has suspended; it takes the names from
+    /// A system test tries each method as a user whom another node has suspended. It takes the names from
     /// `golden/ways.txt`.
     Way {
-        /// They sign in with their password.
+        /// The user signs in with a password.
         Password "password",
-        /// They sign in with a certificate.
+        /// The user signs in with a certificate.
         Certificate "certificate",
-        /// They sign in with a passkey alone.
+        /// The user signs in with only a passkey.
         Passkey "passkey",
-        /// They sign in at another provider.
+        /// The user signs in at an external identity provider.
         Provider "provider",
-        /// They prove their password or do what is missing, before they have a session.
+        /// The user verifies their password or completes a required action, before they have a session.
         PendingSignIn "pending-sign-in",
-        /// They set a password by a one-time link.
+        /// The user sets a password through a one-time link.
         OneTimeLink "one-time-link",
-        /// They change their password, knowing the present one.
+        /// The user changes their password by entering the current one.
         PasswordChange "password-change",
-        /// A program gets tokens for their password.
+        /// A client gets tokens with the user's password.
         PasswordGrant "password-grant",
-        /// A program gets a token for their certificate.
+        /// A client gets a token with the user's certificate.
         CertificateGrant "certificate-grant",
-        /// Their browser shows its session.
+        /// The user's browser presents its session.
         Session "session",
-        /// A program redeems an authorization code.
+        /// A client redeems an authorization code.
         AuthorizationCode "authorization-code",
-        /// A device gets the tokens that they allowed it.
+        /// A device gets the tokens that the user approved.
         DeviceCode "device-code",
-        /// A program shows an access token about them.
+        /// A client presents an access token for the user.
         AccessToken "access-token",
-        /// A program shows a refresh token about them.
+        /// A client presents a refresh token for the user.
         RefreshToken "refresh-token",
-        /// A service exchanges a token about them.
+        /// A service exchanges a token for the user.
         TokenExchange "token-exchange",
-        /// They get an attribute certificate of a VO.
+        /// The user gets an attribute certificate of a VO.
         VomsProxy "voms-proxy",
-        /// They stand in a VO's list of members, which sites let in.
+        /// The user appears in a VO's member list, which sites use to grant access.
         VoMembers "vo-members",
     }
 }
 
 impl Way {
-    /// By which a client gets a token about a person. `exchanged`: it presents another token about them.
+    /// Returns the method by which a client gets a token for a user with this grant type. `exchanged` means that it
+    /// presents another token for the user.
     pub(crate) const fn of_grant(grant: GrantType, exchanged: bool) -> Self {
         match grant {
             GrantType::Password => Self::PasswordGrant,
@@ -60,7 +61,7 @@ impl Way {
         }
     }
 
-    /// By which a sign-in goes on that began with this proof.
+    /// Returns the method of a sign-in that started with this authentication method.
     pub(crate) const fn of_proof(amr: Amr) -> Self {
         match amr {
             Amr::Password | Amr::OneTimePassword => Self::Password,

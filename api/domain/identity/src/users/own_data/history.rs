@@ -1,4 +1,4 @@
-//! What the audit log says of a person, for that person.
+//! Exports the audit events about a user, for that user.
 
 use raft_store_core::{Abort, Chain, View};
 use serde_json::{Value, json};
@@ -9,23 +9,24 @@ use crate::audit::{self, Search};
 use crate::event::Said;
 use crate::ids::{RealmId, UserId};
 
-/// Events that one call tells at most.
+/// The maximum number of events that one call returns.
 pub const MAX_EVENTS: usize = 500;
 
-/// Some events, the newest first.
+/// One page of exported audit events, newest first.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// Perhaps none, although there are some.
+    /// The events. This may be empty even though more pages follow.
     pub events: Vec<Value>,
-    /// Where it goes on; `None`: these were all.
+    /// The cursor of the next page; `None` on the last page.
     pub next: Option<u64>,
 }
 
-/// Events that name the person: what happened, when, whether they did it themselves, and then from where. Who else acted is nobody's
-/// business but that of whoever may [read the history](Right::ReadHistory). `before`: what the call before said.
+/// Exports the events that refer to a user: what happened, when, whether the user did it themselves, and if so from
+/// where. The identity of any other actor is only for those who may [read the audit log](Right::ReadHistory), and is
+/// omitted. `before` is the cursor from the previous call.
 ///
 /// # Errors
-/// When the caller may not act for the person, or storage fails.
+/// When the caller may not act for the user, or storage fails.
 pub fn history(
     view: &View<'_>,
     realm: &RealmId,

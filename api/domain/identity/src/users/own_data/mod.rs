@@ -1,6 +1,6 @@
-//! Everything that a realm holds of a person, for that person: right of access (GDPR, article 15).
+//! Exports all data that a realm holds on a user, for that user's right of access (GDPR, article 15).
 //!
-//! Secrets are left out: of a password it says when it was chosen. What is not set is left out, too.
+//! Secrets are omitted: for a password, the export says when it was set. Unset fields are omitted too.
 
 mod history;
 mod record;
@@ -18,10 +18,11 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, UserId};
 use crate::user;
 
-/// All records about a person, by what they are about; `None`: there is no such person. What the audit log has is in [`history`].
+/// Exports all records about a user, grouped by topic. Returns `None` if the user does not exist. Audit events are
+/// exported by [`history`].
 ///
 /// # Errors
-/// When the caller may not act for the person, or storage fails.
+/// When the caller may not act for the user, or storage fails.
 pub fn records(view: &View<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> Result<Option<Value>, Abort> {
     access::may(view, realm, caller, Right::ActFor(id))?;
     let Some(person) = user::get(view, realm, id)? else { return Ok(None) };

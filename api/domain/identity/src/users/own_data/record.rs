@@ -1,4 +1,4 @@
-//! The tables that hold something of a person, and how its records are found.
+//! The tables that hold data on a user, and how to find the user's records in each.
 
 use raft_store_core::{Abort, Read, Set, Stored, TableId, View};
 use serde_json::{Value, json};
@@ -27,8 +27,9 @@ use crate::{factor, tables};
 
 type Look = fn(&View<'_>, &Stored<Users>) -> Result<Value, Abort>;
 
-/// Each table with the name that its records have for the person. A test compares with the tables from which a deletion removes
-/// records. A value that this version does not know is left out: nobody should be refused all for it.
+/// Each table, with the name under which its records are exported. A test compares this list with the tables from which
+/// a deletion removes records. A value that this version does not know is omitted, so that it does not make the whole
+/// export fail.
 pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     (tables::USERS, "person", person),
     (tables::PASSWORDS, "password", |view, person| {
@@ -110,7 +111,7 @@ pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     (tables::OUTBOX, "messages", messages),
 ];
 
-/// What a key says, in front of the record.
+/// Fields taken from a record's key, which are exported together with the record.
 struct Facts(Vec<(&'static str, Value)>);
 
 impl Facts {
@@ -123,7 +124,7 @@ impl Facts {
     }
 }
 
-/// The group by its id and its full name; none is [that of all accounts](group::ROOT).
+/// Returns a group's ID and full name, or no fields for [the group that stands for all accounts](group::ROOT).
 fn in_group(view: &View<'_>, realm: &RealmId, id: GroupId) -> Result<Facts, Abort> {
     if id == group::ROOT {
         return Ok(Facts(Vec::new()));
@@ -132,12 +133,12 @@ fn in_group(view: &View<'_>, realm: &RealmId, id: GroupId) -> Result<Facts, Abor
     Ok(Facts(vec![("group", json!(name)), ("group_id", json!(id.to_string()))]))
 }
 
-#[expect(clippy::unnecessary_wraps, reason = "the shape that all have")]
+#[expect(clippy::unnecessary_wraps, reason = "all exporters have the same signature")]
 fn person(_: &View<'_>, person: &Stored<Users>) -> Result<Value, Abort> {
     Ok(Facts(vec![("id", json!(person.key.1.to_string()))]).chain(&person.row))
 }
 
-/// The records of a set. A set that came with a later level than the cluster has is empty.
+/// Exports the records of a set. A set that requires a higher cluster level is treated as empty.
 fn all<S: Set>(
     view: &View<'_>,
     of: &S::Prefix,
@@ -150,11 +151,12 @@ fn all<S: Set>(
     }
 }
 
-/// Mails to an address that is theirs alone. What they say is sealed, and goes once they are delivered.
+/// Exports the emails sent to addresses that only this user has. Their content is sealed, and is deleted once they are
+/// delivered.
 fn messages(view: &View<'_>, person: &Stored<Users>) -> Result<Value, Abort> {
     let mut own = Vec::new();
     for email in &person.row.emails {
-        // Whoever writes down another's address must not learn what went there.
+        // A user who enters another's address must not learn what was sent to it.
         let is_known = email.verified || email.provenance != Provenance::Themselves.stored();
         if is_known && user::by_email(view, &person.key.0, &email.value)?.iter().all(|one| one.key == person.key) {
             own.push(&email.value);

@@ -1,4 +1,5 @@
-//! Records as JSON for people. Each names all its fields: one that is added later does not compile until it stands here.
+//! Converts records to human-readable JSON. Each conversion names all fields of its record, so a field added later does
+//! not compile until it is listed here.
 
 use raft_store_core::Timestamp;
 use serde_json::{Map, Value, json};
@@ -26,12 +27,12 @@ use crate::user::{
     Role, SshKey, Status, User,
 };
 
-/// A value as the person reads it.
+/// Conversion of a value to the JSON that the user reads in an export.
 pub(super) trait Shown {
     fn shown(&self) -> Value;
 }
 
-/// Whether there is nothing to tell.
+/// Returns whether a value is unset, and so is omitted.
 pub(super) fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null | Value::Bool(false) => true,
@@ -43,7 +44,7 @@ pub(super) fn is_empty(value: &Value) -> bool {
     }
 }
 
-/// Fields by their names, without those that are not set. Moments get their usual form.
+/// Builds an object from named fields, omitting unset ones. Fields that end in `_ms` are formatted as timestamps.
 pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> Value {
     let mut all = Map::new();
     for (name, value) in fields.into_iter().filter(|(_, value)| !is_empty(value)) {
@@ -55,11 +56,11 @@ pub(super) fn object<'a>(fields: impl IntoIterator<Item = (&'a str, Value)>) -> 
     Value::Object(all)
 }
 
-/// In RFC 3339's form.
+/// Formats a timestamp according to RFC 3339.
 pub(super) fn moment(at: Timestamp) -> Value {
     let seconds = i64::try_from(at.seconds()).unwrap_or(i64::MAX);
     let text = OffsetDateTime::from_unix_timestamp(seconds).ok().and_then(|at| at.format(&Rfc3339).ok());
-    // What lies beyond the last year that has a form never comes.
+    // A time beyond the last representable year is treated as never.
     text.map_or_else(|| json!("never"), Value::String)
 }
 
@@ -87,7 +88,7 @@ impl Shown for u64 {
     }
 }
 
-/// An id.
+/// Formats the bytes as a UUID.
 impl Shown for Vec<u8> {
     fn shown(&self) -> Value {
         let id = <[u8; 16]>::try_from(self.as_slice()).map(|id| uuid::Uuid::from_bytes(id).hyphenated().to_string());
@@ -131,8 +132,8 @@ fn standing(stored: i32) -> Value {
     name.map_or(Value::Null, Value::from)
 }
 
-/// Shows records. Behind a field stands how it is shown, where its type does not say it; behind a `-` the fields that are secrets or
-/// say nothing of the person.
+/// Implements the export of records. A field can be followed by an expression that converts it, where its type is not
+/// enough. The fields after `-` are omitted, because they are secrets or say nothing about the user.
 macro_rules! shown {
     ($($record:ident { $($field:ident $(= $value:expr)?,)* $(- $($hidden:ident)*)? })*) => {$(
         impl Shown for $record {

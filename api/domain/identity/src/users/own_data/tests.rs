@@ -1,4 +1,4 @@
-//! People see all that is held of them, and no secret.
+//! Tests that users can export all data held on them, and no secrets.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ use crate::users::user::golden_test::whole_user;
 const MIRA: UserId = UserId([0xa7; 16]);
 const BERT: UserId = UserId([0xb2; 16]);
 
-/// The fields of a record that are set.
+/// Returns the tags of the fields that are set in an encoded record.
 fn tags(mut bytes: &[u8]) -> BTreeSet<u32> {
     let mut tags = BTreeSet::new();
     while !bytes.is_empty() {

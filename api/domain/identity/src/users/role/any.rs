@@ -1,4 +1,4 @@
-//! A role in Woad itself or in an application.
+//! A role that is either administrative or an application role.
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ use crate::app_role::RoleName;
 pub enum AnyRole {
     /// A role in Woad itself.
     Administrative(Role),
-    /// A role of an application.
+    /// An application role.
     Application(RoleName),
 }
 
@@ -37,7 +37,7 @@ impl Key for AnyRole {
         match u8::read(from)? {
             1 => Role::read(from).map(Self::Administrative),
             2 => RoleName::read(from).map(Self::Application),
-            _ => Err(Abort::corrupt("kind of a role")),
+            _ => Err(Abort::corrupt("role kind")),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Giving roles, and taking them back.
+//! Grants and revokes administrative roles.
 
 use raft_store_core::{Abort, Read, Table, Tx, TxDecision};
 use serde_json::json;
@@ -15,55 +15,58 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Authority, StatusError};
 use crate::{Decided, refuse};
 
-/// Roles of one person or group, without those in a person's own record and the groups that they manage for ever.
+/// The maximum number of roles of one user or group, not counting those in a user's own record and the groups that they
+/// manage permanently.
 pub const MAX_OF_HOLDER: usize = 50;
-/// Roles that all groups of a realm have together: each decision about somebody who may have one reads them.
+/// The maximum number of roles of all groups in a realm together. Every decision about a user who may have one of them
+/// reads them all.
 pub const MAX_OF_GROUPS: usize = 200;
-/// Managers of one group for a time, or by a group: they are deleted with it, in one transaction.
+/// The maximum number of temporary or group-held manager roles for one group. They are deleted with the group, in one
+/// transaction.
 pub const MAX_OVER_GROUP: usize = 50;
 
-/// Why a role was not given or taken back.
+/// An error from granting or revoking a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RoleError {
-    /// There is no such person.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// There is no such group.
+    /// The group does not exist.
     #[error("no such group")]
     NoSuchGroup,
-    /// It would have ended already.
-    #[error("the role would have ended already")]
+    /// The expiry is in the past.
+    #[error("the role's expiry must be in the future")]
     Ended,
-    /// They have it without an end.
-    #[error("they have this role for ever: withdraw it before you give it for a time")]
+    /// The user already has the role permanently.
+    #[error("the user has this role permanently: revoke it before granting it temporarily")]
     ForEver,
     /// The grant would extend the caller's own roles.
     #[error(
         "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
     )]
     OwnRole,
-    /// They don't have it.
-    #[error("they don't have this role")]
+    /// The user or group does not have the role.
+    #[error("the user or group does not have this role")]
     NotHeld,
-    /// They have it by a group.
-    #[error("they have this role by the group {0}: take them out of it, or withdraw the group's role")]
+    /// The user has the role only through this group.
+    #[error("the user has this role through the group {0}: remove them from the group, or revoke the group's role")]
     ByGroup(GroupId),
-    /// There are [`MAX_OF_HOLDER`].
-    #[error("one person or group has at most {MAX_OF_HOLDER} roles")]
+    /// The holder already has [`MAX_OF_HOLDER`] roles.
+    #[error("a user or group can have at most {MAX_OF_HOLDER} roles")]
     TooManyOfHolder,
-    /// There are [`MAX_OF_GROUPS`].
-    #[error("the groups of a realm have at most {MAX_OF_GROUPS} roles together")]
+    /// The realm's groups already have [`MAX_OF_GROUPS`] roles.
+    #[error("the groups of a realm can have at most {MAX_OF_GROUPS} roles in total")]
     TooManyOfGroups,
-    /// There are [`MAX_OVER_GROUP`].
-    #[error("a group has at most {MAX_OVER_GROUP} managers for a time or by a group")]
+    /// The group already has [`MAX_OVER_GROUP`] temporary or group-held manager roles.
+    #[error("a group can have at most {MAX_OVER_GROUP} managers that are temporary or are groups")]
     TooManyOverGroup,
-    /// Nodes of the release before would not know of it.
+    /// Nodes of the previous release would not know about the role.
     #[error(
-        "until the cluster's upgrade is finalised there are administrators, readers and managers alone, each a person and for \
-         ever: run `woadctl upgrade finalise`"
+        "until the cluster's upgrade is finalised, only the administrator, reader and manager roles can be \
+         granted, and only permanently to users: run `woadctl upgrade finalise`"
     )]
     TooEarly,
-    /// The realm would be without an administrator.
+    /// The realm would be left without an administrator.
     #[error(transparent)]
     Status(StatusError),
     /// The group has too many managers.
@@ -105,19 +108,19 @@ impl From<ManagerError> for RoleError {
     }
 }
 
-/// The same decision with this function's error.
+/// Converts another operation's result into one with a [`RoleError`].
 fn as_role<T, E: Into<RoleError>>(decided: Decided<T, E>) -> Decided<(), RoleError> {
     Ok(decided?.map(|outcome| outcome.map(drop).map_err(Into::into)))
 }
 
-/// Where earlier releases keep a role that a person has for ever.
+/// The location in which earlier releases store a user's permanent role.
 enum Kept {
     Record(Authority),
     Managers(GroupId),
 }
 
 impl Role {
-    /// `None`: they know no such role.
+    /// Returns where earlier releases store this role, or `None` if they do not know it.
     const fn kept(self) -> Option<Kept> {
         match self {
             Self::Administrator => Some(Kept::Record(Authority::Administrator)),
@@ -128,11 +131,11 @@ impl Role {
     }
 }
 
-/// Gives a role to a person or to everybody in a group, until `ends_ms` (cluster time; `None`: for ever). Who has it for a time
-/// gets the new end.
+/// Grants a role to a user or to all members of a group, until the cluster time `ends_ms`, or permanently for `None`. A
+/// holder who already has the role temporarily gets the new expiry.
 ///
 /// # Errors
-/// Inner: see [`RoleError`]; nothing is written then.
+/// Returns [`RoleError`] as the inner error, in which case nothing is written.
 pub fn grant(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -191,11 +194,12 @@ pub fn grant(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Takes a role back, at once at all nodes. If it was a person's own, it ends all that was issued to them, as
-/// [`user::set_authority`] does; members of a group keep their sessions and tokens, which open no more than is left to them.
+/// Revokes a role, immediately on all nodes. Revoking a user's own role also revokes everything issued to them, as
+/// [`user::set_authority`] does. Members of a group keep their sessions and tokens, which then allow only what their
+/// remaining roles permit.
 ///
 /// # Errors
-/// Inner: see [`RoleError`]; nothing is written then.
+/// Returns [`RoleError`] as the inner error, in which case nothing is written.
 pub fn withdraw(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -214,7 +218,7 @@ pub fn withdraw(
             let by_group = held::given(tx, realm, person)?.into_iter().find(|held| held.role == role);
             return refuse(by_group.and_then(|held| held.by).map_or(RoleError::NotHeld, RoleError::ByGroup));
         }
-        // These take back what was given for a time, too.
+        // These calls also revoke a temporary grant of the role.
         match role.kept() {
             Some(Kept::Record(authority)) => {
                 return as_role(user::set_authority(tx, realm, person, authority, false, caller));
@@ -229,7 +233,7 @@ pub fn withdraw(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Whether a person has the role where earlier releases keep it.
+/// Returns whether a user has the role permanently, where earlier releases store it.
 pub(crate) fn has_for_ever(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, Abort> {
     Ok(match role.kept() {
         Some(Kept::Record(_)) => {
@@ -240,7 +244,7 @@ pub(crate) fn has_for_ever(read: &impl Read, realm: &RealmId, role: Role, person
     })
 }
 
-/// Whether all that a role names exists.
+/// Checks that the holder exists, and also the group that a manager role refers to.
 fn are_there(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> Result<Result<(), RoleError>, Abort> {
     if let Holder::Person(person) = holder
         && user::get(read, realm, person)?.is_none()
@@ -256,7 +260,7 @@ fn are_there(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> R
     Ok(Ok(()))
 }
 
-/// Whether one more record keeps the limits.
+/// Checks that one more grant stays within the limits.
 fn has_room(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> Result<Result<(), RoleError>, Abort> {
     if read.all::<RolesOfHolder>(&(realm.clone(), holder))?.len() >= MAX_OF_HOLDER {
         return Ok(Err(RoleError::TooManyOfHolder));
@@ -274,7 +278,7 @@ fn has_room(read: &impl Read, realm: &RealmId, role: Role, holder: Holder) -> Re
     Ok(Ok(()))
 }
 
-/// Removes the roles of a group that is being deleted, and its managers for a time or by a group.
+/// Removes the roles of a group that is being deleted, and the temporary or group-held manager roles for it.
 pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> Result<(), Abort> {
     if tx.level() < GivenRoles::SINCE {
         return Ok(());
@@ -287,7 +291,7 @@ pub(crate) fn forget_group(tx: &mut Tx<'_>, realm: &RealmId, group: GroupId) -> 
     Ok(())
 }
 
-/// Removes the roles of somebody who is being deleted; says how many there were, [`MAX_OF_HOLDER`] at most.
+/// Removes the roles of a user who is being deleted. Returns how many there were, which is at most [`MAX_OF_HOLDER`].
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, person: UserId) -> Result<usize, Abort> {
     if tx.level() < GivenRoles::SINCE {
         return Ok(0);

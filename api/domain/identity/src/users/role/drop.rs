@@ -1,4 +1,4 @@
-//! Taking back a role that stands in a record of its own.
+//! Revokes a role that is stored in a record of its own.
 
 use raft_store_core::{Abort, Read, Table, Tx};
 use serde_json::json;
@@ -9,7 +9,7 @@ use crate::access::Allowed;
 use crate::ids::RealmId;
 use crate::user;
 
-/// Takes back a role that was given with [`GivenRoles`]; says whether there was one.
+/// Revokes a role that is stored in [`GivenRoles`], and returns whether there was one.
 pub(crate) fn drop_given(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Roles that people have for ever: INDIGO IAM's authorities are given and taken back here.
+//! Permanent roles of users. INDIGO IAM's authorities are granted and revoked here.
 
 use raft_store_core::Tx;
 
@@ -8,10 +8,11 @@ use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, refuse};
 
-/// Gives a role for ever to a person who does not have it so yet.
+/// Grants a role permanently to a user who does not yet have it permanently.
 ///
 /// # Errors
-/// Inner: [`RoleError::ForEver`] when they have it already, or why [`grant`] refused; nothing is written then.
+/// Returns [`RoleError::ForEver`] as the inner error if the user already has the role permanently, or else any error of
+/// [`grant`]. Nothing is written in either case.
 pub fn give(tx: &mut Tx<'_>, realm: &RealmId, role: Role, person: UserId, caller: &Caller) -> Decided<(), RoleError> {
     access::may(tx, realm, caller, Right::Administer)?;
     if has_for_ever(tx, realm, role, person)? {
@@ -20,10 +21,10 @@ pub fn give(tx: &mut Tx<'_>, realm: &RealmId, role: Role, person: UserId, caller
     grant(tx, realm, role, Holder::Person(person), None, caller)
 }
 
-/// Takes back a role, also one that was given for a time. Nothing happens if the person does not have it.
+/// Revokes a role, whether permanent or temporary. Does nothing if the user does not have it.
 ///
 /// # Errors
-/// Inner: why [`withdraw`] refused; nothing is written then.
+/// Returns any other error of [`withdraw`] as the inner error, in which case nothing is written.
 pub fn take_back(
     tx: &mut Tx<'_>,
     realm: &RealmId,

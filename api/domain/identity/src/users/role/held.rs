@@ -1,4 +1,4 @@
-//! Who has which role.
+//! Resolves which administrative roles users and groups have.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,14 +10,14 @@ use crate::group;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{User, Users};
 
-/// A role that somebody has.
+/// A role that a user or group has, with its expiry and origin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Held {
     /// The role.
     pub role: Role,
-    /// When it ends, cluster time in ms; zero: never.
+    /// The expiry, as cluster time in ms; zero means never.
     pub ends_ms: u64,
-    /// The group by which a person has it; `None`: it was given to them.
+    /// The group through which the user has the role; `None` if it was granted directly.
     pub by: Option<GroupId>,
 }
 
@@ -31,13 +31,13 @@ impl Held {
     }
 }
 
-/// The roles that stand in a person's own record.
+/// Returns the roles that are stored in a user's own record.
 pub(crate) fn in_record(row: &User) -> impl Iterator<Item = Role> + use<> {
     let roles = [(row.administrator, Role::Administrator), (row.reader, Role::Reader)];
     roles.into_iter().filter_map(|(held, role)| held.then_some(role))
 }
 
-/// The roles that were given to a person or group with [`GivenRoles`].
+/// Returns the roles granted directly to a user or group in [`GivenRoles`].
 pub(super) fn directly(read: &impl Read, realm: &RealmId, holder: Holder) -> Result<Vec<Held>, Abort> {
     if read.level() < GivenRoles::SINCE {
         return Ok(Vec::new());
@@ -45,7 +45,7 @@ pub(super) fn directly(read: &impl Read, realm: &RealmId, holder: Holder) -> Res
     Ok(read.all::<RolesOfHolder>(&(realm.clone(), holder))?.iter().map(Held::of).collect())
 }
 
-/// The roles of groups, each with its group.
+/// Returns the roles of all groups in a realm, each with its group.
 pub(super) fn of_groups(read: &impl Read, realm: &RealmId) -> Result<Vec<(GroupId, Held)>, Abort> {
     if read.level() < GivenRoles::SINCE {
         return Ok(Vec::new());
@@ -58,8 +58,8 @@ pub(super) fn of_groups(read: &impl Read, realm: &RealmId) -> Result<Vec<(GroupI
     Ok(all.iter().filter_map(of_group).collect())
 }
 
-/// The roles that a person has now by [`GivenRoles`]: those that they were given, and those of the groups that they are in. Not
-/// those that `in_record` and [`group::managed_by`] tell.
+/// Returns the roles that a user currently has through [`GivenRoles`]: those granted to them, and those of their
+/// groups. It excludes the roles that `in_record` and [`group::managed_by`] return.
 ///
 /// # Errors
 /// When storage fails.
@@ -74,7 +74,7 @@ pub fn given(read: &impl Read, realm: &RealmId, person: UserId) -> Result<Vec<He
     let ends: BTreeMap<GroupId, u64> = begun.map(|one| (one.key.2, one.row.ends_ms)).collect();
     for (group, role) in of_groups {
         let Some(ends_ms) = ends.get(&group) else { continue };
-        // A membership counts only while the person is in every group above, too.
+        // A membership is in effect only while the user is also in all ancestor groups.
         let chain = group::chain(read, realm, group)?.unwrap_or_default();
         if !chain.is_empty() && chain.iter().all(|above| ends.contains_key(&above.key.1)) {
             let first = [role.ends_ms, *ends_ms].into_iter().filter(|end| *end != 0).min();
@@ -84,7 +84,7 @@ pub fn given(read: &impl Read, realm: &RealmId, person: UserId) -> Result<Vec<He
     Ok(held)
 }
 
-/// The roles that a person has by [`GivenRoles`], or will have once a membership begins.
+/// Returns the roles that a user has through [`GivenRoles`], or will have once a membership starts.
 pub(crate) fn ever_given(read: &impl Read, realm: &RealmId, person: UserId) -> Result<Vec<Role>, Abort> {
     let mut roles: Vec<Role> =
         directly(read, realm, Holder::Person(person))?.into_iter().map(|held| held.role).collect();
@@ -97,7 +97,7 @@ pub(crate) fn ever_given(read: &impl Read, realm: &RealmId, person: UserId) -> R
     Ok(roles)
 }
 
-/// Whether one of these groups has a role.
+/// Returns whether any of these groups has a role.
 ///
 /// # Errors
 /// When storage fails.
@@ -105,7 +105,7 @@ pub fn are_given_to(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Re
     Ok(of_groups(read, realm)?.iter().any(|(group, _)| groups.contains(group)))
 }
 
-/// All roles that a person has now.
+/// Returns all roles that a user currently has.
 ///
 /// # Errors
 /// When storage fails.
@@ -117,7 +117,7 @@ pub fn of_person(read: &impl Read, realm: &RealmId, person: &Stored<Users>) -> R
     Ok(all)
 }
 
-/// The groups that a person manages now, by id: for ever, for a time, or by a group.
+/// Returns the groups that a user currently manages, whether permanently, temporarily or through a group, sorted by ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -127,7 +127,7 @@ pub fn groups_managed_by(read: &impl Read, realm: &RealmId, person: UserId) -> R
     Ok(all.into_iter().collect())
 }
 
-/// The roles of a group.
+/// Returns the roles of a group.
 ///
 /// # Errors
 /// When storage fails.
@@ -135,7 +135,7 @@ pub(crate) fn of_group(read: &impl Read, realm: &RealmId, group: GroupId) -> Res
     directly(read, realm, Holder::Group(group))
 }
 
-/// Who manages a group by [`GivenRoles`].
+/// Returns the manager roles for a group that are stored in [`GivenRoles`].
 pub(crate) fn over_group(read: &impl Read, realm: &RealmId, group: GroupId) -> Result<Vec<Stored<GivenRoles>>, Abort> {
     if read.level() < GivenRoles::SINCE {
         return Ok(Vec::new());
@@ -143,7 +143,8 @@ pub(crate) fn over_group(read: &impl Read, realm: &RealmId, group: GroupId) -> R
     read.all::<RolesOverGroup>(&(realm.clone(), group))
 }
 
-/// At most `limit` records of a realm, after `after`. Unguarded: for listings.
+/// Lists at most `limit` role grants of a realm, starting after `after`. The read is unguarded, so use it only for
+/// listings.
 ///
 /// # Errors
 /// When storage fails.

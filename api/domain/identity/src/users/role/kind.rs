@@ -1,4 +1,4 @@
-//! The roles that there are, and who can have one.
+//! The administrative roles, and the kinds of holder that can have one.
 
 use std::fmt;
 
@@ -7,41 +7,41 @@ use raft_store_core::{Abort, Key, KeyReader, KeyWriter};
 use crate::group::ROOT;
 use crate::ids::{GroupId, UserId};
 
-/// A role. What it gives is decided in [`crate::access`].
+/// An administrative role. [`crate::access`] decides what it permits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Role {
-    /// Everything in the realm that is not left to operators.
+    /// May do everything in the realm that is not reserved for operators.
     Administrator,
-    /// To see everything but the history.
+    /// May read everything except the audit log.
     Reader,
-    /// To see everything, and the history.
+    /// May read everything, including the audit log.
     Auditor,
-    /// To make, change and approve people, to help with their passwords, and to manage groups.
+    /// May create, update and approve users, help with their passwords, and manage groups.
     PeopleAdministrator,
-    /// To manage clients.
+    /// May manage clients.
     ClientAdministrator,
-    /// To manage this group, and all below it.
+    /// May manage this group and all its descendants.
     Manager(GroupId),
 }
 
-/// There is no such role, or a group is missing or too much.
+/// An error from parsing a role: the name is unknown, or the group is missing or not allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnknownRole {
-    /// No role is called so.
+    /// No role has this name.
     #[error(
-        "no such role: there are administrator, reader, auditor, people-administrator, client-administrator and manager"
+        "no such role: expected administrator, reader, auditor, people-administrator, client-administrator or manager"
     )]
     Name,
-    /// A manager manages a group.
-    #[error("a manager needs the group to manage")]
+    /// The manager role was given without a group.
+    #[error("the manager role needs a group to manage")]
     NoGroup,
-    /// All other roles are for the whole realm.
-    #[error("only managers have a group to manage: this role is for the whole realm")]
+    /// A group was given for a role that applies to the whole realm.
+    #[error("only the manager role takes a group: this role applies to the whole realm")]
     Group,
 }
 
 impl Role {
-    /// The role of this name. `group` is the one that a manager manages.
+    /// Returns the role with this name. `group` is the group that a manager manages.
     ///
     /// # Errors
     /// See [`UnknownRole`].
@@ -59,7 +59,7 @@ impl Role {
         if group.is_some() { Err(UnknownRole::Group) } else { Ok(role) }
     }
 
-    /// Its name. Managers of all groups have the same.
+    /// Returns the role's name, which is the same for the managers of all groups.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -72,7 +72,7 @@ impl Role {
         }
     }
 
-    /// The group that a manager manages.
+    /// Returns the managed group, for a manager role.
     #[must_use]
     pub const fn group(self) -> Option<GroupId> {
         match self {
@@ -81,14 +81,14 @@ impl Role {
         }
     }
 
-    /// Reads what an audit event says of a role: see its `Display`.
+    /// Parses a role as audit events record it, which is its `Display` form.
     pub(crate) fn of_event(text: &str) -> Option<Self> {
         let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
         let group = group.map(GroupId::parse).transpose().ok()?;
         Self::by_name(name, group).ok()
     }
 
-    /// Its number in keys, which never changes.
+    /// Returns the role's number in keys, which must never change.
     const fn stored(self) -> u8 {
         match self {
             Self::Administrator => 1,
@@ -102,7 +102,7 @@ impl Role {
 }
 
 impl fmt::Display for Role {
-    /// As audit events have it: `reader`, or `manager:` and the group's id.
+    /// Formats the role as audit events record it: `reader`, or `manager:` followed by the group's ID.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())?;
         self.group().map_or(Ok(()), |group| write!(f, ":{group}"))
@@ -127,24 +127,24 @@ impl Key for Role {
     }
 }
 
-/// Who has a role.
+/// The user or group that has a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Holder {
-    /// A person.
+    /// A user.
     Person(UserId),
-    /// Everybody who is in the group.
+    /// All members of a group.
     Group(GroupId),
 }
 
 impl Holder {
-    /// The number of all people in keys.
+    /// The key tag of user holders.
     pub(super) const PERSON: u8 = 1;
-    /// The number of all groups in keys.
+    /// The key tag of group holders.
     pub(crate) const GROUP: u8 = 2;
 }
 
 impl fmt::Display for Holder {
-    /// The id of the person or group.
+    /// Formats the ID of the user or group.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Person(id) => id.fmt(f),
@@ -165,7 +165,7 @@ impl Key for Holder {
         match <(u8, [u8; 16])>::read(from)? {
             (Self::PERSON, id) => Ok(Self::Person(UserId(id))),
             (Self::GROUP, id) => Ok(Self::Group(GroupId(id))),
-            _ => Err(Abort::corrupt("holder of a role")),
+            _ => Err(Abort::corrupt("role holder")),
         }
     }
 }

@@ -1,8 +1,9 @@
-//! Roles: what people may do in a realm beside using their own account, for how long, and by which group.
+//! Administrative roles: what users may do in a realm besides using their own account, for how long, and through which
+//! group.
 //!
-//! What a role gives is decided in [`crate::access`]; here is who has it. Roles that a person has for ever stand where releases
-//! before 0.3 keep them: `administrator` and `reader` in the person's record, managers of groups in a table of their own. All
-//! others are [`GivenRoles`].
+//! [`crate::access`] decides what a role permits; this module records who has it. A user's permanent roles are stored
+//! where releases before 0.3 keep them: `administrator` and `reader` in the user's record, and group managers in a
+//! table of their own. All other roles are in [`GivenRoles`].
 
 mod any;
 mod change;

@@ -1,4 +1,4 @@
-//! The stored record of a role that has an end, belongs to a group, or came with 0.3.
+//! The stored record of a role that is temporary, is held by a group, or was introduced in 0.3.
 
 use raft_store_core::{Index, IndexId, Level, Set, SetId, Table, TableId, Through, Timestamp};
 
@@ -6,18 +6,18 @@ use super::kind::{Holder, Role};
 use crate::ids::{GroupId, RealmId};
 use crate::tables;
 
-/// Somebody has a role.
+/// The grant of a role to a user or group.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct GivenRole {
-    /// Since when, cluster time in ms.
+    /// When the role was granted, as cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
-    /// Until when, cluster time in ms; zero: for ever.
+    /// When the grant expires, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
 }
 
-/// Roles by realm and holder.
+/// Role grants by realm, holder and role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GivenRoles;
 
@@ -28,14 +28,14 @@ impl Table for GivenRoles {
     type Sets = (RolesOfHolder, RolesOfKind, RolesOverGroup);
     const ID: TableId = tables::GIVEN_ROLES;
     const NAME: &'static str = "given roles";
-    // Nodes of 0.2 would not know of these roles, and go on letting in somebody who lost one.
+    // Nodes of 0.2 would not know these roles, and would keep giving access to a user who has lost one.
     const SINCE: Level = Level::PEOPLE;
     fn expires(row: &GivenRole) -> Option<Timestamp> {
         (row.ends_ms != 0).then_some(Timestamp(row.ends_ms))
     }
 }
 
-/// Managers by the group that they manage.
+/// The index of manager roles by the group that they manage.
 #[derive(Clone, Copy, Debug)]
 pub struct RolesByGroup;
 
@@ -50,7 +50,7 @@ impl Index for RolesByGroup {
     }
 }
 
-/// The roles of a person or group.
+/// The roles of one user or group.
 #[derive(Clone, Copy, Debug)]
 pub struct RolesOfHolder;
 
@@ -64,7 +64,8 @@ impl Set for RolesOfHolder {
     }
 }
 
-/// The roles of all groups of a realm, under one guard: whoever is asked for a role may have it by any of them.
+/// The roles of all groups in a realm, under one guard, because a user whose roles are checked may have one through any
+/// group.
 #[derive(Clone, Copy, Debug)]
 pub struct RolesOfKind;
 
@@ -75,14 +76,14 @@ impl Set for RolesOfKind {
     const THROUGH: Through = Through::Primary;
     fn prefixes((realm, holder, _): &(RealmId, Holder, Role), _: &GivenRole) -> Vec<(RealmId, u8)> {
         match holder {
-            // There may be many, and nobody reads them together.
+            // There may be many grants to users, and they are never read together.
             Holder::Person(_) => Vec::new(),
             Holder::Group(_) => vec![(realm.clone(), Holder::GROUP)],
         }
     }
 }
 
-/// Who manages a group by one of these records.
+/// The manager roles for one group that are stored in this table.
 #[derive(Clone, Copy, Debug)]
 pub struct RolesOverGroup;
 

@@ -1,4 +1,4 @@
-//! Who has a role by what, and what of it earlier releases know.
+//! Tests of how users get roles, and of what earlier releases see of them.
 
 use raft_store_core::apply::Position;
 use raft_store_core::{Batch, Kv as _, Level, Tx, TxDecision};
@@ -13,7 +13,7 @@ use crate::user::{self, Authority, Purge, StatusError};
 const BEN: UserId = uid(2);
 const TEAM: GroupId = gid(4);
 
-/// Alice and Ben, and the group `team` with `team/night` (5) below.
+/// Creates Alice and Ben, and the group `team` with the subgroup `team/night` (5).
 fn scene() -> Scene {
     let scene = Scene::plain("openid");
     scene.person(2, "ben");
@@ -79,7 +79,7 @@ fn roles_have_an_end_and_come_by_groups() {
     assert_eq!(roles_of(&scene, BEN), []);
 }
 
-/// INDIGO IAM's authorities, `woadctl user withdraw` and `manager remove` end a role that was given for a time as well.
+/// INDIGO IAM's authorities, `woadctl user withdraw` and `manager remove` also revoke a temporary role.
 #[test]
 fn what_takes_a_role_for_ever_takes_one_for_a_time() {
     let scene = scene();
@@ -135,7 +135,7 @@ fn what_can_not_be_is_refused() {
     assert_eq!(give(&scene, Role::Manager(gid(100)), team, Some(START.0 + 9)), Ok(()), "it has that one");
 }
 
-/// Nodes of 0.2 would not enforce what is new.
+/// Nodes of 0.2 would not enforce the new roles.
 #[test]
 fn until_the_upgrade_is_finalised_there_is_only_what_was() {
     let scene = scene();
@@ -154,7 +154,7 @@ fn until_the_upgrade_is_finalised_there_is_only_what_was() {
         assert_eq!(give(&scene, role, holder, ends_ms), Err(RoleError::TooEarly), "{role}");
     }
     for role in [Role::Administrator, Role::Reader, Role::Manager(TEAM)] {
-        // Not written: the store in memory goes on at its own level.
+        // Nothing is committed, because the in-memory store continues at its own level.
         let given = |tx: &mut Tx<'_>| {
             grant(tx, &vo(), role, ben, None, &root())?.into_inner().unwrap();
             assert_eq!(of_person(tx, &vo(), &user::get(tx, &vo(), BEN)?.unwrap())?.len(), 1);

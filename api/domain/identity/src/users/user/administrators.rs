@@ -1,4 +1,4 @@
-//! A realm always keeps an administrator.
+//! Ensures that a realm always keeps an administrator.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -6,8 +6,8 @@ use super::lookup::is_active;
 use super::record::{RealmAdministrators, Users};
 use crate::ids::RealmId;
 
-/// Whether the realm would be without an administrator if this one lost that role, or reached an end time. An
-/// administrator with an end time does not replace one without.
+/// Returns whether the realm would be left without an administrator if this user lost that role or reached an end time.
+/// An administrator with an end time does not replace one without.
 pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &Stored<Users>) -> Result<bool, Abort> {
     if !user.row.administrator || !is_active(&user.row, read.now()) {
         return Ok(false);
@@ -17,7 +17,7 @@ pub(crate) fn is_last(read: &impl Read, realm: &RealmId, user: &Stored<Users>) -
     Ok(!all.iter().any(|other| other.key != user.key && (stays(other) || !stays(user))))
 }
 
-/// The realm's administrators who may sign in.
+/// Lists the realm's administrators who may sign in.
 ///
 /// # Errors
 /// When storage fails.

@@ -1,4 +1,4 @@
-//! X.509 identities: always subject and issuer.
+//! X.509 identities, which always consist of a subject and an issuer.
 
 use data_encoding::BASE64;
 use x509_parser::pem::parse_x509_pem;
@@ -8,34 +8,34 @@ use super::distinguished_name::DistinguishedName;
 use super::fields::limits;
 use super::parts::{CERTIFICATE, Certificate};
 
-/// Subject and issuer of a certificate.
+/// The subject and issuer of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateIdentity {
     /// The subject.
     pub subject: DistinguishedName,
     /// The issuer.
     pub issuer: DistinguishedName,
-    /// The certificate in PEM, if one was given; else empty.
+    /// The certificate in PEM; empty if it was not supplied.
     pub pem: String,
 }
 
-/// Why a certificate was refused.
+/// An error from parsing a certificate or its names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateFault {
-    /// More than [`limits::PEM`] bytes.
+    /// The text has more than [`limits::PEM`] bytes.
     #[error("the certificate is too large")]
     TooLarge,
-    /// Not exactly one certificate in PEM.
-    #[error("not one certificate in PEM")]
+    /// The text is not exactly one certificate in PEM.
+    #[error("expected exactly one certificate in PEM format")]
     NotPem,
-    /// A subject or issuer that is empty, or no name.
+    /// The subject or issuer is empty, or is not a distinguished name.
     #[error("subject or issuer is not a distinguished name, such as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira")]
     Name,
 }
 
 impl CertificateIdentity {
-    /// Reads both names from a certificate in PEM. Neither its signature nor its times are looked at: what it says is
-    /// proven when somebody presents it.
+    /// Reads both names from a certificate in PEM. Neither the signature nor the validity period is checked: the
+    /// certificate is verified when it is presented.
     ///
     /// # Errors
     /// See [`CertificateFault`].
@@ -52,7 +52,7 @@ impl CertificateIdentity {
         Ok(Self { pem: format!("{}\n", text.trim()), ..identity })
     }
 
-    /// Reads both names from a certificate in DER, as [`Self::from_pem`] does. `pem` is empty.
+    /// Reads both names from a certificate in DER, as [`Self::from_pem`] does, and leaves `pem` empty.
     ///
     /// # Errors
     /// See [`CertificateFault`].
@@ -66,7 +66,7 @@ impl CertificateIdentity {
         Ok(Self { subject, issuer, pem: String::new() })
     }
 
-    /// The same with the certificate's text, for one that was presented.
+    /// Reads both names from a presented certificate in DER, and keeps its PEM text.
     ///
     /// # Errors
     /// See [`CertificateFault`].
@@ -80,28 +80,28 @@ impl CertificateIdentity {
         if pem.len() > limits::PEM { Self::from_der(der) } else { Self::from_pem(&pem) }
     }
 
-    /// When the certificate ends, in seconds since 1970, if its text is there.
+    /// Returns the certificate's expiry in seconds since 1970, if its PEM text is available.
     #[must_use]
     pub fn ends(&self) -> Option<u64> {
         ends(&self.pem)
     }
 
-    /// Takes both names, in the form of RFC 2253 or in OpenSSL's.
+    /// Parses both names, in the form of RFC 2253 or of OpenSSL.
     ///
     /// # Errors
-    /// [`CertificateFault::Name`].
+    /// Returns [`CertificateFault::Name`] if either name is invalid.
     pub fn from_names(subject: &str, issuer: &str) -> Result<Self, CertificateFault> {
         let name = |text| DistinguishedName::read(text).map_err(|_| CertificateFault::Name);
         Ok(Self { subject: name(subject)?, issuer: name(issuer)?, pem: String::new() })
     }
 
-    /// The same with both names as [`DistinguishedName::usual`].
+    /// Returns a copy with both names normalised by [`DistinguishedName::usual`].
     #[must_use]
     pub fn usual(&self) -> Self {
         Self { subject: self.subject.usual(), issuer: self.issuer.usual(), pem: self.pem.clone() }
     }
 
-    /// Whether a certificate on record has these names.
+    /// Returns whether a stored certificate has these names.
     #[must_use]
     pub fn is_of(&self, known: &Certificate) -> bool {
         let same = |name: &DistinguishedName, known: &str| {
@@ -110,7 +110,7 @@ impl CertificateIdentity {
         same(&self.subject, &known.subject) && same(&self.issuer, &known.issuer)
     }
 
-    /// The same as [`Certificate::identity`](super::Certificate::identity).
+    /// Returns the same index key as [`Certificate::identity`](super::Certificate::identity).
     #[must_use]
     pub fn identity(&self) -> (u8, String, String) {
         (CERTIFICATE, self.subject.as_str().to_owned(), self.issuer.as_str().to_owned())
@@ -118,7 +118,7 @@ impl CertificateIdentity {
 }
 
 impl Certificate {
-    /// When it ends, in seconds since 1970, if its text is there.
+    /// Returns the certificate's expiry in seconds since 1970, if its PEM text is available.
     #[must_use]
     pub fn ends(&self) -> Option<u64> {
         ends(&self.pem)
@@ -140,7 +140,8 @@ mod tests {
     #[test]
     fn a_certificate_names_its_subject_and_issuer() {
         let identity = CertificateIdentity::from_pem(&format!("\n{PEM}\n\n")).unwrap();
-        // What `openssl x509 -nameopt RFC2253` shows, but that the address has no keyword there.
+        // The output of `openssl x509 -nameopt RFC2253`, except that the email address has an object ID instead of a
+        // keyword.
         let name = "1.2.840.113549.1.9.1=#1611616c696365406578616d706c652e6f7267,CN=Alice Lučić,O=Example\\, Inc.,DC=example,DC=org";
         assert_eq!((identity.subject.as_str(), identity.issuer.as_str()), (name, name));
         assert_eq!(identity.pem, PEM);

@@ -1,4 +1,4 @@
-//! Making a person's record.
+//! Creates users.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -20,37 +20,37 @@ use crate::{Decided, group, refuse};
 /// The user to create.
 #[derive(Clone, Debug)]
 pub struct NewUser {
-    /// The user's id, which never changes: the `sub` of their tokens.
+    /// The user's ID, which never changes. It is the `sub` of their tokens.
     pub id: UserId,
     /// The user's fields. A user name is required.
     pub fields: UserPatch,
-    /// Who supplies the fields.
+    /// The source of the field values.
     pub provenance: Provenance,
 }
 
-/// Why nobody gets what was that of somebody who was erased.
+/// The part of an error message that explains why an erased user's identifiers cannot be reused.
 pub(super) const ERASED: &str =
-    "belonged to somebody who was erased; only an administrator gives it back (woadctl user readmit)";
+    "belonged to an erased user; only an administrator can release it (woadctl user readmit)";
 
-/// Why no user was created.
+/// An error from creating a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateUserError {
-    /// A user or client has this id: tokens of both would have the same `sub`.
+    /// A user or client already has this ID, so tokens of both would have the same `sub`.
     #[error("the id is in use")]
     IdInUse,
-    /// Somebody with this id was deleted, and not all that belonged to them is gone yet.
-    #[error("the id is that of somebody deleted who is still being removed; try again in a moment")]
+    /// A user with this ID was deleted, and some of their records have not been removed yet.
+    #[error("the id belongs to a deleted user who is still being removed; try again in a moment")]
     BeingRemoved,
-    /// Somebody has this user name, or has it as an e-mail address.
+    /// Another user has this user name, or has it as an email address.
     #[error("the user name is taken")]
     NameTaken,
-    /// Somebody has one of these e-mail addresses, or has it as a user name.
-    #[error("the e-mail address is taken")]
+    /// Another user has one of these email addresses, or has it as a user name.
+    #[error("the email address is taken")]
     EmailTaken,
-    /// They were erased: the id, the name, an address or something else is theirs.
-    #[error("the name, the id or an address {}", ERASED)]
+    /// The ID, the name, an email address or another identifier belonged to an erased user.
+    #[error("the user name, the id or an email address {}", ERASED)]
     Erased,
-    /// A field is at fault.
+    /// A field has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
 }
@@ -72,11 +72,11 @@ impl Refusal for CreateUserError {
     }
 }
 
-/// Creates a user, with a password if one is given, in the realm's default groups. Whether the password is good enough must be
-/// checked before, with [`password::check_policy`].
+/// Creates a user, with a password if one is given, and adds them to the realm's default groups. The caller must first
+/// validate the password with [`password::check_policy`].
 ///
 /// # Errors
-/// Inner: see [`CreateUserError`]; nothing is written then.
+/// Returns [`CreateUserError`] as the inner error, in which case nothing is written.
 pub fn create(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -84,7 +84,7 @@ pub fn create(
     password: Option<&PasswordHash>,
     caller: &Caller,
 ) -> Decided<Stored<Users>, CreateUserError> {
-    // Fields that give rights elsewhere need the same right for a new user as for an existing one.
+    // Fields that grant permissions elsewhere need the same permission for a new user as for an existing one.
     let right = if new.fields.gives_rights() { Right::Administer } else { Right::Provision };
     let allowed = access::may(tx, &realm.key, caller, right)?;
     let at = (realm.key.clone(), new.id);
@@ -115,11 +115,11 @@ pub fn create(
     }
     match erasure::known(tx, &realm.key, new.id, &row)? {
         Known::Erased => return refuse(CreateUserError::Erased),
-        // What was issued to them before must not count again.
+        // Anything issued to the user before the erasure must not become valid again.
         Known::Readmitted => tx.touch::<UserNotBefore>(&at),
         Known::Nobody => {}
     }
-    // Only the user name can be taken: the other unique index is of linked identities, which are added later.
+    // Only the user name can conflict: the other unique index is on linked identities, which are added later.
     if tx.insert::<Users>(at.clone(), row.clone())?.is_err() {
         return refuse(CreateUserError::NameTaken);
     }
@@ -132,29 +132,29 @@ pub fn create(
         changes.insert("missing_groups".to_owned(), json!(missing));
     }
     allowed.record(tx, "user.create", &new.id.to_string(), changes)?;
-    // An identity manager ends the memberships that it has given, and these are the realm's.
+    // An identity source removes the memberships that it created, but these belong to the realm.
     let by = if new.provenance == Provenance::Upstream { Provenance::Provisioning } else { new.provenance };
     group::join_default(tx, &realm.key, new.id, &groups, by, &allowed)?;
     Ok(TxDecision::Commit(Ok(Stored::uncommitted(at, row))))
 }
 
-/// Whether a client of the realm has this id.
+/// Returns whether a client of the realm has this ID.
 fn is_client(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
     let client = ClientId::parse(&id.to_string()).map_err(|_| Abort::corrupt("user id"))?;
     Ok(read.get::<Clients>(&(realm.clone(), client))?.is_some())
 }
 
-/// Which value another user already has.
+/// The kind of value that another user already has.
 pub(super) enum Held {
     Name,
     Email,
 }
 
-/// Whether another user has the name, also as their id, or one of the addresses.
+/// Checks whether another user has this user name, also as their ID, or one of the email addresses.
 ///
-/// A name that equals another user's address would take over
-/// that user's sign-in, and the other way round. Values that `before` already had are not checked again, so that
-/// addresses shared before the realm required unique ones do not prevent other changes.
+/// A name that equals another user's email address would take over that user's sign-in, and vice versa. Values that
+/// `before` already had are not checked again, so that addresses shared before the realm required unique ones do not
+/// prevent other changes.
 pub(super) fn taken(
     tx: &Tx<'_>,
     realm: &Stored<Realms>,
@@ -182,8 +182,8 @@ pub(super) fn taken(
     Ok(None)
 }
 
-/// The names of the fields that are set. Events never hold personal data, so that deleting a user does not require
-/// rewriting the audit chain.
+/// Returns the names of the fields that are set. Audit events never hold personal data, so that deleting a user does
+/// not require rewriting the audit chain.
 fn set_fields(row: &User) -> Vec<&'static str> {
     super::patch::changed_fields(&User::default(), row)
 }

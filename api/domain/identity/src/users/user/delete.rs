@@ -1,4 +1,4 @@
-//! Deleting a user: one write, and a job that removes the records that belong to the user.
+//! Deletes users: one write deletes the user, and a job removes the records that belong to them.
 
 use raft_store_core::{Abort, Read, Stored, Table as _, TableId, Tx, TxDecision, View};
 
@@ -12,17 +12,17 @@ use crate::ids::{RealmId, UserId};
 use crate::tables::{OF_PEOPLE, OfPeople};
 use crate::{Decided, erasure, refuse};
 
-/// Rows that one step removes: each is some four mutations of the 1024 that a transaction may hold.
+/// The number of rows that one step removes. Each takes about four of the 1024 mutations that a transaction may hold.
 const STEP: usize = 100;
 
-/// Why somebody was not deleted.
+/// An error from deleting a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeleteUserError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NotFound,
-    /// The realm would be without an administrator.
-    #[error("the realm would be without an active administrator: make another one first")]
+    /// The realm would be left without an administrator.
+    #[error("the realm would be left without an active administrator: add another one first")]
     LastAdministrator,
 }
 
@@ -35,21 +35,20 @@ impl Refusal for DeleteUserError {
     }
 }
 
-/// Whether a step left anything to remove.
+/// The outcome of a purge step: whether anything is left to remove.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purge {
-    /// There is more to remove: take another step.
+    /// There is more to remove, so another step is needed.
     More,
     /// Nothing is left.
     Done,
 }
 
-/// Deletes a user. From the commit on, the user is absent everywhere, their names are free, nothing that was issued to
-/// them is valid, and their record holds no personal data. [`purge_step`] removes the other records that belong to
-/// them.
+/// Deletes a user. Once this commits, the user is absent everywhere, their names are free, nothing issued to them is
+/// valid, and their record holds no personal data. [`purge_step`] removes the other records that belong to them.
 ///
 /// # Errors
-/// Inner: see [`DeleteUserError`]; nothing is written then.
+/// Returns [`DeleteUserError`] as the inner error, in which case nothing is written.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> Decided<(), DeleteUserError> {
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(DeleteUserError::NotFound) };
@@ -64,8 +63,8 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: UserId, caller: &Caller) -> 
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Removes some of the records that belong to a deleted user, and the user's own record last: which there are, each table says
-/// (`OfPeople`). May run twice, or on two nodes at once.
+/// Removes a batch of a deleted user's records, and the user's own record last. Each table declares which records these
+/// are (`OfPeople`). It is safe to run twice, or on two nodes concurrently.
 ///
 /// # Errors
 /// When storage fails.
@@ -74,7 +73,8 @@ pub fn purge_step(tx: &mut Tx<'_>, realm: &RealmId, id: UserId) -> Result<TxDeci
     Ok(if tx.has_written() { TxDecision::Commit(purged) } else { TxDecision::NoWrite(purged) })
 }
 
-/// The same as a part of a larger transaction. Tells how many records of which table went.
+/// Runs a purge step as part of a larger transaction. Calls `went` with each table and the number of records removed
+/// from it.
 pub(crate) fn purge(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -102,7 +102,8 @@ pub(crate) fn purge(
     Ok(Purge::Done)
 }
 
-/// Leaves nothing of a person's record but that they are being deleted. From the commit on they are absent everywhere.
+/// Replaces a user's record with a tombstone that says only that they are being deleted. Once this commits, the user is
+/// absent everywhere.
 pub(crate) fn bury(tx: &mut Tx<'_>, person: &Stored<Users>) -> Result<(), Abort> {
     let now_ms = tx.now().0;
     let row = User {
@@ -113,12 +114,13 @@ pub(crate) fn bury(tx: &mut Tx<'_>, person: &Stored<Users>) -> Result<(), Abort>
         ..User::default()
     };
     end_access(tx, &person.key)?;
-    // Cannot fail with `Taken`: what is left has neither a name nor an identity.
+    // Cannot fail with `Taken`: a tombstone has neither a name nor an identity.
     let _ = tx.put::<Users>(person.key.clone(), row)?;
     Ok(())
 }
 
-/// Everybody, in all realms, whose deletion is not complete. Who is being erased is left to the job that does that.
+/// Lists the users, in all realms, whose deletion is not complete. Users who are being erased are left to the erasure
+/// job.
 ///
 /// # Errors
 /// When storage fails.

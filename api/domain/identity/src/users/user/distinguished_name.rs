@@ -1,13 +1,13 @@
-//! Names of X.509 subjects and issuers in the form of RFC 2253.
+//! Distinguished names of X.509 subjects and issuers, in the form of RFC 2253.
 
 use data_encoding::HEXLOWER;
 use woad_attribute_certificates::Name;
 use x509_parser::der_parser::asn1_rs::{Any, Tag, ToDer};
 use x509_parser::prelude::X509Name;
 
-/// Bytes of a name: more than any authority issues.
+/// The maximum number of bytes in a name, which is more than any CA issues.
 const MAX_NAME_BYTES: usize = 1024;
-/// The keywords of RFC 2253 and the object ids they stand for. Everything else is written by its id.
+/// The keywords of RFC 2253 and their object IDs. Any other attribute is written as its object ID.
 const KEYWORDS: [(&str, &str); 9] = [
     ("CN", "2.5.4.3"),
     ("L", "2.5.4.7"),
@@ -20,15 +20,15 @@ const KEYWORDS: [(&str, &str); 9] = [
     ("UID", "0.9.2342.19200300.100.1.1"),
 ];
 
-/// What programs call the attribute for e-mail addresses in text, though RFC 2253 has no keyword for it.
+/// The keywords that other software uses for the email address attribute, for which RFC 2253 has none.
 const EMAIL_KEYWORDS: [&str; 3] = ["EMAILADDRESS", "EMAIL", "E"];
 const EMAIL: &str = "1.2.840.113549.1.9.1";
 
-/// A distinguished name, in one form for each name: RFC 2253, without spaces around its separators.
+/// A distinguished name in canonical form: RFC 2253, without spaces around separators.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DistinguishedName(String);
 
-/// Text that is no distinguished name.
+/// The error for text that is not a distinguished name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("not a distinguished name, such as CN=Mira,O=Lab,C=IT or /C=IT/O=Lab/CN=Mira")]
 pub struct InvalidName;
@@ -36,20 +36,21 @@ pub struct InvalidName;
 /// The value of an attribute.
 enum Value {
     Text(String),
-    /// Hexadecimal digits of its DER.
+    /// The value's DER encoding, in hexadecimal.
     Der(String),
 }
 
 impl DistinguishedName {
-    /// Parses text, and writes it in the one form.
+    /// Parses a name and converts it to canonical form.
     ///
     /// # Errors
-    /// When it is empty, too long, or not of RFC 2253.
+    /// When the text is empty, too long, or not in the form of RFC 2253.
     pub fn parse(text: &str) -> Result<Self, InvalidName> {
         Self::written(text, |_, der| der)
     }
 
-    /// Parses text and writes it in the one form. `change` gets each value that is written as DER, with its attribute.
+    /// Parses a name and converts it to canonical form. `change` is applied to each DER-encoded value, and also
+    /// receives its attribute type.
     fn written(text: &str, change: fn(&str, String) -> String) -> Result<Self, InvalidName> {
         if text.len() > MAX_NAME_BYTES || crate::text::check(text, 1, MAX_NAME_BYTES).is_err() {
             return Err(InvalidName);
@@ -74,11 +75,11 @@ impl DistinguishedName {
         }
     }
 
-    /// Reads a name as people have it: also as OpenSSL writes it, `/C=IT/O=Lab/CN=Mira`, and with keywords that RFC 2253
-    /// has not, such as `postalCode`.
+    /// Parses a name as users supply it. Besides RFC 2253, it accepts OpenSSL's form, `/C=IT/O=Lab/CN=Mira`, and
+    /// keywords that RFC 2253 lacks, such as `postalCode`.
     ///
     /// # Errors
-    /// When it is in neither form.
+    /// When the text is in neither form.
     pub fn read(text: &str) -> Result<Self, InvalidName> {
         if text.len() > MAX_NAME_BYTES {
             return Err(InvalidName);
@@ -86,10 +87,10 @@ impl DistinguishedName {
         Self::parse(text).or_else(|_| Self::parse(&Name::parse(text).map_err(|_| InvalidName)?.comma()))
     }
 
-    /// The name in a certificate.
+    /// Converts a name from an X.509 certificate.
     ///
     /// # Errors
-    /// When it is empty, or too long.
+    /// When the name is empty or too long.
     pub fn of(name: &X509Name<'_>) -> Result<Self, InvalidName> {
         let mut out = String::new();
         let relative: Vec<_> = name.iter_rdn().collect();
@@ -105,7 +106,7 @@ impl DistinguishedName {
                 match (known, string(attribute.attr_value())) {
                     (Some((keyword, _)), Some(text)) => write(&mut out, keyword, &Value::Text(text)),
                     (Some((keyword, _)), None) => write(&mut out, keyword, &der(attribute.attr_value())?),
-                    // What is no type of an attribute could not be written here either.
+                    // Reject an invalid attribute type here too, as parsing text would.
                     (None, _) => write(&mut out, &keyword(&id)?, &der(attribute.attr_value())?),
                 }
             }
@@ -116,20 +117,21 @@ impl DistinguishedName {
         Ok(Self(out))
     }
 
-    /// The text.
+    /// Returns the name in canonical form.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The name in the form of OpenSSL, as people of the grid know it: `/C=IT/O=Lab/CN=Mira`, with readable letters.
+    /// Returns the name in OpenSSL's form, which grid users are familiar with: `/C=IT/O=Lab/CN=Mira`, with readable
+    /// characters.
     #[must_use]
     pub fn readable(&self) -> String {
         Name::parse(&self.0).map_or_else(|_| self.0.clone(), |name| name.to_string())
     }
 
-    /// The same name with the kinds of strings that most authorities use. Where RFC 2253 has no keyword for an attribute, its
-    /// value is written as DER, so that the same text in a `PrintableString` and in a `UTF8String` looks different.
+    /// Returns the name with the ASN.1 string types that most CAs use. An attribute without an RFC 2253 keyword has its
+    /// value written as DER, so the same text would otherwise differ between a `PrintableString` and a `UTF8String`.
     #[must_use]
     pub fn usual(&self) -> Self {
         let has_der = self.0.contains("=#");
@@ -137,12 +139,12 @@ impl DistinguishedName {
     }
 }
 
-/// The DER of a string, in hexadecimal digits, with the tag that most authorities give this attribute. Texts that are not
-/// ASCII, or longer than 127 bytes, stay as they are.
+/// Rewrites a hexadecimal DER string with the tag that most CAs use for this attribute. Text that is not ASCII, or is
+/// longer than 127 bytes, is unchanged.
 fn usual_string(key: &str, hex: String) -> String {
     let usual = match key {
         EMAIL => Tag::Ia5String,
-        // Serial number and qualifier.
+        // Serial number and DN qualifier.
         "2.5.4.5" | "2.5.4.46" => Tag::PrintableString,
         _ => Tag::Utf8String,
     };
@@ -177,7 +179,7 @@ fn string(value: &Any<'_>) -> Option<String> {
             let units: Vec<u16> = units.map(u16::from_be_bytes).collect();
             String::from_utf16(&units).ok()
         }
-        // Every byte of Latin-1 is the code point of the same number; so authorities use T.61, too.
+        // Each Latin-1 byte is the code point with the same number, and CAs use T.61 strings that way too.
         Tag::T61String => Some(value.data.iter().map(|byte| char::from(*byte)).collect()),
         _ => None,
     }
@@ -188,13 +190,13 @@ fn der(value: &Any<'_>) -> Result<Value, InvalidName> {
     Ok(Value::Der(HEXLOWER.encode(&bytes)))
 }
 
-/// An e-mail address as certificates hold it: an IA5 string.
+/// Encodes an email address as certificates hold it: as an IA5 string.
 fn address(text: &str) -> Result<Value, InvalidName> {
     let length = u8::try_from(text.len()).ok().filter(|length| *length < 0x80 && text.is_ascii()).ok_or(InvalidName)?;
     Ok(Value::Der(HEXLOWER.encode(&[&[0x16, length], text.as_bytes()].concat())))
 }
 
-/// A keyword in capitals, or an object id; an object id that has a keyword is it.
+/// Returns an attribute type as an upper-case keyword, or as an object ID if it has no keyword.
 fn keyword(key: &str) -> Result<String, InvalidName> {
     let upper = key.to_ascii_uppercase();
     let id = upper.strip_prefix("OID.").unwrap_or(&upper);
@@ -209,13 +211,13 @@ fn keyword(key: &str) -> Result<String, InvalidName> {
     if numbers && id.contains('.') { Ok(id.to_owned()) } else { Err(InvalidName) }
 }
 
-/// A value, the separator behind it, and what comes then.
+/// Parses a value. Returns it with the separator that follows it and the remaining text.
 fn value(text: &str) -> Result<(Value, Option<char>, &str), InvalidName> {
     let text = text.trim_start_matches(' ');
     let end = end_of_value(text)?;
     let (raw, rest) = text.split_at_checked(end).ok_or(InvalidName)?;
     let mut after = rest.chars();
-    // RFC 2253 reads a semicolon as a comma.
+    // RFC 2253 treats a semicolon as a comma.
     let separator = after.next().map(|c| if c == ';' { ',' } else { c });
     let value = if let Some(hex) = raw.trim_matches(' ').strip_prefix('#') {
         let digits = hex.len() % 2 == 0 && !hex.is_empty() && hex.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -229,7 +231,7 @@ fn value(text: &str) -> Result<(Value, Option<char>, &str), InvalidName> {
     Ok((value, separator, after.as_str()))
 }
 
-/// Where the first separator is that is neither escaped nor quoted; the length if there is none.
+/// Returns the offset of the first separator that is neither escaped nor quoted, or the text's length if there is none.
 fn end_of_value(text: &str) -> Result<usize, InvalidName> {
     let (mut escaped, mut quoted) = (false, false);
     for (place, c) in text.char_indices() {
@@ -248,7 +250,7 @@ fn unescaped(raw: &str) -> Result<String, InvalidName> {
     let quoted = raw.trim_matches(' ').strip_prefix('"').and_then(|text| text.strip_suffix('"'));
     let text = quoted.unwrap_or_else(|| raw.trim_start_matches(' '));
     let mut out: Vec<u8> = Vec::new();
-    // Up to where spaces at the end are part of the value.
+    // The length of the value without insignificant trailing spaces.
     let mut kept = 0;
     let mut chars = text.chars();
     while let Some(c) = chars.next() {
@@ -274,7 +276,7 @@ fn unescaped(raw: &str) -> Result<String, InvalidName> {
     }
     out.truncate(kept);
     let text = String::from_utf8(out).map_err(|_| InvalidName)?;
-    // An escape may have brought what the check of the whole did not see.
+    // An escape may have introduced a character that the check of the whole name did not see.
     if text.is_empty() || crate::text::check(&text, 1, MAX_NAME_BYTES).is_ok() { Ok(text) } else { Err(InvalidName) }
 }
 
@@ -312,7 +314,7 @@ mod tests {
     #[test]
     fn a_name_with_a_type_that_is_none_is_refused() {
         use x509_parser::prelude::FromDer;
-        // One attribute each, NULL: of a type without a number, and of a common name.
+        // Each name has one attribute with a NULL value: one with an empty object ID, and one common name.
         for name in
             [&b"\x30\x08\x31\x06\x30\x04\x06\x00\x05\x00"[..], b"\x30\x0b\x31\x09\x30\x07\x06\x03\x55\x04\x03\x05\x00"]
         {
@@ -365,12 +367,12 @@ mod tests {
     #[test]
     fn the_kind_of_a_string_does_not_matter() {
         let usual = |text: &str| DistinguishedName::parse(text).unwrap().usual().0;
-        // A postal code as PrintableString, as UTF8String, and an address, which is always an IA5String.
+        // A postal code as PrintableString and as UTF8String, and an email address, which is always an IA5String.
         assert_eq!(usual("CN=M,2.5.4.17=#13053130313135"), "CN=M,2.5.4.17=#0c053130313135");
         assert_eq!(usual("CN=M,2.5.4.17=#0c053130313135"), "CN=M,2.5.4.17=#0c053130313135");
         assert_eq!(usual("emailAddress=a@b"), "1.2.840.113549.1.9.1=#1603614062");
         assert_eq!(usual("CN=M,2.5.4.5=#0c0137"), "CN=M,2.5.4.5=#130137");
-        // Backslashes in a value stay what they are, and so does what is no string.
+        // Backslashes in a value are preserved, and so are values that are not strings.
         assert_eq!(usual(r"CN=Bo\\x42,2.5.4.17=#130131"), r"CN=Bo\\x42,2.5.4.17=#0c0131");
         assert_eq!(usual(r"CN=a\=#b,1.2.3=#0500"), r"CN=a=#b,1.2.3=#0500");
     }

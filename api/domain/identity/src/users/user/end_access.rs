@@ -1,4 +1,4 @@
-//! Ending everything that a person has got so far.
+//! Revokes everything that has been issued to a user so far.
 
 use raft_store_core::{Abort, Tx};
 
@@ -6,8 +6,8 @@ use super::record::UserNotBefore;
 use crate::backchannel;
 use crate::ids::{RealmId, UserId};
 
-/// Ends a person's sessions, links, codes and tokens, at every replica once this is committed. The clients that they signed in to
-/// are told.
+/// Revokes a user's sessions, links, codes and tokens, on every replica once this commits. The clients that the user
+/// signed in to are notified.
 pub(crate) fn end_access(tx: &mut Tx<'_>, person: &(RealmId, UserId)) -> Result<(), Abort> {
     tx.touch::<UserNotBefore>(person);
     backchannel::end(tx, person, |_| true)

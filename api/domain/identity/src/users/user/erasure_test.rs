@@ -1,4 +1,4 @@
-//! What is left of somebody who was deleted.
+//! Tests of what remains of a deleted user.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ use crate::token::GrantId;
 
 const GROUP: GroupId = GroupId([7; 16]);
 
-/// A record in each table that holds something of a person for longer.
+/// Writes a record to each table that holds long-lived data on a user.
 pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let editor = (vo(), crate::role::Holder::Person(of), crate::app_role::RoleName::stored("", "editor"));
     tx.put::<crate::app_role::Assignments>(editor, crate::app_role::Assignment::default()).unwrap().unwrap();
@@ -75,7 +75,7 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let ending = Ending::new(Stage::Announced, Cause::EndDate, 1);
     let _ = tx.put::<Endings>((realm(), Whose::Person(of)), ending).unwrap();
     last_use::note(tx, &vo(), Moment::Used(of)).unwrap();
-    // Codes alone, so that a password still signs them in.
+    // Only recovery codes, so that the user can still sign in with a password.
     let factors = Factors { recovery_codes: vec![vec![1; 32]], ..Factors::default() };
     let _ = tx.put::<SecondFactors>((realm(), of), factors).unwrap();
     let role = GivenRole { since_ms: 1, ends_ms: 0 };
@@ -90,7 +90,7 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let _ = tx.put::<Clients>((realm(), id("fts")), client).unwrap();
 }
 
-/// The tables that name somebody by their id, in rows, indexes or ends.
+/// Returns the tables whose rows contain a user's ID, in the key or the value.
 fn naming(world: &World, who: UserId) -> BTreeSet<TableId> {
     let text = who.to_string();
     let names = |bytes: &[u8]| {
@@ -129,7 +129,7 @@ fn a_deletion_leaves_nothing_but_what_the_tables_say() {
     assert_eq!(registered.unwrap().unwrap().person().unwrap(), Some(ben), "another owner answers for the client");
 }
 
-/// What this release looks for by indexes and sets of its own, nodes of 0.2 don't keep.
+/// Nodes of 0.2 do not maintain the indexes and sets that this release added for finding records.
 #[test]
 fn a_deletion_comes_to_its_end_before_the_upgrade_is_finalised() {
     let world = World::new();
@@ -143,7 +143,7 @@ fn a_deletion_comes_to_its_end_before_the_upgrade_is_finalised() {
     assert!(matches!(purge_step(&mut tx, &vo(), uid(1)).unwrap(), TxDecision::Commit(Purge::Done)));
 }
 
-/// As after the upgrade of an older cluster, whose records have yet to be entered into the index.
+/// This is the state after the upgrade of an older cluster, whose records have yet to be indexed.
 #[test]
 fn a_deletion_does_not_wait_for_the_index_of_exchanged_tokens_and_uses_it_once_it_is_filled() {
     let world = World::new();

@@ -1,4 +1,4 @@
-//! Checks of each field of a person's record, made once, where it is written.
+//! Validation of each field of a user's record. A field is validated once, when it is written.
 
 use precis_core::{FreeformClass, StringClass};
 use time::{Date, Month};
@@ -8,59 +8,61 @@ use super::parts::{Address, Attribute, Email, Enterprise, Label, Name, Phone, Ph
 use crate::domain_error::{Class, Refusal};
 use crate::text::{self, TextFault, fold};
 
-/// Every limit of a person's record.
+/// The limits on a user's record.
 pub mod limits {
-    /// Characters of a user name: the size of INDIGO's database column.
+    /// The maximum number of characters in a user name: the size of INDIGO IAM's database column.
     pub const USER_NAME: usize = 128;
-    /// Characters of names, titles and the like.
+    /// The maximum number of characters in names, titles and similar text.
     pub const TEXT: usize = 256;
-    /// Bytes of such text: four for each character.
+    /// The maximum number of bytes in such text: four for each character.
     pub const TEXT_BYTES: usize = 1024;
-    /// Characters of languages, time zones, kinds of an address.
+    /// The maximum number of characters in short values such as languages, time zones and address types.
     pub const SHORT: usize = 64;
-    /// Bytes of an e-mail address (RFC 5321).
+    /// The maximum number of bytes in an email address (RFC 5321).
     pub const EMAIL: usize = 254;
-    /// Bytes of a URL: what browsers take.
+    /// The maximum number of bytes in a URL, as browsers accept it.
     pub const URL: usize = 2048;
-    /// Characters of a whole postal address.
+    /// The maximum number of characters in a whole postal address.
     pub const ADDRESS: usize = 1024;
-    /// Characters of an attribute's or label's name: the size of INDIGO's database column.
+    /// The maximum number of characters in the name of an attribute or label: the size of INDIGO IAM's database column.
     pub const ATTRIBUTE_NAME: usize = 64;
-    /// Characters of an attribute's value: the size of INDIGO's database column.
+    /// The maximum number of characters in an attribute's value: the size of INDIGO IAM's database column.
     pub const ATTRIBUTE_VALUE: usize = 256;
-    /// Characters of a label's prefix: the size of INDIGO's database column.
+    /// The maximum number of characters in a label's prefix: the size of INDIGO IAM's database column.
     pub const LABEL_PREFIX: usize = 256;
-    /// Characters of a label's value: the size of INDIGO's database column.
+    /// The maximum number of characters in a label's value: the size of INDIGO IAM's database column.
     pub const LABEL_VALUE: usize = 64;
-    /// E-mail addresses of one person: each is an index entry.
+    /// The maximum number of email addresses of one user. Each is an index entry.
     pub const EMAILS: usize = 10;
-    /// Telephone numbers, addresses or pictures of one person.
+    /// The maximum number of telephone numbers, postal addresses or photos of one user.
     pub const CONTACTS: usize = 10;
-    /// Roles or entitlements of one person: a directory may have one for each application.
+    /// The maximum number of roles or entitlements of one user. A directory may have one for each application.
     pub const ROLES: usize = 100;
-    /// Characters of a role's or entitlement's value: some directories write an object into it.
+    /// The maximum number of characters in the value of a role or entitlement. Some directories store an object in it.
     pub const ROLE: usize = 1024;
-    /// Attributes of one person: they travel in tokens and attribute certificates.
+    /// The maximum number of attributes of one user. They are included in tokens and attribute certificates.
     pub const ATTRIBUTES: usize = 100;
-    /// Labels of one person or group.
+    /// The maximum number of labels of one user or group.
     pub const LABELS: usize = 100;
-    /// Certificates, SSH keys and identities elsewhere of one person, of each kind: each is an index entry.
+    /// The maximum number of certificates, SSH keys and external identities of one user, for each kind. Each is an
+    /// index entry.
     pub const IDENTITIES: usize = 20;
-    /// Bytes of a certificate in PEM.
+    /// The maximum number of bytes in a PEM certificate.
     pub const PEM: usize = 16 * 1024;
-    /// Characters of an SSH key's or certificate's label: the size of INDIGO's database column.
+    /// The maximum number of characters in the label of an SSH key or certificate: the size of INDIGO IAM's database
+    /// column.
     pub const IDENTITY_LABEL: usize = 36;
-    /// Characters of an issuer, entity id, or subject elsewhere.
+    /// The maximum number of characters in an external issuer, entity ID or subject.
     pub const IDENTITY: usize = 1024;
 }
 
-/// A field has an invalid value. Names the field, as SCIM does, and never the value.
+/// A field has an invalid value. The error names the field, as SCIM does, and never the value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("invalid {field}: {why}")]
 pub struct InvalidUser {
-    /// SCIM's name of the attribute.
+    /// The SCIM name of the attribute.
     pub field: &'static str,
-    /// What is wrong with the value.
+    /// The reason why the value is invalid.
     pub why: &'static str,
 }
 
@@ -78,34 +80,35 @@ const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, Invalid
     Err(InvalidUser { field, why })
 }
 
-/// Unicode normalization form C, in which text is stored.
+/// Converts text to Unicode normalization form C, in which it is stored.
 pub(super) fn nfc(text: &str) -> String {
     text.nfc().collect()
 }
 
-/// Checks text shown to users: at most `max` characters.
+/// Validates text that is shown to users and may have at most `max` characters.
 pub(super) fn text(field: &'static str, value: &str, max: usize) -> Result<(), InvalidUser> {
     match text::check(value, 0, max) {
         Ok(()) if value.trim() != value => invalid(field, "begins or ends with a space"),
         Ok(()) => Ok(()),
         Err(TextFault::Length) => invalid(field, "is too long"),
-        Err(TextFault::Character) => invalid(field, "holds a character that is not allowed"),
+        Err(TextFault::Character) => invalid(field, "contains a character that is not allowed"),
     }
 }
 
-/// Whether a value is an absolute `https` or `http` URL that a record can hold.
+/// Returns whether a value is an absolute `https` or `http` URL that a record can hold.
 #[must_use]
 pub fn is_web_address(value: &str) -> bool {
     let parses = || url::Url::parse(value).is_ok_and(|url| matches!(url.scheme(), "https" | "http") && url.has_host());
     value.len() <= limits::URL && value.bytes().all(|byte| byte.is_ascii_graphic()) && parses()
 }
 
-/// Checks that a value is such a URL, or empty.
+/// Checks that a value is empty or a valid `https` or `http` URL.
 pub(crate) fn url(field: &'static str, value: &str) -> Result<(), InvalidUser> {
-    if value.is_empty() || is_web_address(value) { Ok(()) } else { invalid(field, "is not an http or https address") }
+    if value.is_empty() || is_web_address(value) { Ok(()) } else { invalid(field, "is not an http or https URL") }
 }
 
-/// Checks a date of birth as OpenID Connect writes it, or that it is empty. The year 0000 stands for none.
+/// Checks that a value is empty or a date of birth in OpenID Connect's format. The year 0000 means that the year is
+/// omitted.
 pub(super) fn birthdate(value: &str) -> Result<(), InvalidUser> {
     let number = |text: &str, digits: usize| {
         let fits = text.len() == digits && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -117,7 +120,7 @@ pub(super) fn birthdate(value: &str) -> Result<(), InvalidUser> {
         [year, month, day] => number(year, 4).zip(number(month, 2)).zip(number(day, 2)).is_some_and(is_day),
         _ => false,
     };
-    if is_date { Ok(()) } else { invalid("birthdate", "is not a date as 2000-12-31, 0000-12-31 or 2000") }
+    if is_date { Ok(()) } else { invalid("birthdate", "is not a date such as 2000-12-31, 0000-12-31 or 2000") }
 }
 
 fn is_day(((year, month), day): ((u16, u16), u16)) -> bool {
@@ -139,7 +142,7 @@ pub(super) fn name(name: &Name) -> Result<Option<Name>, InvalidUser> {
     Ok((name != Name::default()).then_some(name))
 }
 
-/// Whether `value` is an e-mail address that can be put into a message's header as it is.
+/// Returns whether `value` is an email address that can be put into a message header unchanged.
 #[must_use]
 pub fn is_email(value: &str) -> bool {
     let Some((local, domain)) = value.split_once('@') else { return false };
@@ -154,7 +157,7 @@ pub fn is_email(value: &str) -> bool {
         && is_assigned(value)
 }
 
-/// Whether PRECIS knows every character, so that the folded form of the text will never change.
+/// Returns whether PRECIS knows every character, so that the folded form of the text will never change.
 pub(crate) fn is_assigned(value: &str) -> bool {
     FreeformClass::default().allows(value).is_ok()
 }
@@ -175,7 +178,7 @@ pub(super) fn each_once<K: Ord>(field: &'static str, keys: impl Iterator<Item = 
     let all = keys.len();
     keys.sort();
     keys.dedup();
-    if keys.len() == all { Ok(()) } else { invalid(field, "has a value twice") }
+    if keys.len() == all { Ok(()) } else { invalid(field, "has a duplicate value") }
 }
 
 pub(super) fn emails(emails: &[Email]) -> Result<Vec<Email>, InvalidUser> {
@@ -183,7 +186,7 @@ pub(super) fn emails(emails: &[Email]) -> Result<Vec<Email>, InvalidUser> {
     one_primary("emails", emails.iter().map(|email| email.primary))?;
     for email in emails {
         if !is_email(&email.value) {
-            return invalid("emails.value", "is not an e-mail address");
+            return invalid("emails.value", "is not an email address");
         }
         text("emails.type", &email.kind, limits::SHORT)?;
         text("emails.display", &email.display, limits::TEXT)?;
@@ -238,7 +241,7 @@ pub(super) fn addresses(addresses: &[Address]) -> Result<Vec<Address>, InvalidUs
     Ok(addresses.to_vec())
 }
 
-/// SCIM's names of roles, or of entitlements, and of their parts.
+/// The SCIM attribute names of roles or entitlements, and of their sub-attributes.
 pub(super) struct RoleNames {
     all: &'static str,
     value: &'static str,
@@ -270,7 +273,7 @@ pub(super) fn roles(names: &RoleNames, roles: &[Role]) -> Result<Vec<Role>, Inva
     Ok(roles.to_vec())
 }
 
-/// Checks what an organisation knows of a user; `None` if all of it is empty.
+/// Validates a user's enterprise attributes. Returns `None` if all of them are empty.
 pub(super) fn enterprise(enterprise: &Enterprise) -> Result<Option<Enterprise>, InvalidUser> {
     let part = |field, value: &String| text(field, value, limits::TEXT).map(|()| nfc(value));
     let enterprise = Enterprise {
@@ -285,7 +288,7 @@ pub(super) fn enterprise(enterprise: &Enterprise) -> Result<Option<Enterprise>, 
     Ok((enterprise != Enterprise::default()).then_some(enterprise))
 }
 
-/// Checks text of several lines, which RFC 7643 allows in postal addresses.
+/// Validates multi-line text, which RFC 7643 allows in postal addresses.
 fn lines(field: &'static str, value: &str) -> Result<(), InvalidUser> {
     if value.chars().count() > limits::ADDRESS {
         return invalid(field, "is too long");
@@ -293,7 +296,7 @@ fn lines(field: &'static str, value: &str) -> Result<(), InvalidUser> {
     value.lines().try_for_each(|line| text(field, line.trim(), limits::TEXT))
 }
 
-/// Whether this is a valid name of an attribute or label, by INDIGO's rules.
+/// Returns whether this is a valid attribute or label name, by INDIGO IAM's rules.
 fn is_attribute_name(name: &str) -> bool {
     let rest = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     name.len() <= limits::ATTRIBUTE_NAME
@@ -301,12 +304,12 @@ fn is_attribute_name(name: &str) -> bool {
         && name.bytes().all(rest)
 }
 
-/// Checks the attributes of a user or a group.
+/// Validates the attributes of a user or a group.
 pub(crate) fn attributes(attributes: &[Attribute]) -> Result<Vec<Attribute>, InvalidUser> {
     at_most("attributes", attributes, limits::ATTRIBUTES)?;
     for attribute in attributes {
         if !is_attribute_name(&attribute.name) {
-            return invalid("attributes.name", "is not a letter and letters, digits, -, _, .");
+            return invalid("attributes.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
         }
         text("attributes.value", &attribute.value, limits::ATTRIBUTE_VALUE)?;
     }
@@ -314,15 +317,15 @@ pub(crate) fn attributes(attributes: &[Attribute]) -> Result<Vec<Attribute>, Inv
     Ok(attributes.to_vec())
 }
 
-/// Checks the labels of a user or a group.
+/// Validates the labels of a user or a group.
 pub(crate) fn labels(labels: &[Label]) -> Result<Vec<Label>, InvalidUser> {
     at_most("labels", labels, limits::LABELS)?;
     for label in labels {
         if !label.prefix.is_empty() && !is_prefix(&label.prefix) {
-            return invalid("labels.prefix", "is not like a domain name");
+            return invalid("labels.prefix", "must have the form of a domain name");
         }
         if !is_attribute_name(&label.name) {
-            return invalid("labels.name", "is not a letter and letters, digits, -, _, .");
+            return invalid("labels.name", "must start with a letter and contain only letters, digits, '-', '_' and '.'");
         }
         text("labels.value", &label.value, limits::LABEL_VALUE)?;
     }

@@ -1,4 +1,4 @@
-//! Finding people who are called alike, so that nobody gets a second account by mistake.
+//! Finds users with similar names, so that a user does not get a second account by mistake.
 
 use std::collections::BTreeSet;
 
@@ -13,19 +13,19 @@ use crate::ids::{RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
 
-/// Words of a last name that are looked at: each is an index entry.
+/// The maximum number of words of a family name that are indexed. Each is an index entry.
 const MAX_WORDS: usize = 4;
 
-/// The words of a name without accents and case. Characters that Unicode has not assigned yet are left out, since the form of
-/// these may change, and with it the index.
+/// Splits a name into words without accents or case. Characters that Unicode has not assigned yet are omitted, because
+/// their folded form may change, and the index with it.
 fn words(name: &str) -> Vec<String> {
     let plain: String = fold::word(name).nfd().filter(|c| !is_combining_mark(*c)).collect();
     let words = plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && is_assigned(word));
     words.map(str::to_owned).collect()
 }
 
-/// What names that are alike have in common: the first word of the first name, and a word of the last name, in any order. So
-/// `Mira Vogt`, `Vogt, Mira`, `Mira Anna VOGT` and `Mira Vogt-Lund` are alike.
+/// Returns the keys that similar names share: the first word of the given name and one word of the family name, in
+/// either order. So `Mira Vogt`, `Vogt, Mira`, `Mira Anna VOGT` and `Mira Vogt-Lund` are similar.
 fn forms(name: &Name) -> BTreeSet<String> {
     let (mut given, mut family) = (words(&name.given), words(&name.family));
     if given.is_empty() && family.is_empty() {
@@ -37,7 +37,7 @@ fn forms(name: &Name) -> BTreeSet<String> {
     family.iter().take(MAX_WORDS).map(pair).collect()
 }
 
-/// People by what their names have in common with names that are alike.
+/// The index of users by the keys that similar names share.
 #[derive(Clone, Copy, Debug)]
 pub struct UsersByFullName;
 
@@ -53,7 +53,7 @@ impl Index for UsersByFullName {
     }
 }
 
-/// At most `limit` people who are called alike. None is found while the index is being filled, after an upgrade.
+/// Finds at most `limit` users with a similar name. Finds none while the index is being filled after an upgrade.
 ///
 /// # Errors
 /// When storage fails.

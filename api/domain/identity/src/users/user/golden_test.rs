@@ -1,4 +1,4 @@
-//! Bytes of the records of users and groups: a difference means that the format on disk has changed.
+//! Checks the stored encoding of user and group records. A difference means that the on-disk format has changed.
 
 use prost::Message;
 
@@ -8,7 +8,7 @@ use crate::group::{Group, Management, Membership};
 use crate::password::Password;
 use crate::realm::Logo;
 
-/// A person with every field set.
+/// Returns a user with every field set.
 #[expect(clippy::too_many_lines, reason = "a line for each")]
 pub(crate) fn whole_user() -> User {
     User {

@@ -1,5 +1,5 @@
-//! What somebody may sign in with beside a password: certificates, SSH keys, identities at other providers. Each
-//! belongs to one person at most.
+//! The identities that a user can sign in with besides a password: certificates, SSH keys and accounts at other
+//! providers. Each belongs to at most one user.
 
 use raft_store_core::{Abort, Index as _, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,7 +17,7 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, erasure, refuse};
 
-/// Kinds of what somebody may sign in with.
+/// The kind of an identity that can be linked to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IdentityKind {
     /// An X.509 certificate.
@@ -40,7 +40,7 @@ impl IdentityKind {
         }
     }
 
-    /// The kind with this number in [`LinkedIdentity::kind`].
+    /// Returns the kind that has this number in [`LinkedIdentity::kind`].
     const fn of_linked(kind: i32) -> Option<Self> {
         match kind {
             LinkedIdentity::OIDC => Some(Self::OpenIdConnect),
@@ -53,7 +53,7 @@ impl IdentityKind {
 /// A certificate to add.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewCertificate {
-    /// The certificate's subject and issuer, and its text if known.
+    /// The certificate's subject and issuer, and its PEM text if known.
     pub identity: CertificateIdentity,
     /// Label shown to users; at most [`limits::IDENTITY_LABEL`] characters.
     pub label: String,
@@ -72,20 +72,20 @@ pub struct NewSshKey {
     pub primary: bool,
 }
 
-/// Why nothing was added.
+/// An error from linking an identity to a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NotFound,
-    /// Another user has this identity. Does not say which user.
+    /// Another user has this identity. The error does not reveal which user.
     #[error("another account has this identity")]
     Taken(IdentityKind),
-    /// Somebody who was erased had this identity.
+    /// The identity belonged to an erased user.
     #[error("this certificate, key or account {}", ERASED)]
     Erased(IdentityKind),
-    /// The user already has [`limits::IDENTITIES`] of this kind.
-    #[error("at most {} identities of a kind", limits::IDENTITIES)]
+    /// The user already has [`limits::IDENTITIES`] identities of this kind.
+    #[error("a user can have at most {} identities of each kind", limits::IDENTITIES)]
     TooMany(IdentityKind),
     /// The certificate is invalid.
     #[error(transparent)]
@@ -93,7 +93,7 @@ pub enum LinkError {
     /// The SSH key is invalid.
     #[error(transparent)]
     SshKey(#[from] SshKeyFault),
-    /// A field is at fault.
+    /// A field has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
 }
@@ -114,10 +114,10 @@ impl Refusal for LinkError {
     }
 }
 
-/// Why nothing was removed.
+/// An error from unlinking an identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnlinkError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NotFound,
     /// The user does not have this identity.
@@ -134,10 +134,10 @@ impl Refusal for UnlinkError {
     }
 }
 
-/// Adds a certificate. If the user already has it, it gets the new label, and becomes primary if `new` says so.
+/// Adds a certificate. If the user already has it, updates its label, and makes it primary if `new` asks for that.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written then.
+/// Returns [`LinkError`] as the inner error, in which case nothing is written.
 pub fn add_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -188,10 +188,10 @@ pub fn add_certificate(
     added(tx, stored, row, count, IdentityKind::Certificate, &allowed)
 }
 
-/// Adds an SSH key. If the user already has it, it gets the new label, and becomes primary if `new` says so.
+/// Adds an SSH key. If the user already has it, updates its label, and makes it primary if `new` asks for that.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written then.
+/// Returns [`LinkError`] as the inner error, in which case nothing is written.
 pub fn add_ssh_key(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -239,11 +239,10 @@ pub fn add_ssh_key(
     added(tx, stored, row, count, IdentityKind::SshKey, &allowed)
 }
 
-/// Links an identity at another provider; nothing happens if the user already has it. Times and provenance in `new` are
-/// ignored.
+/// Links an identity at another provider, unless the user already has it. The time and provenance in `new` are ignored.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written then.
+/// Returns [`LinkError`] as the inner error, in which case nothing is written.
 pub fn link_identity(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -311,7 +310,7 @@ fn added(
 /// primary.
 ///
 /// # Errors
-/// Inner: see [`UnlinkError`]; nothing is written then.
+/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
 pub fn remove_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -332,7 +331,7 @@ pub fn remove_certificate(
 /// Removes the SSH key with this fingerprint. If it was the primary one, the first of the others becomes primary.
 ///
 /// # Errors
-/// Inner: see [`UnlinkError`]; nothing is written then.
+/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
 pub fn remove_ssh_key(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -353,7 +352,7 @@ pub fn remove_ssh_key(
 /// Removes a link to an identity at another provider.
 ///
 /// # Errors
-/// Inner: see [`UnlinkError`]; nothing is written then.
+/// Returns [`UnlinkError`] as the inner error, in which case nothing is written.
 pub fn unlink_identity(
     tx: &mut Tx<'_>,
     realm: &RealmId,

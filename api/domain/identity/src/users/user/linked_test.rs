@@ -143,7 +143,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         let found = world.store.look(|view| by_certificate(view, &vo(), identity)).unwrap();
         found.map(|user| user.key.1)
     };
-    // The same subject as the certificate has it, with a postal code in a PrintableString.
+    // The same subject as it appears in the certificate, with a postal code in a PrintableString.
     let presented = CertificateIdentity {
         subject: DistinguishedName::parse("CN=Mira Vogt,2.5.4.17=#13053130313135,C=DE").unwrap(),
         issuer: DistinguishedName::parse("CN=CA,C=DE").unwrap(),
@@ -165,7 +165,7 @@ fn a_certificate_is_linked_found_and_unlinked_in_each_spelling() {
         world.decided(|tx| remove_certificate(tx, &vo(), uid(1), &of(spellings[0]), &root())).unwrap();
         assert_eq!(holder(&presented), None);
     }
-    // As older records have it.
+    // The spelling in older records.
     world.commit(|tx| {
         let mut row = get(tx, &vo(), uid(2)).unwrap().unwrap().row;
         let (_, subject, issuer) = presented.identity();

@@ -1,4 +1,4 @@
-//! Finding people. Somebody who is being deleted is not found.
+//! Lookups of users. Users who are being deleted are not found.
 
 use raft_store_core::{Abort, Read, Stored, Timestamp, View};
 
@@ -15,7 +15,7 @@ fn there(stored: &Stored<Users>) -> bool {
     stored.row.status != Status::Deleting.stored()
 }
 
-/// One person.
+/// Returns the user with this ID.
 ///
 /// # Errors
 /// When storage fails.
@@ -23,7 +23,7 @@ pub fn get(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Option<Store
     Ok(read.get::<Users>(&(realm.clone(), id))?.filter(there))
 }
 
-/// The user with this user name, compared without regard to case, width and Unicode normalization.
+/// Finds the user with this user name, ignoring case, width and Unicode normalization.
 ///
 /// # Errors
 /// When storage fails.
@@ -31,7 +31,7 @@ pub fn by_name(read: &impl Read, realm: &RealmId, name: &str) -> Result<Option<S
     Ok(read.find::<UserByName>(&(realm.clone(), fold::user_name(name)))?.filter(there))
 }
 
-/// The people with this e-mail address: one at most where the realm has them unique.
+/// Finds the users with this email address. There is at most one if the realm requires unique addresses.
 ///
 /// # Errors
 /// When storage fails.
@@ -41,7 +41,7 @@ pub fn by_email(read: &impl Read, realm: &RealmId, email: &str) -> Result<Vec<St
     Ok(found)
 }
 
-/// The people with this id at a provisioning client.
+/// Finds the users with this external ID from a provisioning client.
 ///
 /// # Errors
 /// When storage fails.
@@ -49,8 +49,8 @@ pub(crate) fn by_external_id(view: &View<'_>, realm: &RealmId, id: &str) -> Resu
     view.scan_index::<UserByExternalId>(&(realm.clone(), id.to_owned()))
 }
 
-/// The user who has this certificate, SSH key or identity at another provider. `identity` is what the `identity()` of
-/// that part returns.
+/// Finds the user who has this certificate, SSH key or identity at another provider. The key is the one that
+/// [`CertificateIdentity::identity`] and the corresponding methods of the other kinds return.
 ///
 /// # Errors
 /// When storage fails.
@@ -61,7 +61,8 @@ pub fn by_identity(
 ) -> Result<Option<Stored<Users>>, Abort> {
     let names = (kind == CERTIFICATE).then(|| (first.clone(), second.clone()));
     let mut found = read.find::<UserByLinkedIdentity>(&(realm.clone(), kind, first, second))?;
-    // A record has the names of a certificate as the certificate spells them, or as `DistinguishedName::usual`.
+    // A record holds a certificate's names either as the certificate spells them, or normalised by
+    // `DistinguishedName::usual`.
     if let (None, Some((subject, issuer))) = (&found, names) {
         let usual =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.usual().into());
@@ -73,7 +74,7 @@ pub fn by_identity(
     Ok(found.filter(there))
 }
 
-/// The user who has this certificate.
+/// Finds the user who has this certificate.
 ///
 /// # Errors
 /// When storage fails.
@@ -85,7 +86,8 @@ pub fn by_certificate(
     by_identity(read, realm, certificate.identity())
 }
 
-/// The certificates with this subject, each with its holder. Several authorities may have given one name to different people.
+/// Finds the certificates with this subject, each with its holder. Several CAs may have issued the same name to
+/// different users.
 ///
 /// # Errors
 /// When storage fails.
@@ -94,7 +96,7 @@ pub fn by_subject(
     realm: &RealmId,
     subject: &DistinguishedName,
 ) -> Result<Vec<(UserId, CertificateIdentity)>, Abort> {
-    // Records spell names in one of these ways: see `by_identity`.
+    // Records spell names in one of these ways; see `by_identity`.
     let mut spellings = vec![subject.clone(), subject.usual()];
     spellings.dedup();
     let mut out = Vec::new();
@@ -110,7 +112,8 @@ pub fn by_subject(
     Ok(out)
 }
 
-/// At most `limit` users of a realm by id, after `after`. Not guarded against concurrent changes: only for listings.
+/// Lists at most `limit` users of a realm in order of ID, starting after `after`. The read is not guarded against
+/// concurrent changes, so use it only for listings.
 ///
 /// # Errors
 /// When storage fails.
@@ -135,14 +138,14 @@ pub fn list(
     Ok(out)
 }
 
-/// Whether somebody is active and their end time has not passed. Whether they get a session or token, or can use one, is for
-/// [`obstacle::between`](crate::obstacle::between) to say.
+/// Returns whether a user is active and their end time has not passed. Whether they can get or use a session or token
+/// is decided by [`obstacle::between`](crate::obstacle::between).
 #[must_use]
 pub fn is_active(row: &User, now: Timestamp) -> bool {
     row.status == Status::Active.stored() && !has_ended(row, now)
 }
 
-/// Whether their end time has passed.
+/// Returns whether the user's end time has passed.
 #[must_use]
 pub fn has_ended(row: &User, now: Timestamp) -> bool {
     row.end_time_ms != 0 && row.end_time_ms <= now.0

@@ -1,4 +1,4 @@
-//! What only a person's identity manager may change, and finding its people.
+//! Protects the values that only a user's identity source may change, and lists a source's users.
 
 use raft_store_core::{Abort, Stored, Taken, Tx, View};
 
@@ -9,17 +9,17 @@ use crate::access::Caller;
 use crate::ids::{ManagerId, RealmId, UserId};
 use crate::password::Passwords;
 
-/// The value comes from the person's identity manager.
+/// The error for changing a value that the user's identity source manages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0} comes from the person's identity manager: change it there")]
+#[error("{0} is managed by the user's identity source: change it there")]
 pub struct Owned(pub &'static str);
 
-/// Whether the person has an identity manager, and the caller is another.
+/// Returns whether the user has an identity source and the caller is not that source.
 pub(crate) fn is_of_another(row: &User, caller: &Caller) -> bool {
     row.managed.as_ref().is_some_and(|managed| caller.manager().is_none_or(|id| id.as_str() != managed.manager))
 }
 
-/// Checks that a change of these fields leaves alone what comes from the person's identity manager.
+/// Checks that a change to these fields does not touch values that the user's identity source manages.
 pub(super) fn check(old: &User, new: &User, changed: &[&'static str], caller: &Caller) -> Result<(), Owned> {
     let Some(managed) = old.managed.as_ref().filter(|_| is_of_another(old, caller)) else { return Ok(()) };
     if let Some(field) = changed.iter().find(|field| managed.fields.iter().any(|owned| owned == **field)) {
@@ -30,12 +30,12 @@ pub(super) fn check(old: &User, new: &User, changed: &[&'static str], caller: &C
 }
 
 impl User {
-    /// Whether the user's identity source has suspended them.
+    /// Returns whether the user's identity source has suspended them.
     pub(crate) fn is_suspended_by_source(&self) -> bool {
         self.managed.as_ref().is_some_and(|managed| managed.suspended)
     }
 
-    /// Whether the user stays inactive even if their identity source resumes them.
+    /// Returns whether the user stays inactive even if their identity source resumes them.
     pub(crate) fn is_suspended_locally(&self) -> bool {
         match &self.managed {
             Some(managed) if managed.suspended => managed.suspended_here,
@@ -44,8 +44,8 @@ impl User {
     }
 }
 
-/// The status of somebody whom the caller wants active or not; notes in `row` who has suspended them. The identity manager and
-/// the people here each lift only their own suspension.
+/// Returns the status that results when the caller activates or suspends a user, and records in `row` who has suspended
+/// them. The identity source and local administrators can each lift only their own suspension.
 pub(super) fn status_for(row: &mut User, active: bool, caller: &Caller) -> Result<Status, Owned> {
     let (is_local, here) = (is_of_another(row, caller), row.is_suspended_locally());
     let is_active = match &mut row.managed {
@@ -65,10 +65,12 @@ pub(super) fn status_for(row: &mut User, active: bool, caller: &Caller) -> Resul
     Ok(if is_active { Status::Active } else { Status::Suspended })
 }
 
-/// Writes whose a person is; `None`: the realm's own. Their time of change stays: nothing that others see of them is different.
+/// Writes a user's link to an identity source; `None` makes them a local user. The modification time is unchanged,
+/// because nothing visible to others changes.
 ///
 /// # Errors
-/// Inner: the manager knows somebody else by that id or name. Outer: when storage fails.
+/// Returns an inner error if the identity source already has another user with that ID or name, and the outer error
+/// when storage fails.
 pub fn set_managed(
     tx: &mut Tx<'_>,
     person: &Stored<Users>,
@@ -82,7 +84,8 @@ pub fn set_managed(
     Ok(tx.put::<Users>(key.clone(), row.clone())?.map(|()| Stored::uncommitted(key, row)))
 }
 
-/// Removes the password of somebody who comes to an identity manager. What they have got with it goes on.
+/// Deletes the local password of a user who moves to an identity source. Sessions and tokens obtained with it remain
+/// valid.
 ///
 /// # Errors
 /// When storage fails.
@@ -90,7 +93,8 @@ pub fn forget_password(tx: &mut Tx<'_>, person: &Stored<Users>) -> Result<(), Ab
     tx.delete::<Passwords>(&person.key).map(drop)
 }
 
-/// At most `limit` people of an identity manager by id, after `after`. Unguarded: for listings.
+/// Lists at most `limit` users of an identity source in order of ID, starting after `after`. The read is unguarded, so
+/// use it only for listings.
 ///
 /// # Errors
 /// When storage fails.

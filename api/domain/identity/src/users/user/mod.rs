@@ -1,7 +1,7 @@
-//! People: who they are, whether they may act, how they are told apart.
+//! Users: their records, their status, and the identities that distinguish them.
 //!
-//! Writing functions return the record as it is after the change. `Revision::UNCOMMITTED` means that this transaction wrote
-//! it: its revision is then the commit's.
+//! Functions that write return the record as it is after the change. `Revision::UNCOMMITTED` means that this
+//! transaction wrote it, so its revision will be that of the commit.
 
 pub(crate) mod administrators;
 mod certificate;

@@ -1,4 +1,4 @@
-//! An authority changed its own name: its people keep their subjects, and get a new issuer.
+//! Moves certificates to a new issuer after a CA has changed its name. Users keep their subjects.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,16 +17,18 @@ fn is_by(issuer: &DistinguishedName, certificate: &Certificate) -> bool {
     DistinguishedName::parse(&certificate.issuer).is_ok_and(|known| known.usual() == issuer.usual())
 }
 
-/// How many of a person's certificates name this issuer.
+/// Counts a user's certificates from this issuer.
 #[must_use]
 pub fn certificates_by(issuer: &DistinguishedName, row: &User) -> usize {
     row.certificates.iter().filter(|one| is_by(issuer, one)).count()
 }
 
-/// Gives a person's certificates by one issuer another. Their texts in PEM go: the new ones are not known.
+/// Replaces the issuer in a user's certificates from one issuer. Their PEM text is removed, because the new
+/// certificates are not known.
 ///
 /// # Errors
-/// Inner: [`LinkError::NotFound`]; [`LinkError::Taken`] when somebody else has such a certificate. Nothing is written then.
+/// Returns [`LinkError::NotFound`] as the inner error, or [`LinkError::Taken`] if another user has such a certificate.
+/// Nothing is written in either case.
 pub fn move_issuer(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -46,7 +48,7 @@ pub fn move_issuer(
             one
         };
         match kept.iter_mut().find(|other| other.identity() == one.identity()) {
-            // They had the new one already.
+            // The user already had the certificate with the new issuer.
             Some(twin) => twin.primary |= one.primary,
             None => kept.push(one),
         }

@@ -10,46 +10,46 @@ use super::fields::{InvalidUser, limits};
 
 /// A user name: RFC 8265's `UsernameCasePreserved`, at most [`limits::USER_NAME`] characters.
 ///
-/// A name in other letters that looks like one in ASCII is refused, whether or not anybody has that name: who may
-/// read names in a list must be able to tell them apart.
+/// A non-ASCII name that looks like an ASCII one is rejected, whether or not a user has that ASCII name: anyone who
+/// reads a list of names must be able to tell them apart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserName(String);
 
 impl UserName {
-    /// Checks a name, and takes it in NFC with full-width characters made ASCII ones.
+    /// Validates a name and converts it to NFC, mapping full-width characters to ASCII.
     ///
     /// # Errors
-    /// When it is none.
+    /// When the text is not a valid user name.
     pub fn parse(text: &str) -> Result<Self, InvalidUser> {
         let fault = |why| InvalidUser { field: "userName", why };
         if text.is_empty() {
             return Err(fault("must not be empty"));
         }
-        // Four bytes are the longest character: what is longer is not worth looking at.
+        // A character has at most four bytes, so longer text is rejected without being inspected.
         if text.len() > limits::USER_NAME * 4 || text.chars().count() > limits::USER_NAME {
             return Err(fault("has more than 128 characters"));
         }
-        crate::text::check(text, 1, limits::USER_NAME).map_err(|_| fault("holds a character that is not allowed"))?;
+        crate::text::check(text, 1, limits::USER_NAME).map_err(|_| fault("contains a character that is not allowed"))?;
         let enforced = |text: &str| {
             let name = UsernameCasePreserved::enforce(text).map(Cow::into_owned);
-            name.map_err(|_| fault("holds a character that is not allowed"))
+            name.map_err(|_| fault("contains a character that is not allowed"))
         };
         let name = enforced(text)?;
-        // RFC 8264 §7: what the rules would change again, or refuse, is no name. NFC composes characters that are not
-        // allowed themselves.
+        // RFC 8264 §7: a name is invalid if applying the rules again would change or reject it. NFC can compose
+        // characters that are not allowed themselves.
         if enforced(&name)? != name {
-            return Err(fault("holds a character that is not allowed"));
+            return Err(fault("contains a character that is not allowed"));
         }
         if name.chars().count() > limits::USER_NAME {
             return Err(fault("has more than 128 characters"));
         }
         if !name.is_ascii() && skeleton(&name).all(|c| c.is_ascii()) {
-            return Err(fault("looks like a name in other letters"));
+            return Err(fault("imitates an ASCII name with non-ASCII characters"));
         }
         Ok(Self(name))
     }
 
-    /// The name.
+    /// Returns the name.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn a_name_whose_normal_form_is_none_is_refused() {
-        // Omega and a combining iota are allowed each; composed they are U+1FFC, which is not.
+        // Omega and a combining iota are each allowed, but they compose to U+1FFC, which is not.
         assert!(UserName::parse("\u{3b1}\u{3b2}\u{3a9}").is_ok());
         assert!(UserName::parse("\u{3b1}\u{3b2}\u{1ffc}").is_err());
         assert!(UserName::parse("\u{3b1}\u{3b2}\u{3a9}\u{345}").is_err());
@@ -105,7 +105,7 @@ mod tests {
             "👩\u{200d}🚀",
             "ﬁnn",
             "Ⅷ",
-            // Cyrillic and Greek that reads as ASCII.
+            // Cyrillic and Greek characters that look like ASCII.
             "аdmin",
             "сосо",
             "rооt",

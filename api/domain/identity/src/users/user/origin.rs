@@ -1,45 +1,47 @@
-//! The part of a person's record that ties them to an identity manager.
+//! The part of a user's record that links them to an identity source.
 
 use crate::ids::{ManagerId, UserId};
 use crate::text::fold;
 
-/// Kinds among the identities that people have: by the manager's id of them, by the name that SCIM knows, and by their own id.
+/// Key kinds in the index of linked identities: by the source's external ID, by the SCIM user name, and by the user's
+/// own ID.
 const EXTERNAL_ID: u8 = 5;
 const LOGIN: u8 = 6;
 pub(super) const MEMBER: u8 = 7;
 
-/// Whose a person is, and what has come from there.
+/// A user's link to their identity source, and the data that came from it.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[expect(clippy::struct_excessive_bools, reason = "independent fields of a stored record")]
 pub struct Managed {
-    /// The identity manager.
+    /// The ID of the identity source.
     #[prost(string, tag = "1")]
     pub manager: String,
-    /// Its own lasting id of the person; empty: not known yet.
+    /// The source's stable external ID for the user; empty if not known yet.
     #[prost(string, tag = "2")]
     pub external_id: String,
-    /// Their user name there. Here they have another one if it was taken.
+    /// The user name at the source. The local user name differs if this one was taken.
     #[prost(string, tag = "3")]
     pub login: String,
-    /// Whether it has sent them by SCIM, which finds people by that name.
+    /// Whether the source has provisioned the user through SCIM, which looks users up by that name.
     #[prost(bool, tag = "4")]
     pub provisioned: bool,
-    /// The fields of the record that come from there and are changed only there, as SCIM names them.
+    /// The SCIM names of the fields that come from the source and can be changed only there.
     #[prost(string, repeated, tag = "5")]
     pub fields: Vec<String>,
-    /// The groups that it has named, without those above them.
+    /// The groups that the source has assigned, without their ancestors.
     #[prost(bytes = "vec", repeated, tag = "6")]
     pub groups: Vec<Vec<u8>>,
-    /// Whether it has suspended them.
+    /// Whether the source has suspended the user.
     #[prost(bool, tag = "7")]
     pub suspended: bool,
-    /// Whether somebody here has done so as well. Says nothing unless `suspended`.
+    /// Whether the user has also been suspended locally. This is meaningful only if `suspended` is set.
     #[prost(bool, tag = "8")]
     pub suspended_here: bool,
-    /// When they last signed in by it, or came to it; cluster time in ms.
+    /// When the user last signed in through the source, or was linked to it, as cluster time in ms.
     #[prost(uint64, tag = "9")]
     pub vouched_ms: u64,
-    /// When what it said was read that last changed something, cluster time in ms. What was read before is out of date.
+    /// When the source data that last changed the record was read, as cluster time in ms. Data read before then is
+    /// stale.
     #[prost(uint64, tag = "10")]
     pub read_ms: u64,
     /// Whether the last lookup at the identity source did not find the user.
@@ -48,19 +50,19 @@ pub struct Managed {
 }
 
 impl Managed {
-    /// The identity of whom a manager knows by this lasting id.
+    /// Returns the index key of the user whom a source knows by this external ID.
     #[must_use]
     pub fn by_external_id(manager: &ManagerId, id: &str) -> (u8, String, String) {
         (EXTERNAL_ID, manager.to_string(), id.to_owned())
     }
 
-    /// The identity of whom a manager has sent by SCIM under this name.
+    /// Returns the index key of the user whom a source has provisioned through SCIM under this name.
     #[must_use]
     pub fn by_login(manager: &ManagerId, login: &str) -> (u8, String, String) {
         (LOGIN, manager.to_string(), fold::user_name(login))
     }
 
-    /// By which the person with this id is found.
+    /// Returns the index keys under which the user with this ID is found.
     pub(super) fn identities(&self, id: UserId) -> impl Iterator<Item = (u8, String, String)> {
         let external_id = (!self.external_id.is_empty()).then(|| (EXTERNAL_ID, self.external_id.clone()));
         let login = self.provisioned.then(|| (LOGIN, fold::user_name(&self.login)));

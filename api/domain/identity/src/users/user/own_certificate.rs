@@ -1,4 +1,4 @@
-//! People link, renew and unlink their own certificates.
+//! Self-service linking, renewal and unlinking of certificates.
 
 use raft_store_core::{Abort, Read as _, Stored, Tx};
 
@@ -12,21 +12,22 @@ use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, password, refuse};
 
-/// Why somebody keeps their certificate.
+/// An error from a user unlinking one of their own identities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnlinkOwnError {
     /// See [`UnlinkError`].
     #[error(transparent)]
     Unlink(#[from] UnlinkError),
-    /// They have no password and no other certificate.
-    #[error("nobody could sign in to the account any more")]
+    /// The identity is the user's only way to sign in.
+    #[error("the account would be left without a way to sign in")]
     LastWayIn,
 }
 
-/// Links a certificate whose key its owner has proved. One that they have already keeps its label.
+/// Links a certificate whose private key the user has proved to possess. A certificate that is already linked keeps its
+/// label.
 ///
 /// # Errors
-/// Inner: see [`LinkError`]; nothing is written then.
+/// Returns [`LinkError`] as the inner error, in which case nothing is written.
 pub fn link_own_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -41,10 +42,10 @@ pub fn link_own_certificate(
     add_certificate(tx, realm, id, &new, Provenance::Themselves, caller)
 }
 
-/// Unlinks a certificate, unless it is the only way to sign in.
+/// Unlinks a certificate, unless it is the user's only way to sign in.
 ///
 /// # Errors
-/// Inner: see [`UnlinkOwnError`]; nothing is written then.
+/// Returns [`UnlinkOwnError`] as the inner error, in which case nothing is written.
 pub fn unlink_own_certificate(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -60,7 +61,8 @@ pub fn unlink_own_certificate(
     Ok(remove_certificate(tx, realm, id, identity, caller)?.map(|done| done.map_err(UnlinkOwnError::from)))
 }
 
-/// The person after they came with a certificate that is theirs: if it ends later than the one on record, it replaces that.
+/// Updates a user who has presented one of their certificates: if it expires later than the stored one, it replaces
+/// that one. Returns the resulting record.
 pub(crate) fn renewed(
     tx: &mut Tx<'_>,
     person: Stored<Users>,
@@ -74,6 +76,6 @@ pub(crate) fn renewed(
     }
     known.pem.clone_from(&identity.pem);
     known.modified_ms = now;
-    // Names stay, so nobody else can have them.
+    // The names are unchanged, so they cannot conflict with another user's.
     write(tx, person.key, row)?.ok_or_else(|| Abort::corrupt("user index"))
 }

@@ -1,4 +1,4 @@
-//! People unlink their own accounts at other providers.
+//! Self-service unlinking of accounts at other identity providers.
 
 use raft_store_core::{Stored, Tx};
 
@@ -11,11 +11,11 @@ use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, password, refuse};
 
-/// Unlinks an account at another provider, unless it is the only way to sign in. At an institute all its identifiers go: one that
-/// stayed would bring the others back.
+/// Unlinks an account at another provider, unless it is the user's only way to sign in. For a SAML IdP, all of the
+/// user's identifiers there are unlinked, because a remaining one would bring the others back.
 ///
 /// # Errors
-/// Inner: see [`UnlinkOwnError`]; nothing is written then.
+/// Returns [`UnlinkOwnError`] as the inner error, in which case nothing is written.
 pub fn unlink_own_login(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -32,7 +32,7 @@ pub fn unlink_own_login(
     {
         return refuse(UnlinkOwnError::LastWayIn);
     }
-    // If this one is not theirs, nothing is committed.
+    // If `login` is not linked to the user, nothing is committed.
     for sibling in others().filter(is_sibling) {
         let _ = unlink_identity(tx, realm, id, sibling, caller)?;
     }

@@ -1,26 +1,26 @@
-//! The parts of a person's record that come in numbers.
+//! The complex and multi-valued parts of a user's record.
 
 use raft_store_core::Abort;
 
 /// The source of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Provenance {
-    /// An administrator, by API or `woadctl`.
+    /// An administrator, through the API or `woadctl`.
     Administrator,
-    /// The person.
+    /// The user themselves.
     Themselves,
-    /// A provisioning client, by SCIM.
+    /// A provisioning client, through SCIM.
     Provisioning,
     /// An import.
     Import,
-    /// The person's identity manager.
+    /// The user's identity source.
     Upstream,
 }
 
 impl Provenance {
     const ALL: [Self; 5] = [Self::Administrator, Self::Themselves, Self::Provisioning, Self::Import, Self::Upstream];
 
-    /// As records have it.
+    /// Returns the number stored in records.
     #[must_use]
     pub const fn stored(self) -> i32 {
         match self {
@@ -32,7 +32,7 @@ impl Provenance {
         }
     }
 
-    /// From the record.
+    /// Converts the number stored in a record.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -41,48 +41,48 @@ impl Provenance {
     }
 }
 
-/// The parts of a name.
+/// The parts of a user's name.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Name {
-    /// First name.
+    /// The given name.
     #[prost(string, tag = "1")]
     pub given: String,
-    /// Last name.
+    /// The family name.
     #[prost(string, tag = "2")]
     pub family: String,
-    /// Middle name.
+    /// The middle name.
     #[prost(string, tag = "3")]
     pub middle: String,
-    /// "Dr."
+    /// The honorific prefix, such as "Dr.".
     #[prost(string, tag = "4")]
     pub prefix: String,
-    /// "III"
+    /// The honorific suffix, such as "III".
     #[prost(string, tag = "5")]
     pub suffix: String,
-    /// The whole name where it was given as such; else it is made of the parts.
+    /// The full name, if it was supplied as a whole. Otherwise it is built from the parts.
     #[prost(string, tag = "6")]
     pub formatted: String,
 }
 
-/// An e-mail address.
+/// An email address.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Email {
-    /// As it was given, NFC.
+    /// The address as it was given, in NFC.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// "work", "home", "other".
+    /// The type, such as "work", "home" or "other".
     #[prost(string, tag = "2")]
     pub kind: String,
-    /// For people.
+    /// A human-readable name for the value.
     #[prost(string, tag = "3")]
     pub display: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "4")]
     pub primary: bool,
-    /// Whether it was shown to be theirs.
+    /// Whether the address has been verified to belong to the user.
     #[prost(bool, tag = "5")]
     pub verified: bool,
-    /// A [`Provenance`].
+    /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "6")]
     pub provenance: i32,
 }
@@ -93,55 +93,55 @@ pub struct Phone {
     /// The number.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// "work", "mobile".
+    /// The type, such as "work" or "mobile".
     #[prost(string, tag = "2")]
     pub kind: String,
-    /// For people.
+    /// A human-readable name for the value.
     #[prost(string, tag = "3")]
     pub display: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "4")]
     pub primary: bool,
 }
 
-/// A picture.
+/// A photo of a user.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Photo {
-    /// Its URL.
+    /// The URL of the image.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// "photo", "thumbnail".
+    /// The type, such as "photo" or "thumbnail".
     #[prost(string, tag = "2")]
     pub kind: String,
-    /// For people.
+    /// A human-readable name for the value.
     #[prost(string, tag = "3")]
     pub display: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "4")]
     pub primary: bool,
 }
 
-/// A role or an entitlement, as whoever provisions people names it. Others read it; it gives no power here.
+/// A role or entitlement as the provisioning system names it. Other systems read it; it grants no permission in Woad.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Role {
-    /// Its name there.
+    /// The name in the provisioning system.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// What kind it is.
+    /// The type of the role or entitlement.
     #[prost(string, tag = "2")]
     pub kind: String,
-    /// For people.
+    /// A human-readable name for the value.
     #[prost(string, tag = "3")]
     pub display: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "4")]
     pub primary: bool,
 }
 
-/// What an organisation knows of its people (RFC 7643 §4.3).
+/// The attributes of the SCIM enterprise user extension (RFC 7643 §4.3).
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Enterprise {
-    /// Their number in the organisation.
+    /// The user's employee number in the organisation.
     #[prost(string, tag = "1")]
     pub employee_number: String,
     /// The cost centre.
@@ -156,10 +156,10 @@ pub struct Enterprise {
     /// The department.
     #[prost(string, tag = "5")]
     pub department: String,
-    /// The manager's id: a person's here, or one that whoever provisions people knows.
+    /// The ID of the user's manager: either a user ID in this realm, or an ID that the provisioning system knows.
     #[prost(string, tag = "6")]
     pub manager: String,
-    /// The manager's name, for people.
+    /// The manager's display name.
     #[prost(string, tag = "7")]
     pub manager_name: String,
 }
@@ -167,94 +167,94 @@ pub struct Enterprise {
 /// A postal address.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Address {
-    /// The whole.
+    /// The full address.
     #[prost(string, tag = "1")]
     pub formatted: String,
-    /// Street and number.
+    /// The street and house number.
     #[prost(string, tag = "2")]
     pub street: String,
-    /// Town.
+    /// The city or town.
     #[prost(string, tag = "3")]
     pub locality: String,
-    /// State.
+    /// The state or region.
     #[prost(string, tag = "4")]
     pub region: String,
-    /// Zip.
+    /// The postal code.
     #[prost(string, tag = "5")]
     pub postal_code: String,
-    /// ISO 3166-1 alpha-2.
+    /// The country, as an ISO 3166-1 alpha-2 code.
     #[prost(string, tag = "6")]
     pub country: String,
-    /// "work", "home".
+    /// The type, such as "work" or "home".
     #[prost(string, tag = "7")]
     pub kind: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "8")]
     pub primary: bool,
 }
 
-/// A name and a value.
+/// A custom attribute: a name and a value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Attribute {
-    /// Unique in the record.
+    /// The name, which is unique within the record.
     #[prost(string, tag = "1")]
     pub name: String,
-    /// Its value.
+    /// The value.
     #[prost(string, tag = "2")]
     pub value: String,
-    /// A [`Provenance`].
+    /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "3")]
     pub provenance: i32,
 }
 
-/// A label of a person or group.
+/// A label of a user or group.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Label {
-    /// Domain-like; empty: none.
+    /// A prefix in the form of a domain name; empty if there is none.
     #[prost(string, tag = "1")]
     pub prefix: String,
-    /// With the prefix unique in the record.
+    /// The name. Together with the prefix, it is unique within the record.
     #[prost(string, tag = "2")]
     pub name: String,
-    /// Empty: none.
+    /// The value; empty if there is none.
     #[prost(string, tag = "3")]
     pub value: String,
 }
 
-/// An X.509 identity: always subject and issuer.
+/// A linked X.509 identity, which always consists of a subject and an issuer.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Certificate {
-    /// RFC 2253.
+    /// The subject, in the form of RFC 2253.
     #[prost(string, tag = "1")]
     pub subject: String,
-    /// RFC 2253.
+    /// The issuer, in the form of RFC 2253.
     #[prost(string, tag = "2")]
     pub issuer: String,
-    /// For people.
+    /// The label shown to users.
     #[prost(string, tag = "3")]
     pub label: String,
-    /// The certificate, where it was given.
+    /// The certificate in PEM, if it was supplied.
     #[prost(string, tag = "4")]
     pub pem: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "5")]
     pub primary: bool,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
-    /// Cluster time in ms.
+    /// The time of the last modification, as cluster time in ms.
     #[prost(uint64, tag = "7")]
     pub modified_ms: u64,
-    /// A [`Provenance`].
+    /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "8")]
     pub provenance: i32,
 }
 
-/// The kind of a certificate among the identities that people have.
+/// The key kind of certificates in the index of linked identities.
 pub(super) const CERTIFICATE: u8 = 1;
 
 impl Certificate {
-    /// Kind and both names: no two people have the same.
+    /// Returns the index key, which is unique among users: the kind, the subject and the issuer.
     #[must_use]
     pub fn identity(&self) -> (u8, String, String) {
         (CERTIFICATE, self.subject.clone(), self.issuer.clone())
@@ -264,31 +264,31 @@ impl Certificate {
 /// An SSH public key.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct SshKey {
-    /// Type and blob, without comment.
+    /// The key type and blob, without the comment.
     #[prost(string, tag = "1")]
     pub value: String,
-    /// Base64 of the SHA-256 of the blob.
+    /// The SHA-256 hash of the blob, in Base64.
     #[prost(string, tag = "2")]
     pub fingerprint: String,
-    /// For people.
+    /// The label shown to users.
     #[prost(string, tag = "3")]
     pub label: String,
-    /// Whether it is the one that counts.
+    /// Whether this is the primary value.
     #[prost(bool, tag = "4")]
     pub primary: bool,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "5")]
     pub created_ms: u64,
-    /// Cluster time in ms.
+    /// The time of the last modification, as cluster time in ms.
     #[prost(uint64, tag = "6")]
     pub modified_ms: u64,
-    /// A [`Provenance`].
+    /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "7")]
     pub provenance: i32,
 }
 
 impl SshKey {
-    /// Kind and fingerprint: no two people have the same.
+    /// Returns the index key, which is unique among users: the kind and the fingerprint.
     #[must_use]
     pub fn identity(&self) -> (u8, String, String) {
         (2, self.fingerprint.clone(), String::new())
@@ -298,19 +298,19 @@ impl SshKey {
 /// An identity at another provider.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct LinkedIdentity {
-    /// 1: OpenID Connect; 2: SAML.
+    /// The protocol: 1 for OpenID Connect, 2 for SAML.
     #[prost(int32, tag = "1")]
     pub kind: i32,
-    /// Issuer, or entity id.
+    /// The issuer, or the SAML entity ID.
     #[prost(string, tag = "2")]
     pub issuer: String,
-    /// Subject, or attribute id, `:` and the attribute's value.
+    /// The subject or, for SAML, the attribute ID followed by `:` and the attribute's value.
     #[prost(string, tag = "3")]
     pub subject: String,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "4")]
     pub created_ms: u64,
-    /// A [`Provenance`].
+    /// The source of the value, as a stored [`Provenance`].
     #[prost(int32, tag = "5")]
     pub provenance: i32,
 }
@@ -321,15 +321,15 @@ impl LinkedIdentity {
     /// The kind of an account at a SAML identity provider.
     pub const SAML: i32 = 2;
 
-    /// Kind, issuer and subject: no two people have the same.
+    /// Returns the index key, which is unique among users: the kind, the issuer and the subject.
     #[must_use]
     pub fn identity(&self) -> (u8, String, String) {
-        // SAML's and OpenID Connect's namespaces are apart.
+        // SAML and OpenID Connect have separate namespaces.
         (if self.kind == Self::OIDC { 3 } else { 4 }, self.issuer.clone(), self.subject.clone())
     }
 
-    /// A SAML subject's attribute id and value. Most ids are URNs, which have colons themselves; those of object identifiers
-    /// end with their digits.
+    /// Splits a SAML subject into its attribute ID and value. Most IDs are URNs, which contain colons themselves; the
+    /// URN of an object identifier ends with its last digit.
     #[must_use]
     pub fn attribute_and_value(&self) -> (&str, &str) {
         let subject = self.subject.as_str();

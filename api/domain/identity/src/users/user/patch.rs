@@ -9,15 +9,16 @@ use crate::ids::UserId;
 use crate::realm::Realm;
 use crate::text::mailbox;
 
-/// The fields to set; those that are `None` stay. An empty string or list unsets a field. Lists are replaced whole: to
-/// add or remove an entry, compute the new list in the same transaction.
+/// The fields to set. Fields that are `None` are unchanged, and an empty string or list unsets a field. Lists are
+/// replaced as a whole: to add or remove an entry, compute the new list in the same transaction.
 ///
-/// The provenance in the parts is ignored: new entries of a list get the writer's, existing ones keep their own.
+/// The provenance in list entries is ignored: new entries get the writer's provenance, and existing ones keep their
+/// own.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields of `User`, which documents them")]
 pub struct UserPatch {
     pub user_name: Option<String>,
-    /// Suspends or restores the user. A new user is active if this is `None`.
+    /// Suspends or resumes the user. A new user is active if this is `None`.
     pub active: Option<bool>,
     pub name: Option<Name>,
     pub display_name: Option<String>,
@@ -28,7 +29,7 @@ pub struct UserPatch {
     pub preferred_language: Option<String>,
     pub locale: Option<String>,
     pub timezone: Option<String>,
-    /// An address that was there and verified stays verified.
+    /// An existing address that was verified stays verified.
     pub emails: Option<Vec<Email>>,
     pub phones: Option<Vec<Phone>>,
     pub addresses: Option<Vec<Address>>,
@@ -38,7 +39,7 @@ pub struct UserPatch {
     pub labels: Option<Vec<Label>>,
     pub service_account: Option<bool>,
     pub affiliation: Option<String>,
-    /// Replaced whole; the default unsets it.
+    /// Replaced as a whole; the default value unsets it.
     pub enterprise: Option<Enterprise>,
     pub roles: Option<Vec<Role>>,
     pub entitlements: Option<Vec<Role>>,
@@ -64,14 +65,14 @@ fn texts(field: &'static str, values: &[String]) -> Result<Vec<String>, InvalidU
 }
 
 impl UserPatch {
-    /// Whether it sets fields that tokens and attribute certificates carry, and that may give the user rights
-    /// elsewhere.
+    /// Returns whether the patch sets fields that tokens and attribute certificates carry, and that may grant the user
+    /// permissions elsewhere.
     pub(super) const fn gives_rights(&self) -> bool {
         self.attributes.is_some() || self.labels.is_some() || self.assurance.is_some()
     }
 
-    /// The right that is needed to set these fields of this user, who is as `before`. Some of them users change themselves: which
-    /// ones, their realm says.
+    /// Returns the permission needed to apply this patch to a user whose current record is `before`. The realm decides
+    /// which fields users may change themselves.
     pub(super) fn right(&self, id: UserId, realm: &Realm, before: Option<&User>) -> Right {
         let nobody = User::default();
         let others = realm.editable_fields().rest_of(self, before.unwrap_or(&nobody));
@@ -84,19 +85,20 @@ impl UserPatch {
         }
     }
 
-    /// Checks the fields, as for somebody who has none yet.
+    /// Validates the fields, as if for a user who has none yet.
     ///
     /// # Errors
-    /// The first that is at fault.
+    /// Returns the error of the first invalid field.
     pub fn check(&self) -> Result<(), InvalidUser> {
         self.apply(&mut User::default(), Provenance::Themselves)
     }
 
-    /// Checks and sets the fields, except `active`. After an error, `row` must not be used.
+    /// Validates and sets the fields, except `active`. After an error, `row` must not be used.
     pub(crate) fn apply(&self, row: &mut User, provenance: Provenance) -> Result<(), InvalidUser> {
         if let Some(name) = &self.user_name {
             let name = UserName::parse(name)?;
-            // Where a name or an id is accepted, it would select the user who has this id or pairwise subject.
+            // Where either a name or an ID is accepted, such a name would select the user who has this ID or pairwise
+            // subject.
             if provenance == Provenance::Themselves
                 && name.as_str() != row.user_name
                 && UserId::parse(name.as_str()).is_ok()
@@ -167,8 +169,8 @@ impl UserPatch {
     }
 }
 
-/// The names of the fields that differ, never their values: events hold no personal data, so that deleting the record
-/// removes all of it.
+/// Returns the names of the fields that differ, never their values. Audit events hold no personal data, so that
+/// deleting the record removes all of it.
 #[must_use]
 pub fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
     let fields = [

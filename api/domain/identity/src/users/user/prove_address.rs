@@ -1,4 +1,4 @@
-//! Addresses that are shown to be somebody's.
+//! Marks email addresses as verified.
 
 use raft_store_core::{Abort, Tx};
 use serde_json::json;
@@ -8,8 +8,8 @@ use super::update::write;
 use crate::access::Allowed;
 use crate::ids::{RealmId, UserId};
 
-/// Notes that an address belongs to somebody, who has come by a link that was mailed there. `is_it` tells which one it is. Nothing
-/// happens if they don't have it any more, or if it is known already.
+/// Marks an email address as verified, after the user has followed a link that was sent to it. `is_it` identifies the
+/// address. Does nothing if the user no longer has the address, or if it is already verified.
 ///
 /// # Errors
 /// When storage fails.
@@ -26,7 +26,7 @@ pub fn prove_address(
         return Ok(false);
     };
     email.verified = true;
-    // Names stay, so nobody else can have them.
+    // The names are unchanged, so they cannot conflict with another user's.
     write(tx, stored.key, row)?.ok_or_else(|| Abort::corrupt("user index"))?;
     allowed.record(tx, "user.update", &id.to_string(), json!({ "fields": ["emails"] }))?;
     Ok(true)

@@ -1,4 +1,4 @@
-//! The stored record of a person.
+//! The stored record of a user.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Unique};
@@ -15,11 +15,11 @@ use crate::text::fold;
 /// The status of a user. For its transitions see [`Status::may_become`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// May sign in, unless its end time has passed.
+    /// The user may sign in, unless their end time has passed.
     Active,
-    /// May do nothing; its record stays.
+    /// The user may do nothing, but their record is kept.
     Suspended,
-    /// Deleted: treated as absent everywhere, while a job removes the records that belong to the user.
+    /// The user is deleted and treated as absent everywhere, while a job removes the records that belong to them.
     Deleting,
 }
 
@@ -39,7 +39,7 @@ impl Status {
             .ok_or_else(|| Abort::corrupt("user status"))
     }
 
-    /// Whether the status may change like this: a deleted user never comes back.
+    /// Returns whether the status may change to `next`. A deleted user never comes back.
     #[must_use]
     pub const fn may_become(self, next: Self) -> bool {
         match self {
@@ -49,46 +49,46 @@ impl Status {
     }
 }
 
-/// A person's record. Empty and zero mean "not set".
+/// A user's record. Empty and zero values mean "not set".
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct User {
-    /// As it was given, in NFC. Unique in its folded form.
+    /// The user name as it was given, in NFC. Its folded form is unique.
     #[prost(string, tag = "1")]
     pub user_name: String,
-    /// A [`Status`].
+    /// The status, as a stored [`Status`].
     #[prost(int32, tag = "2")]
     pub status: i32,
-    /// When the account ends, cluster time in ms; zero: never.
+    /// The account's end time, as cluster time in ms; zero means never.
     #[prost(uint64, tag = "3")]
     pub end_time_ms: u64,
     /// The parts of the name.
     #[prost(message, optional, tag = "4")]
     pub name: Option<Name>,
-    /// Name shown to users.
+    /// The name shown to users.
     #[prost(string, tag = "5")]
     pub display_name: String,
-    /// What the user is usually called.
+    /// The user's nickname.
     #[prost(string, tag = "6")]
     pub nick_name: String,
-    /// A page about them.
+    /// The URL of a profile page about the user.
     #[prost(string, tag = "7")]
     pub profile_url: String,
-    /// "Vice President".
+    /// The job title, such as "Vice President".
     #[prost(string, tag = "8")]
     pub title: String,
-    /// "Employee", "Contractor".
+    /// The user type, such as "Employee" or "Contractor".
     #[prost(string, tag = "9")]
     pub user_type: String,
-    /// As in the `Accept-Language` header.
+    /// The preferred languages, in the format of the `Accept-Language` header.
     #[prost(string, tag = "10")]
     pub preferred_language: String,
-    /// RFC 5646 tag.
+    /// The locale, as an RFC 5646 tag.
     #[prost(string, tag = "11")]
     pub locale: String,
-    /// IANA time zone.
+    /// The IANA time zone.
     #[prost(string, tag = "12")]
     pub timezone: String,
-    /// E-mail addresses. The one to use is the first that is primary, or else the first.
+    /// Email addresses. The one to use is the first that is primary, or else the first.
     #[prost(message, repeated, tag = "13")]
     pub emails: Vec<Email>,
     /// Telephone numbers.
@@ -97,22 +97,22 @@ pub struct User {
     /// Postal addresses.
     #[prost(message, repeated, tag = "15")]
     pub addresses: Vec<Address>,
-    /// Pictures, by URL.
+    /// Photos, by URL.
     #[prost(message, repeated, tag = "16")]
     pub photos: Vec<Photo>,
-    /// The provisioning client's own id of the user.
+    /// The external ID assigned by the provisioning client.
     #[prost(string, tag = "17")]
     pub external_id: String,
-    /// Attributes, each name once; VOMS calls them generic attributes.
+    /// Attributes, with unique names. VOMS calls them generic attributes.
     #[prost(message, repeated, tag = "18")]
     pub attributes: Vec<Attribute>,
-    /// Labels, each prefix and name once.
+    /// Labels, each with a unique combination of prefix and name.
     #[prost(message, repeated, tag = "19")]
     pub labels: Vec<Label>,
-    /// Whether they have `ROLE_ADMIN`.
+    /// Whether the user has `ROLE_ADMIN`.
     #[prost(bool, tag = "20")]
     pub administrator: bool,
-    /// Whether they have `ROLE_READER`.
+    /// Whether the user has `ROLE_READER`.
     #[prost(bool, tag = "21")]
     pub reader: bool,
     /// X.509 certificates.
@@ -124,67 +124,67 @@ pub struct User {
     /// Identities at other providers.
     #[prost(message, repeated, tag = "24")]
     pub linked: Vec<LinkedIdentity>,
-    /// Not a person but a program with an account.
+    /// Whether the account belongs to a program rather than a human.
     #[prost(bool, tag = "25")]
     pub service_account: bool,
-    /// Institute.
+    /// The user's institution.
     #[prost(string, tag = "26")]
     pub affiliation: String,
-    /// When they last signed the usage policy, cluster time in ms.
+    /// When the user last signed the AUP, as cluster time in ms.
     #[prost(uint64, tag = "27")]
     pub aup_signed_ms: u64,
-    /// Cluster time in ms.
+    /// The creation time, as cluster time in ms.
     #[prost(uint64, tag = "28")]
     pub created_ms: u64,
-    /// When any field last changed, cluster time in ms.
+    /// When any field last changed, as cluster time in ms.
     #[prost(uint64, tag = "29")]
     pub modified_ms: u64,
-    /// When `status` last changed, cluster time in ms.
+    /// When `status` last changed, as cluster time in ms.
     #[prost(uint64, tag = "30")]
     pub status_changed_ms: u64,
-    /// What their organisation knows of them.
+    /// The attributes of the SCIM enterprise user extension.
     #[prost(message, optional, tag = "31")]
     pub enterprise: Option<Enterprise>,
-    /// Their roles elsewhere.
+    /// The user's roles in other systems.
     #[prost(message, repeated, tag = "32")]
     pub roles: Vec<Role>,
-    /// What they are entitled to elsewhere.
+    /// The user's entitlements in other systems.
     #[prost(message, repeated, tag = "33")]
     pub entitlements: Vec<Role>,
-    /// How well their identity was checked: values of the REFEDS assurance framework.
+    /// How well the user's identity was verified, as values of the REFEDS assurance framework.
     #[prost(string, repeated, tag = "34")]
     pub assurance: Vec<String>,
-    /// A page of theirs.
+    /// The URL of the user's website.
     #[prost(string, tag = "35")]
     pub website: String,
-    /// In their own words; `female` and `male` are those that OpenID Connect knows.
+    /// The gender, in the user's own words. OpenID Connect defines `female` and `male`.
     #[prost(string, tag = "36")]
     pub gender: String,
-    /// `2000-12-31`; `0000-12-31` without the year, or the year alone (OpenID Connect Core §5.1).
+    /// The date of birth: `2000-12-31`, `0000-12-31` without the year, or only the year (OpenID Connect Core §5.1).
     #[prost(string, tag = "37")]
     pub birthdate: String,
-    /// Their identity manager; `None`: they are the realm's own.
+    /// The link to the user's identity source; `None` for a local user.
     #[prost(message, optional, boxed, tag = "38")]
     pub managed: Option<Box<Managed>>,
 }
 
 impl User {
-    /// Their identity manager; `None`: they are the realm's own.
+    /// Returns the ID of the user's identity source, or `None` for a local user.
     ///
     /// # Errors
-    /// When the record holds no such id.
+    /// When the record holds an invalid source ID.
     pub fn manager(&self) -> Result<Option<ManagerId>, Abort> {
         let id = self.managed.as_ref().map(|managed| ManagerId::parse(&managed.manager));
-        id.transpose().map_err(|_| Abort::corrupt("identity manager of a user"))
+        id.transpose().map_err(|_| Abort::corrupt("identity source of a user"))
     }
 
-    /// Whether they are this identity manager's.
+    /// Returns whether the user belongs to this identity source.
     #[must_use]
     pub fn is_of(&self, manager: &ManagerId) -> bool {
         self.managed.as_ref().is_some_and(|managed| managed.manager == manager.as_str())
     }
 
-    /// The user's status.
+    /// Returns the user's status.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -192,14 +192,14 @@ impl User {
         Status::from_stored(self.status)
     }
 
-    /// The e-mail address to use: the primary one, or else the first.
+    /// Returns the email address to use: the primary one, or else the first.
     #[must_use]
     pub fn primary_email(&self) -> Option<&Email> {
         self.emails.iter().find(|email| email.primary).or_else(|| self.emails.first())
     }
 }
 
-/// People by realm and id.
+/// Users by realm and ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Users;
 
@@ -220,7 +220,7 @@ impl Table for Users {
     const NAME: &'static str = "users";
 }
 
-/// A person by folded user name.
+/// The index of users by folded user name.
 #[derive(Clone, Copy, Debug)]
 pub struct UserByName;
 
@@ -237,8 +237,8 @@ impl Index for UserByName {
 
 impl Unique for UserByName {}
 
-/// The key for an e-mail address: the SHA-256 of its folded form. It is hashed because the key of a set outlives the
-/// records in the set, and an address is personal data.
+/// Returns the index key for an email address: the SHA-256 hash of its folded form. It is hashed because the key of a
+/// set outlives the records in the set, and an address is personal data.
 pub(crate) fn email_key(address: &str) -> [u8; 32] {
     let mut key = [0; 32];
     let digest = digest(&SHA256, fold::email(address).as_bytes());
@@ -246,7 +246,8 @@ pub(crate) fn email_key(address: &str) -> [u8; 32] {
     key
 }
 
-/// People by the SHA-256 of the folded address. Whether two may share an address is the realm's setting.
+/// The index of users by the SHA-256 hash of a folded email address. A realm setting decides whether two users may
+/// share an address.
 #[derive(Clone, Copy, Debug)]
 pub struct UserByEmail;
 
@@ -264,7 +265,7 @@ impl Index for UserByEmail {
     }
 }
 
-/// The users with one e-mail address, as a set: a transaction that reads it conflicts with any change of it.
+/// The users with one email address, as a set, so that a transaction that reads it conflicts with any change to it.
 #[derive(Clone, Copy, Debug)]
 pub struct UsersWithEmail;
 
@@ -278,7 +279,7 @@ impl Set for UsersWithEmail {
     }
 }
 
-/// People by the provisioning client's id. Two may share one: clients have separate numberings.
+/// The index of users by external ID. Two users may share one, because provisioning clients assign IDs independently.
 #[derive(Clone, Copy, Debug)]
 pub struct UserByExternalId;
 
@@ -293,8 +294,8 @@ impl Index for UserByExternalId {
     }
 }
 
-/// The person that a certificate, SSH key or identity elsewhere belongs to: one at most. It also lists the people of each
-/// identity manager.
+/// The unique index of users by certificate, SSH key or external identity. It also lists the users of each identity
+/// source.
 #[derive(Clone, Copy, Debug)]
 pub struct UserByLinkedIdentity;
 
@@ -334,8 +335,8 @@ impl Index for Administrators {
     }
 }
 
-/// The active administrators of a realm, as a set: a transaction that reads it conflicts with any change of it, so that
-/// two cannot remove the last two administrators at once.
+/// The active administrators of a realm, as a set. A transaction that reads it conflicts with any change to it, so that
+/// two transactions cannot remove the last two administrators concurrently.
 #[derive(Clone, Copy, Debug)]
 pub struct RealmAdministrators;
 
@@ -364,8 +365,8 @@ impl Index for UsersBeingDeleted {
     }
 }
 
-/// Everything that was issued to the user before this marker was touched is invalid: sessions, codes, refresh families,
-/// access tokens. The marker is never deleted.
+/// A marker that invalidates everything issued to the user before it was last touched: sessions, codes, refresh token
+/// families and access tokens. The marker is never deleted.
 #[derive(Clone, Copy, Debug)]
 pub struct UserNotBefore;
 

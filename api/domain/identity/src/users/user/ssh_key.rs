@@ -6,39 +6,39 @@ use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 
 use crate::text;
 
-/// Bytes of a key's text: an RSA key of 16,384 bits and a comment.
+/// The maximum number of bytes in a key's text: enough for a 16,384-bit RSA key and a comment.
 const MAX_TEXT: usize = 8 * 1024;
-/// Bits of the weakest RSA key.
+/// The minimum size of an RSA key, in bits.
 const MIN_RSA_BITS: usize = 2048;
-/// Bits of the strongest RSA key: OpenSSH's limit.
+/// The maximum size of an RSA key in bits, which is OpenSSH's limit.
 const MAX_RSA_BITS: usize = 16_384;
 
-/// A public key: its type and blob, without comment.
+/// An SSH public key: its type and blob, without the comment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicKey {
     text: String,
     fingerprint: String,
 }
 
-/// Why a key was refused.
+/// An error from parsing an SSH public key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SshKeyFault {
-    /// The half that its owner keeps.
-    #[error("this is a private key: nobody else may have it. Send the public one")]
+    /// The text is a private key.
+    #[error("this is a private key, which must stay secret: send the public key instead")]
     Private,
-    /// More than is looked at.
+    /// The text or the key exceeds the size limit.
     #[error("the key is too large")]
     TooLarge,
-    /// Not one line of type, key in base64 and perhaps a comment.
-    #[error("not one line of type and key")]
+    /// The text is not one line with a type, a Base64 key and an optional comment.
+    #[error("expected one line with the key type and the key")]
     Form,
-    /// DSA, a certificate, or what we don't know.
-    #[error("keys of this type are not taken")]
+    /// The key is a DSA key, a certificate, or of an unknown type.
+    #[error("this key type is not supported")]
     Type,
-    /// The key itself does not hold what its type needs, or more.
-    #[error("the key is damaged")]
+    /// The key blob lacks data that its type requires, or has extra data.
+    #[error("the key is malformed")]
     Damaged,
-    /// An RSA key of fewer than 2048 bits.
+    /// The RSA key has fewer than 2048 bits.
     #[error("RSA keys need at least {MIN_RSA_BITS} bits")]
     Weak,
 }
@@ -63,7 +63,7 @@ impl PublicKey {
         if !KINDS.contains(&kind) {
             return Err(if is_type(kind) { SshKeyFault::Type } else { SshKeyFault::Form });
         }
-        // The comment is for people, and dropped; a second key there would be a mistake.
+        // The comment is free text and is dropped, but a second key in it would be a mistake.
         if parts.next().is_some_and(|comment| comment.split(' ').any(|word| KINDS.contains(&word))) {
             return Err(SshKeyFault::Form);
         }
@@ -73,8 +73,8 @@ impl PublicKey {
         Ok(Self { text: format!("{kind} {encoded}"), fingerprint })
     }
 
-    /// Parses what somebody pasted, which may be broken into lines where their window ended. Also gives the comment, by which they
-    /// know the key again.
+    /// Parses a pasted key, which may have been wrapped at the edge of a window. Also returns the comment, by which the
+    /// user recognises the key.
     ///
     /// # Errors
     /// See [`SshKeyFault`].
@@ -85,23 +85,23 @@ impl PublicKey {
         Ok((Self::parse(line)?, text::trimmed(comment).to_owned()))
     }
 
-    /// Type and key, as they stand in `authorized_keys`.
+    /// Returns the type and key, as they appear in `authorized_keys`.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.text
     }
 
-    /// Base64 of the SHA-256 of the key, as `ssh-keygen -l` shows it behind `SHA256:`.
+    /// Returns the key's SHA-256 hash in Base64, as `ssh-keygen -l` shows it after `SHA256:`.
     #[must_use]
     pub fn fingerprint(&self) -> &str {
         &self.fingerprint
     }
 }
 
-/// What private keys of OpenSSH and of `PuTTY` hold.
+/// Text that occurs in the private keys of OpenSSH and `PuTTY`.
 const PRIVATE: [&str; 2] = ["PRIVATE KEY-----", "PuTTY-User-Key-File"];
 
-/// The types that are taken.
+/// The supported key types.
 const KINDS: [&str; 7] = [
     "ssh-ed25519",
     "ssh-rsa",
@@ -112,7 +112,7 @@ const KINDS: [&str; 7] = [
     "sk-ecdsa-sha2-nistp256@openssh.com",
 ];
 
-/// Whether it looks like a type rather than an option.
+/// Returns whether a word looks like a key type rather than an option.
 fn is_type(word: &str) -> bool {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'@' | b'.');
     word.contains('-')
@@ -120,7 +120,7 @@ fn is_type(word: &str) -> bool {
         && ["ssh-", "ecdsa-", "sk-"].iter().any(|start| word.starts_with(start))
 }
 
-/// The parts of a blob: each has its length before it (RFC 4251).
+/// A reader for the length-prefixed parts of a key blob (RFC 4251).
 struct Blob<'a>(&'a [u8]);
 
 impl<'a> Blob<'a> {
@@ -132,7 +132,7 @@ impl<'a> Blob<'a> {
         Ok(part)
     }
 
-    /// A positive number in its shortest form, without the zero that keeps it positive.
+    /// Reads a positive integer in its shortest form, and strips the leading zero that keeps it positive.
     fn number(&mut self) -> Result<&'a [u8], SshKeyFault> {
         match self.part()? {
             [0, rest @ ..] if rest.first().is_some_and(|byte| *byte >= 0x80) => Ok(rest),
@@ -141,7 +141,7 @@ impl<'a> Blob<'a> {
         }
     }
 
-    /// A point on a curve, not compressed.
+    /// Reads and checks a curve name and an uncompressed point on that curve.
     fn point(&mut self, curve: &str, bytes: usize) -> Result<(), SshKeyFault> {
         let right = self.part()? == curve.as_bytes();
         let point = self.part()?;
@@ -263,7 +263,7 @@ mod tests {
 
     #[test]
     fn the_fingerprint_is_that_of_ssh_keygen() {
-        // Both as OpenSSH tells them.
+        // Both values come from OpenSSH.
         let known = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGxO6LCePDmozlx8E1XIY8MPbwYtNksB3dqXALrCbt3L";
         let parsed = PublicKey::parse(known).unwrap();
         assert_eq!(parsed.fingerprint(), "LYT1g+d8i0zt+0prs9kFC5eRt31ilFbaGYW3xmdMyR8");

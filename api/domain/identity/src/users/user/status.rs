@@ -1,4 +1,4 @@
-//! Whether somebody may act, until when, and with which authority.
+//! Changes a user's status, end time and authorities.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -13,16 +13,16 @@ use crate::ids::{RealmId, UserId};
 use crate::role::{self, Holder, Role};
 use crate::{Decided, ending, refuse};
 
-/// Why a user's status, end time or authority was not changed.
+/// An error from changing a user's status, end time or authority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StatusError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NotFound,
-    /// The realm would be without an administrator.
-    #[error("the realm would be without an active administrator: make another one first")]
+    /// The realm would be left without an administrator.
+    #[error("the realm would be left without an active administrator: add another one first")]
     LastAdministrator,
-    /// Their identity manager has suspended them.
+    /// The user's identity source has suspended them.
     #[error(transparent)]
     Owned(#[from] Owned),
 }
@@ -37,7 +37,7 @@ impl Refusal for StatusError {
     }
 }
 
-/// A role that gives a user power over the realm.
+/// An INDIGO IAM authority: a role that gives a user permissions over the whole realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Authority {
     /// INDIGO's `ROLE_ADMIN`.
@@ -46,11 +46,11 @@ pub enum Authority {
     Reader,
 }
 
-/// Suspends or restores somebody. Suspension ends every session, refresh family and token of theirs, on every replica
-/// once this is committed; restoring revives none.
+/// Suspends or resumes a user. Suspension revokes all their sessions, refresh token families and tokens, on every
+/// replica once this commits. Resuming does not revive any of them.
 ///
 /// # Errors
-/// Inner: see [`StatusError`]; nothing is written then.
+/// Returns [`StatusError`] as the inner error, in which case nothing is written.
 pub fn set_status(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -69,7 +69,7 @@ pub fn set_status(
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if row.status()? == wanted {
-        // They stay suspended, and it is noted by whom.
+        // The user stays suspended; only the record of who suspended them changes.
         if !active {
             allowed.record(tx, "user.suspend", &id.to_string(), Value::Null)?;
         }
@@ -106,11 +106,11 @@ pub(super) fn change(
     allowed.record(tx, what, &id.to_string(), Value::Null)
 }
 
-/// Sets when the account ends, cluster time in ms; `None`: never. An end that has passed acts as a suspension, unless the realm
-/// grants a grace: putting it off revives nothing that was issued before.
+/// Sets the account's end time, as cluster time in ms; `None` means never. An end time in the past acts as a
+/// suspension, unless the realm grants a grace period. Postponing it does not revive anything that was issued before.
 ///
 /// # Errors
-/// Inner: see [`StatusError`]; nothing is written then.
+/// Returns [`StatusError`] as the inner error, in which case nothing is written.
 pub fn set_end_time(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -122,7 +122,7 @@ pub fn set_end_time(
     let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(StatusError::NotFound) };
     // In the record, zero means "never". So an end time of zero is stored as 1, which has passed as well.
     let end_time_ms = end_ms.map_or(0, |end| end.max(1));
-    // Provisioning services repeat themselves each night: that must not begin a grace anew.
+    // Provisioning services send the same value every night, which must not restart a grace period.
     if end_time_ms == stored.row.end_time_ms {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
@@ -140,11 +140,11 @@ pub fn set_end_time(
     written(tx, stored.key, row)
 }
 
-/// Grants an authority or withdraws it. Withdrawing ends every session, refresh family and token of theirs: nothing
-/// given under an authority outlives it.
+/// Grants or revokes an authority. Revoking it also revokes all of the user's sessions, refresh token families and
+/// tokens, so that nothing issued under an authority outlives it.
 ///
 /// # Errors
-/// Inner: see [`StatusError`]; nothing is written then.
+/// Returns [`StatusError`] as the inner error, in which case nothing is written.
 pub fn set_authority(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -160,7 +160,7 @@ pub fn set_authority(
         Authority::Administrator => (&mut row.administrator, "ROLE_ADMIN", Role::Administrator),
         Authority::Reader => (&mut row.reader, "ROLE_READER", Role::Reader),
     };
-    // Who has it for a time loses that, too.
+    // Also revoke a temporary grant of the role.
     let dropped = !granted && role::drop_given(tx, realm, role, Holder::Person(id), &allowed)?;
     if *held == granted {
         return Ok(if dropped { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
@@ -182,7 +182,7 @@ pub fn set_authority(
 fn written(tx: &mut Tx<'_>, key: (RealmId, UserId), row: User) -> Decided<Stored<Users>, StatusError> {
     match update::write(tx, key, row)? {
         Some(stored) => Ok(TxDecision::Commit(Ok(stored))),
-        // Cannot happen: neither the name nor an identity changed, so that none can be taken.
+        // Cannot happen: neither the name nor an identity changed, so no unique index can conflict.
         None => Err(Abort::corrupt("user index")),
     }
 }

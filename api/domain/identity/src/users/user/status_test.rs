@@ -30,7 +30,7 @@ fn remove(world: &World, n: u8) -> Result<(), DeleteUserError> {
     world.decided(|tx| delete(tx, &vo(), uid(n), &root()))
 }
 
-/// The revision at which everything issued to the user was last ended.
+/// Returns the revision at which everything issued to the user was last revoked.
 fn ended(world: &World, n: u8) -> Option<raft_store_core::Revision> {
     world.store.look(|view| view.marker::<UserNotBefore>(&(vo(), uid(n)))).unwrap()
 }
@@ -220,10 +220,10 @@ fn a_deleted_person_is_absent_at_once_and_leaves_nothing_personal() {
     assert_eq!(world.store.look(|view| by_name(view, &vo(), "alice")).unwrap(), None);
     assert_eq!(world.store.look(|view| by_email(view, &vo(), "alice.liddell@example.org")).unwrap(), []);
     assert!(!world.holds(b"iddell"));
-    // The name is free, the id is not.
+    // The name is free, but the ID is not.
     make(&world, &new(2, "alice", &["alice.liddell@example.org"])).unwrap();
     assert_eq!(make(&world, &new(1, "other", &[])), Err(CreateUserError::BeingRemoved));
-    // And nothing can be done to them.
+    // No operation applies to the deleted user.
     assert_eq!(suspend(&world, 1), Err(StatusError::NotFound));
     assert_eq!(end(&world, 1, None), Err(StatusError::NotFound));
     assert_eq!(grant(&world, 1, true), Err(StatusError::NotFound));

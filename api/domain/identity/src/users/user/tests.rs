@@ -14,7 +14,7 @@ fn email(value: &str) -> Email {
     Email { value: value.into(), ..Email::default() }
 }
 
-/// A new user with this name and these addresses.
+/// Builds a new user with this name and these email addresses.
 pub(super) fn new(n: u8, name: &str, emails: &[&str]) -> NewUser {
     let fields = UserPatch {
         user_name: Some(name.into()),

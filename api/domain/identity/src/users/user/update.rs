@@ -1,4 +1,4 @@
-//! Changing a person's record.
+//! Updates a user's record.
 
 use raft_store_core::{Abort, Read, Revision, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,31 +17,31 @@ use crate::realm::Realms;
 use crate::text::fold;
 use crate::{Decided, erasure, refuse};
 
-/// Why a person's record was not changed.
+/// An error from updating a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UpdateUserError {
-    /// There is no such user.
+    /// The user does not exist.
     #[error("no such user")]
     NotFound,
-    /// Somebody changed them since the revision named.
-    #[error("the user was changed meanwhile")]
+    /// The user has been modified since the given revision.
+    #[error("the user has been modified since it was read")]
     Changed,
-    /// Somebody has this user name, or has it as an e-mail address.
+    /// Another user has this user name, or has it as an email address.
     #[error("the user name is taken")]
     NameTaken,
-    /// Somebody has one of these e-mail addresses, or has it as a user name.
-    #[error("the e-mail address is taken")]
+    /// Another user has one of these email addresses, or has it as a user name.
+    #[error("the email address is taken")]
     EmailTaken,
-    /// The user name was that of somebody who was erased.
+    /// The user name belonged to an erased user.
     #[error("the user name {}", ERASED)]
     Erased,
-    /// The realm would be without an administrator.
-    #[error("the realm would be without an active administrator: make another one first")]
+    /// The realm would be left without an administrator.
+    #[error("the realm would be left without an active administrator: add another one first")]
     LastAdministrator,
-    /// A field is not to be changed here.
+    /// The user's identity source manages a changed field.
     #[error(transparent)]
     Owned(#[from] Owned),
-    /// A field is at fault.
+    /// A field has an invalid value.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
 }
@@ -65,10 +65,10 @@ impl Refusal for UpdateUserError {
     }
 }
 
-/// Sets fields. `active` suspends or restores the user, as [`super::set_status`] does.
+/// Updates a user's fields. `active` suspends or resumes the user, as [`super::set_status`] does.
 ///
 /// # Errors
-/// Inner: see [`UpdateUserError`]; nothing is written then.
+/// Returns [`UpdateUserError`] as the inner error, in which case nothing is written.
 pub fn update(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -106,7 +106,7 @@ pub fn update(
         return refuse(UpdateUserError::Erased);
     }
     let old = stored.row.status()?;
-    // Programs send back the status that they have read: that is nobody's suspension.
+    // Clients send back the status that they have read, which is not a request to suspend or resume.
     let is_echo = |active: &bool| managed::is_of_another(&row, caller) && *active == (old == Status::Active);
     let wanted = patch.active.filter(|active| !is_echo(active));
     let new = match wanted.map_or(Ok(old), |active| managed::status_for(&mut row, active, caller)) {
@@ -138,7 +138,7 @@ pub fn update(
     }
 }
 
-/// Writes a changed record; `None`: another user has one of its unique keys.
+/// Writes a changed record. Returns `None` if another user has one of its unique keys.
 pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> Result<Option<Stored<Users>>, Abort> {
     row.modified_ms = tx.now().0;
     Ok(match tx.put::<Users>(key.clone(), row.clone())? {
@@ -147,16 +147,17 @@ pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> R
     })
 }
 
-/// Removes the sets of addresses that a person had, where nobody has the address any more: they are named by its hash.
+/// Removes the sets of a user's former email addresses that no user has any more, because each set's key is the
+/// address's hash.
 pub(super) fn forget_addresses(tx: &mut Tx<'_>, realm: &RealmId, before: &User) -> Result<(), Abort> {
     let mut sets = before.emails.iter().map(|email| (realm.clone(), email_key(&email.value)));
     sets.try_for_each(|set| tx.forget_set::<UsersWithEmail>(&set))
 }
 
-/// Adds an attribute, or replaces the one of this name.
+/// Adds an attribute, or replaces the one with the same name.
 ///
 /// # Errors
-/// Inner: no such user, or an attribute at fault.
+/// Returns an inner error if the user does not exist or the attribute is invalid.
 pub fn set_attribute(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -176,10 +177,10 @@ pub fn set_attribute(
     update(tx, realm, id, &patch, None, provenance, caller)
 }
 
-/// Removes one attribute; nothing happens if there is none of this name.
+/// Removes the attribute with this name, if there is one.
 ///
 /// # Errors
-/// Inner: no such user.
+/// Returns an inner error if the user does not exist.
 pub fn remove_attribute(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -195,10 +196,10 @@ pub fn remove_attribute(
     update(tx, realm, id, &patch, None, Provenance::Administrator, caller)
 }
 
-/// Adds a label, or replaces the one of this prefix and name.
+/// Adds a label, or replaces the one with the same prefix and name.
 ///
 /// # Errors
-/// Inner: no such user, or a label at fault.
+/// Returns an inner error if the user does not exist or the label is invalid.
 pub fn set_label(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -217,10 +218,10 @@ pub fn set_label(
     update(tx, realm, id, &patch, None, Provenance::Administrator, caller)
 }
 
-/// Removes one label; nothing happens if there is none of this prefix and name.
+/// Removes the label with this prefix and name, if there is one.
 ///
 /// # Errors
-/// Inner: no such user.
+/// Returns an inner error if the user does not exist.
 pub fn remove_label(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! Clients, but for those that were registered: these belong to whoever did that.
+//! The `clients` section. Dynamically registered clients are excluded, because they belong to their registrants.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -17,14 +17,14 @@ use crate::call::bad;
 use crate::configuration::item::{Asking, Item, Outcome, Written, all_fields, fields, parsed, zero};
 
 const SECRET: &str = "secret";
-/// Only what it says is stored, so it is handled like a secret.
+/// Only the values extracted from the SAML metadata are stored, so it is handled like a secret.
 const METADATA: &str = "saml_metadata";
 const DISABLED: &str = "disabled";
 const METHOD: &str = "token_endpoint_auth_method";
-/// Files have no owners, so they neither export nor reset the fields that limit them.
+/// Files do not describe owners, so the fields that restrict owners are neither exported nor reset.
 const OWNER_FIELDS: [&str; 2] = ["owner_scope", "locked_fields"];
 
-/// The fields that can be set, with the value null.
+/// The fields that can be set, each with the value null.
 static SETTABLE: LazyLock<Fields> = LazyLock::new(|| {
     let mut all = all_fields(&ClientPatch::default());
     all.extend(["saml_name_id", "saml_attributes", "saml_encrypt"].map(|name| (name.to_owned(), Value::Null)));
@@ -33,7 +33,7 @@ static SETTABLE: LazyLock<Fields> = LazyLock::new(|| {
 });
 
 fn id(name: &str) -> Result<ClientId, Problem> {
-    ClientId::parse(name).map_err(|_| bad("A client's id is visible ASCII, at most 256 characters"))
+    ClientId::parse(name).map_err(|_| bad("A client ID must be visible ASCII, at most 256 characters"))
 }
 
 pub(super) fn names(view: &View<'_>, asking: &Asking, after: Option<&str>) -> Outcome<Names> {
@@ -45,7 +45,7 @@ pub(super) fn names(view: &View<'_>, asking: &Asking, after: Option<&str>) -> Ou
 pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Option<Item>> {
     let Some(stored) = asking.see(read)?.client(&id(name)?)? else { return Ok(None) };
     if stored.row.dynamically_registered {
-        return Err(bad("This client was registered, and belongs to whoever did that").into());
+        return Err(bad("This client was registered dynamically and belongs to its registrant").into());
     }
     let mut fields = fields(&client::object(&stored.key.1, &stored.row)?);
     fields.retain(|name, _| SETTABLE.contains_key(name));
@@ -54,11 +54,11 @@ pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Opt
     Ok(Some(Item { secrets_ms, ..Item::new(&name, fields) }))
 }
 
-/// The fields that differ. One that is left out is unset.
+/// Builds a patch of the fields that differ. An omitted field is unset.
 fn patch(wanted: &Fields, old: Option<&Item>, metadata: Option<&Secret>) -> Result<ClientPatch, Problem> {
     let (mut all, stored) = (wanted.clone(), old.map(|old| old.fields.clone()).unwrap_or_default());
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| all.contains_key(*field)) {
-        return Err(bad(format!("{field}: it stands by reference, as {{file: PATH}} or {{env: VARIABLE}}")));
+        return Err(bad(format!("{field}: must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}")));
     }
     if let Some(field) = OWNER_FIELDS.into_iter().find(|field| all.contains_key(*field)) {
         return Err(bad(format!("{field}: a file cannot set it; use woadctl client update")));
@@ -87,15 +87,15 @@ pub(super) fn write(
     random: &[u8; 64],
 ) -> Outcome<Written> {
     if let Some(other) = secrets.keys().find(|field| ![SECRET, METADATA].contains(&field.as_str())) {
-        return Err(bad(format!("{other}: only {SECRET} and {METADATA} stand by reference")).into());
+        return Err(bad(format!("{other}: only {SECRET} and {METADATA} can be given by reference")).into());
     }
     let (id, realm, caller, mut written) = (id(name)?, asking.realm(tx)?, &asking.caller, Written::default());
-    let unfit = || bad(format!("{SECRET}: {FEWEST_CHOSEN} to 512 characters of printable ASCII are needed"));
+    let unfit = || bad(format!("{SECRET}: must be {FEWEST_CHOSEN} to 512 printable ASCII characters"));
     let secret = secrets.get(SECRET).map(|text| ClientSecret::chosen(&text.0).ok_or_else(unfit)).transpose()?;
     let disabled =
-        wanted.get(DISABLED).map_or(Some(false), Value::as_bool).ok_or_else(|| bad("disabled: true or false"))?;
+        wanted.get(DISABLED).map_or(Some(false), Value::as_bool).ok_or_else(|| bad("disabled: must be true or false"))?;
     let mut fields = patch(wanted, old, secrets.get(METADATA))?;
-    // Files of release 0.3 lack this field, and applying one must not take roles out of a client's tokens.
+    // Files from release 0.3 lack this field, and applying them must not remove roles from a client's tokens.
     if !wanted.contains_key("role_audiences")
         && asking.see(tx)?.client(&id)?.is_some_and(|client| client.row.has_legacy_role_access())
     {

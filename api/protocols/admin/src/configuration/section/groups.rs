@@ -1,4 +1,4 @@
-//! Groups by full name, but for those of identity managers.
+//! The `groups` section, keyed by full name. Groups that belong to an identity source are excluded.
 
 use http::StatusCode;
 use raft_store_core::{Abort, Read, Tx, View};
@@ -47,7 +47,7 @@ pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Opt
         return Ok(None);
     }
     if !row.manager.is_empty() {
-        return Err(bad(format!("This group belongs to the identity manager {}", row.manager)).into());
+        return Err(bad(format!("This group belongs to the identity source {}", row.manager)).into());
     }
     let labels = row.labels.iter().map(part).map(Object).collect();
     let attributes = row.attributes.iter().map(part).map(Object).collect();
@@ -63,7 +63,7 @@ pub(super) fn read(read: &impl Read, asking: &Asking, name: &str) -> Outcome<Opt
     )))
 }
 
-/// The group that `renamed_from` specifies, with its current name among the fields.
+/// Reads the group that `renamed_from` specifies, and adds its current name to the fields.
 pub(super) fn read_renamed(state: &impl Read, asking: &Asking, wanted: &Fields) -> Outcome<Option<Item>> {
     let Some(former) = parsed::<Group>(wanted)?.renamed_from else { return Ok(None) };
     let seen = asking.see(state)?;
@@ -75,14 +75,15 @@ pub(super) fn read_renamed(state: &impl Read, asking: &Asking, wanted: &Fields) 
     }))
 }
 
-/// The parent and the leaf name of a full name.
+/// Splits a full name into the parent's ID and the leaf name.
 fn split<'a>(tx: &Tx<'_>, asking: &Asking, name: &'a str) -> Outcome<(Option<GroupId>, &'a str)> {
     let Some((above, leaf)) = name.rsplit_once('/') else { return Ok((None, name)) };
     let found = asking.see(tx)?.group_by_full_name(above)?;
     Ok((Some(found.ok_or_else(|| not_found(&format!("group: {above}"), "no-such-group"))?.key.1), leaf))
 }
 
-/// Refuses another spelling of a group's name: the files would keep the group under one, and delete it under the other.
+/// Rejects a different spelling of a group's name: the files would keep the group under one spelling and delete it
+/// under the other.
 fn check_spelling(tx: &Tx<'_>, asking: &Asking, name: &str) -> Outcome<()> {
     let seen = asking.see(tx)?;
     let own = seen.group_by_full_name(name)?.map(|group| seen.full_name(group.key.1)).transpose()?.flatten();

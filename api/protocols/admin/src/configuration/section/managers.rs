@@ -1,4 +1,4 @@
-//! Identity managers: a preset, and the settings that differ from it.
+//! The `identity_managers` section: each identity source is a preset plus the settings that differ from it.
 
 use std::collections::BTreeMap;
 
@@ -21,15 +21,15 @@ const FEDERATED: &str = "openid-federation";
 
 fn id(name: &str) -> Result<ManagerId, Problem> {
     ManagerId::parse(name)
-        .map_err(|_| bad("An id has at most 32 lower-case letters, digits and inner hyphens; not local or new"))
+        .map_err(|_| bad("An ID must be at most 32 lower-case letters, digits and inner hyphens, and must not be local or new"))
 }
 
 fn preset(name: &str) -> Result<&'static Preset, Problem> {
-    let known = || bad(format!("{PRESET}: one of {}", PRESETS.iter().map(|one| one.id).collect::<Vec<_>>().join(", ")));
+    let known = || bad(format!("{PRESET}: must be one of {}", PRESETS.iter().map(|one| one.id).collect::<Vec<_>>().join(", ")));
     PRESETS.iter().find(|one| one.id.eq_ignore_ascii_case(name)).ok_or_else(known)
 }
 
-/// What a setting is when the file leaves it out.
+/// Returns the value that a setting has when the file omits it.
 fn usual<'a>(preset: &'static Preset, id: &'a str, of: &'static Setting) -> &'a str {
     let named = preset.values.iter().find(|(one, _)| one.name == of.name).map(|(_, value)| *value);
     match of.name {
@@ -79,7 +79,7 @@ fn values(
     fields: &Fields,
 ) -> Result<BTreeMap<String, Option<Zeroizing<String>>>, Problem> {
     let mut all = BTreeMap::new();
-    // A member of a federation is its own client, under an id that is filled in when it is made.
+    // A federation member is its own client, with an ID that is filled in when the source is created.
     for one in plain(preset).filter(|one| preset.id != FEDERATED || one.name != setting::CLIENT_ID.name) {
         let value = usual(preset, &wanted.name, one);
         all.insert(one.name.to_owned(), (value != one.default).then(|| value.to_owned().into()));
@@ -88,12 +88,12 @@ fn values(
         let text = match value {
             _ if SETTINGS.iter().any(|one| one.name == name && one.value == Type::Secret) => {
                 return Err(bad(format!(
-                    "{name}: a secret stands by reference, as {{file: PATH}} or {{env: VARIABLE}}"
+                    "{name}: a secret must be given by reference, as {{file: PATH}} or {{env: VARIABLE}}"
                 )));
             }
             Value::String(text) => text.clone(),
             Value::Bool(_) | Value::Number(_) => value.to_string(),
-            _ => return Err(bad(format!("{name}: a text, a number, true or false is needed"))),
+            _ => return Err(bad(format!("{name}: must be a string, a number, true or false"))),
         };
         all.insert(name.clone(), Some(text.into()));
     }
@@ -101,7 +101,7 @@ fn values(
     Ok(all)
 }
 
-/// The change that makes it what is wanted, with the key that a new one needs.
+/// Builds the change that gives the identity source its desired state, including the key that a new source needs.
 pub(super) async fn change(asking: &Asking, wanted: &Wanted) -> Result<Change, Problem> {
     let Some(fields) = &wanted.fields else { return Ok(Change::default()) };
     let (preset, request) = (preset(fields.get(PRESET).and_then(Value::as_str).unwrap_or_default())?, asking.anew());
@@ -112,7 +112,7 @@ pub(super) async fn change(asking: &Asking, wanted: &Wanted) -> Result<Change, P
     let stored = stored.await?.answer?.and_then(|mut old| old.fields.remove(PRESET));
     if stored.as_ref().and_then(Value::as_str).map(self::preset).transpose()?.is_some_and(|old| old.kind != preset.kind)
     {
-        return Err(bad(format!("{PRESET}: an identity manager keeps its kind")));
+        return Err(bad(format!("{PRESET}: the kind of an identity source cannot be changed")));
     }
     let change = Change {
         preset: stored.is_none().then(|| preset.id.to_owned()),
@@ -123,8 +123,8 @@ pub(super) async fn change(asking: &Asking, wanted: &Wanted) -> Result<Change, P
         .await?)
 }
 
-/// Refuses to reset `group_parent` by omission while that group exists, as after its rename. The source would create a second
-/// tree, and its users would leave the roles and denials of the first.
+/// Rejects resetting `group_parent` by omission while that group exists, for example after it was renamed. The source
+/// would create a second tree, and its users would lose the roles and denials of the first.
 pub(super) fn check_parent(tx: &Tx<'_>, asking: &Asking, wanted: &Fields, old: Option<&Item>) -> Outcome<()> {
     let field = setting::GROUP_PARENT.name;
     if let Some(parent) = old.filter(|_| !wanted.contains_key(field)).and_then(|old| old.fields.get(field)?.as_str())

@@ -1,4 +1,4 @@
-//! Reading and writing the items of each section, by the functions of the domain.
+//! Reads and writes the items of each configuration section through the domain's functions.
 
 mod clients;
 mod groups;
@@ -19,12 +19,12 @@ use crate::call::bad;
 /// The field under which a plan shows a group's old and new name.
 pub(super) const GROUP_NAME: &str = "name";
 
-/// Some names, and where the others go on.
+/// One page of item names, and the cursor for the next page.
 type Names = (Vec<String>, Option<String>);
 
-/// What writing an item needs, and a transaction can't make.
+/// The inputs for writing an item that cannot be generated inside a transaction.
 pub(super) struct Made {
-    /// For a new group's id, or a new client's secret.
+    /// Random bytes for a new group's ID or a new client's secret.
     random: [u8; 64],
     manager: Change,
 }
@@ -51,7 +51,7 @@ pub(super) fn names(view: &View<'_>, asking: &Asking, section: Section, after: O
             return Ok((vec![String::new()], None));
         }
     };
-    // Policies may have megabytes.
+    // An application's policies can take megabytes.
     let most = if section == Section::ApplicationPolicies { 5 } else { 100 };
     let sorted: std::collections::BTreeSet<String> =
         all.into_iter().filter(|name| Some(name.as_str()) > after).collect();
@@ -76,7 +76,8 @@ pub(super) fn read(read: &impl Read, asking: &Asking, section: Section, name: &s
     }
 }
 
-/// The stored item that a wanted one replaces. For a group that is to be renamed, it has another name.
+/// Reads the stored item that a desired item replaces. For a group that is being renamed, the stored item has a
+/// different name.
 pub(super) fn read_before(state: &impl Read, asking: &Asking, wanted: &Wanted) -> Outcome<Option<Item>> {
     match (read(state, asking, wanted.section, &wanted.name)?, &wanted.fields) {
         (None, Some(fields)) if wanted.section == Section::Groups => groups::read_renamed(state, asking, fields),
@@ -84,7 +85,7 @@ pub(super) fn read_before(state: &impl Read, asking: &Asking, wanted: &Wanted) -
     }
 }
 
-/// The defects of a stored item that remain after the files are applied.
+/// Returns the defects of a stored item that remain after the files are applied.
 pub(super) fn warnings(view: &View<'_>, asking: &Asking, wanted: &Wanted) -> Outcome<Vec<String>> {
     match (wanted.section, &wanted.fields) {
         (Section::ApplicationPolicies, Some(files)) => policies::warnings(view, asking, &wanted.name, files),
@@ -92,7 +93,7 @@ pub(super) fn warnings(view: &View<'_>, asking: &Asking, wanted: &Wanted) -> Out
     }
 }
 
-/// Makes the state what is wanted. `old` is the item in this transaction.
+/// Writes the desired state of an item. `old` is the item as read in this transaction.
 pub(super) fn write(
     tx: &mut Tx<'_>,
     asking: &Asking,
@@ -105,14 +106,14 @@ pub(super) fn write(
         return Err(bad(if name.is_empty() {
             "The item needs a name"
         } else {
-            "This section is one item, whose name is empty"
+            "This section has a single item, whose name must be empty"
         })
         .into());
     }
     if let Some(field) =
         secrets.keys().next().filter(|_| !matches!(section, Section::Clients | Section::IdentityManagers))
     {
-        return Err(bad(format!("{field}: only clients and identity managers have secrets")).into());
+        return Err(bad(format!("{field}: only clients and identity sources have secrets")).into());
     }
     let Some(fields) = &wanted.fields else {
         old.map_or(Ok(()), |old| delete(tx, asking, wanted, old))?;
@@ -144,7 +145,7 @@ fn delete(tx: &mut Tx<'_>, asking: &Asking, Wanted { section, name, .. }: &Wante
         Section::Scopes => scopes::delete(tx, asking, name),
         Section::IdentityManagers => managers::delete(tx, asking, name),
         Section::Clients if asking.caller.is_client(name) => {
-            Err(bad("This client is applying the files: keep it in them").into())
+            Err(bad("This client is applying the files and cannot delete itself: keep it in the files").into())
         }
         Section::Clients => clients::delete(tx, asking, name),
         Section::Roles => roles::delete(tx, asking, name),

@@ -1,4 +1,5 @@
-//! Policies of applications, for scopes and for exchange. Each set changes in one transaction: no request sees half of it.
+//! The sections for application, scope and exchange policies. Each set changes in one transaction, so no request sees a
+//! partial set.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +23,7 @@ struct List<T> {
     list: Vec<T>,
 }
 
-/// The order of policies means nothing.
+/// Builds a list item with sorted entries, because the order of policies has no meaning.
 fn listed(entries: Vec<Fields>) -> Item {
     let without_empty = |mut entry: Fields| {
         entry.retain(|_, value| *value != "");
@@ -33,7 +34,7 @@ fn listed(entries: Vec<Fields>) -> Item {
     Item { fields: Fields::from_iter([(LIST.to_owned(), entries.into())]), ..Item::default() }
 }
 
-/// Takes one that is equal out of the list. Says whether there was one.
+/// Removes the first equal element from the list. Returns whether there was one.
 fn take<T: PartialEq>(all: &mut Vec<T>, one: &T) -> bool {
     all.iter().position(|other| other == one).map(|place| all.remove(place)).is_some()
 }
@@ -43,7 +44,7 @@ pub(super) fn read_for_scopes(read: &impl Read, asking: &Asking) -> Outcome<Item
     for stored in seen.policies()? {
         let mut policy = PolicyView::of(&stored)?.policy;
         if let Some(Ok(id)) = policy.group.as_deref().map(GroupId::parse) {
-            // The policy of a group that release 0.3 deleted has no effect, and could not be applied anywhere.
+            // A policy for a group that release 0.3 deleted has no effect, and could not be applied anywhere.
             let Some(name) = seen.full_name(id)? else { continue };
             policy.group = Some(name);
         }
@@ -120,7 +121,7 @@ pub(super) fn write_of_application(tx: &mut Tx<'_>, asking: &Asking, name: &str,
     Ok(())
 }
 
-/// The defects of those stored policy files that stay unchanged.
+/// Returns the defects of the stored policy files that stay unchanged.
 pub(super) fn warnings(view: &View<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<Vec<String>> {
     let Some(stored) = read_of_application(view, asking, name)? else { return Ok(Vec::new()) };
     let lines = |files: &Fields, file: &str| {

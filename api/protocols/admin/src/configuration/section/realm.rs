@@ -1,4 +1,4 @@
-//! What a realm has once: its names, its settings, its rules of use.
+//! The single-item sections of a realm: its names, its settings and its acceptable use policy.
 
 use raft_store_core::{Read, Tx};
 use serde::{Deserialize, Serialize};
@@ -56,7 +56,8 @@ pub(super) fn read_settings(read: &impl Read, asking: &Asking) -> Outcome<Item> 
     ))
 }
 
-/// Those that are not named stay, so that a release with other defaults changes no plan.
+/// Writes the settings that the files specify. Omitted settings stay unchanged, so that a release with different
+/// defaults does not change the plan.
 pub(super) fn write_settings(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<Written> {
     let is_operator = access::which(tx, &asking.realm, &asking.caller, &[Right::Operate])? == [true];
     let (stored, mut changed, mut written) = (read_settings(tx, asking)?.fields, Fields::new(), Written::default());

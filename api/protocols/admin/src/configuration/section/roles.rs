@@ -1,4 +1,4 @@
-//! Roles of applications, with the groups that have them for ever.
+//! The `roles` section: application roles, with the groups that hold them permanently.
 
 use raft_store_core::{Read, Tx, View};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! A realm's own scopes.
+//! The `scopes` section: a realm's custom scopes.
 
 use raft_store_core::{Read, Stored, Tx};
 use serde::{Deserialize, Serialize};

@@ -11,17 +11,17 @@ use super::{name, refused, shown};
 use crate::objects::GroupObject;
 use crate::operation::{Call, Made, Scim};
 
-/// A group as clients send it. Its members are ignored.
+/// A group in a request. Its members are ignored.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct SentGroup {
-    /// Its own name, without those above.
+    /// The group's own name, without its parents' names.
     pub(super) display_name: String,
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoGroup")]
     pub(super) indigo: Option<SentGroupExtension>,
 }
 
-/// What INDIGO IAM adds to a group.
+/// INDIGO IAM's group extension.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct SentGroupExtension {
@@ -32,7 +32,7 @@ pub(super) struct SentGroupExtension {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 struct SentReference {
-    /// The id.
+    /// The group's ID.
     value: String,
 }
 

@@ -1,4 +1,4 @@
-//! `GET /scim/Groups`, and the members and subgroups of one.
+//! `GET /scim/Groups`, and a group's members and subgroups.
 
 use axum::Json;
 use serde_json::Value;
@@ -13,7 +13,7 @@ use crate::operation::{Call, ListOf, Scim, each};
 use crate::scim::page;
 use crate::scim::project::Attributes;
 
-/// A group with the members asked for.
+/// A group with only the requested attributes.
 #[derive(Debug, serde::Serialize, schemars::JsonSchema)]
 #[serde(transparent)]
 pub(super) struct ListedGroup(#[schemars(with = "GroupObject")] Value);
@@ -34,7 +34,7 @@ pub(super) async fn groups(call: Call) -> Answer<ListedGroup> {
     list.await.map(|list| Scim(Json(list.scim())))
 }
 
-/// By user name.
+/// Lists a group's members, sorted by user name.
 pub(super) async fn members(call: Call) -> Answer<Reference> {
     let (page, id) = (page(&call)?, named(&call));
     let right = id.as_ref().map_or(Right::ReadPeople, |id| Right::ReadGroup(*id));
@@ -52,7 +52,7 @@ pub(super) async fn members(call: Call) -> Answer<Reference> {
     list.await.map(|list| Scim(Json(list.scim())))
 }
 
-/// By name; those right below.
+/// Lists a group's direct subgroups, sorted by name.
 pub(super) async fn subgroups(call: Call) -> Answer<Reference> {
     let (page, id) = (page(&call)?, named(&call));
     let right = id.as_ref().map_or(Right::ReadPeople, |id| Right::ReadGroup(*id));

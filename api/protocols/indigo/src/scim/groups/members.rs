@@ -1,4 +1,4 @@
-//! `PATCH /scim/Groups/{id}`: who joins and who leaves. Adding a member again changes nothing.
+//! `PATCH /scim/Groups/{id}`: adds and removes members. Adding an existing member changes nothing.
 
 use std::collections::BTreeSet;
 
@@ -18,10 +18,10 @@ use super::{existing, named, refused};
 use crate::operation::{Call, MemberCall};
 use crate::scim::Op;
 
-/// Which members to change.
+/// The changes to a group's members.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub(super) struct GroupPatchRequest {
-    /// In small letters, unlike the standard's.
+    /// The operations. Unlike in the standard, this member's name is in lower case.
     #[serde(alias = "Operations")]
     operations: Vec<GroupOperation>,
 }
@@ -29,7 +29,7 @@ pub(super) struct GroupPatchRequest {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 struct GroupOperation {
     op: Op,
-    /// `members`.
+    /// Must be `members`.
     #[serde(default)]
     path: Option<String>,
     #[serde(default)]
@@ -38,7 +38,7 @@ struct GroupOperation {
 
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 struct SentMember {
-    /// The person's id.
+    /// The user's ID.
     value: String,
 }
 
@@ -60,7 +60,7 @@ impl GroupOperation {
     }
 }
 
-/// The answer about a person who was to join or to leave.
+/// Converts the outcome of adding or removing a member.
 fn told<T>(outcome: Result<T, MemberError>, user: UserId) -> Result<(), Stop<IamError>> {
     outcome.map(drop).map_err(|error| match error {
         MemberError::NoSuchUser => no_user(&user.to_string()).into(),

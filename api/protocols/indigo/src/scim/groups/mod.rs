@@ -1,4 +1,4 @@
-//! Groups: one operation a file.
+//! SCIM group endpoints, one operation per file.
 
 mod create;
 mod lists;
@@ -24,14 +24,14 @@ const ONE: &str = "/scim/Groups/{id}";
 
 pub(super) fn operations(all: Operations) -> Operations {
     let list = Operation::get(ALL, "Groups").query(&["count", "startIndex", "attributes"]);
-    let members = Operation::get("/scim/Groups/{id}/members", "Who is in a group").query(PAGE);
-    let subgroups = Operation::get("/scim/Groups/{id}/subgroups", "The groups right below one").query(PAGE);
+    let members = Operation::get("/scim/Groups/{id}/members", "List a group's members").query(PAGE);
+    let subgroups = Operation::get("/scim/Groups/{id}/subgroups", "List a group's direct subgroups").query(PAGE);
     all.with(&list.scim(), lists::groups)
-        .with(&Operation::post(ALL, "Makes a group").scim(), create::handle)
-        .with(&Operation::get(ONE, "A group").scim(), read)
-        .with(&Operation::put(ONE, "Renames a group").scim(), replace::handle)
-        .with(&Operation::patch(ONE, "Changes who is in a group").scim(), members::handle)
-        .with(&Operation::delete(ONE, "Deletes an empty group").scim(), delete)
+        .with(&Operation::post(ALL, "Create a group").scim(), create::handle)
+        .with(&Operation::get(ONE, "Get a group").scim(), read)
+        .with(&Operation::put(ONE, "Rename a group").scim(), replace::handle)
+        .with(&Operation::patch(ONE, "Change a group's members").scim(), members::handle)
+        .with(&Operation::delete(ONE, "Delete an empty group").scim(), delete)
         .with(&members.scim(), lists::members)
         .with(&subgroups.scim(), lists::subgroups)
 }
@@ -40,12 +40,12 @@ fn not_found(id: &str) -> IamError {
     IamError::not_found(format!("No group mapped to id '{id}'"))
 }
 
-/// The group in the path. What is no id is no group's.
+/// Parses the group ID in the path. A malformed ID is reported as not found.
 fn named(call: &MemberCall) -> Result<GroupId, IamError> {
     GroupId::parse(call.parameter(0)).map_err(|_| not_found(call.parameter(0)))
 }
 
-/// A group's record, for callers with this right.
+/// Loads a group, if the caller has this permission.
 fn existing(call: &MemberCall, read: &impl Read, right: Right, id: GroupId) -> Result<Stored<Groups>, Stop<IamError>> {
     Ok(call.see(read, right)?.group(id)?.ok_or_else(|| not_found(&id.to_string()))?)
 }
@@ -81,7 +81,7 @@ async fn delete(call: Call) -> Result<(), IamError> {
     done.await.map(drop)
 }
 
-/// Any other refusal, in the domain's words.
+/// Converts any other error, keeping the domain's message.
 fn refused(error: impl Into<DomainError>) -> Stop<IamError> {
     IamError::from(error.into()).into()
 }

@@ -1,11 +1,11 @@
-//! Names of groups as INDIGO IAM takes them.
+//! Validates group names as INDIGO IAM does.
 
 use woad_http::IamError;
 
-/// Characters of a group's own name.
+/// Maximum length of a group's own name in characters.
 const MAX_NAME: usize = 50;
 
-/// A group's own name.
+/// Validates and returns a group's own name.
 pub(super) fn leaf(text: &str) -> Result<&str, IamError> {
     let text = text.trim();
     if text.is_empty() {
@@ -19,7 +19,7 @@ pub(super) fn leaf(text: &str) -> Result<&str, IamError> {
     }
 }
 
-/// The new name of a group, whose full name clients may send back as they read it.
+/// Returns a group's new name. Clients may also send back the full name unchanged.
 pub(super) fn renamed<'a>(text: &'a str, full_name: &'a str) -> Result<&'a str, IamError> {
     if text.trim() == full_name { Ok(full_name.rsplit('/').next().unwrap_or(full_name)) } else { leaf(text) }
 }
@@ -36,7 +36,7 @@ mod tests {
         for bad in ["a/x", "", " ", &"x".repeat(51)] {
             assert!(renamed(bad, "a/b").is_err(), "{bad}");
         }
-        // A name from elsewhere may be longer than what is taken here.
+        // A name that was set through another API may be longer than this one accepts.
         let long = "x".repeat(100);
         assert_eq!(renamed(&long, &long), Ok(long.as_str()));
     }

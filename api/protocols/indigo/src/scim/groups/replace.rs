@@ -1,4 +1,5 @@
-//! `PUT /scim/Groups/{id}`: a new name, and a new description if one is sent. The names of all groups below follow.
+//! `PUT /scim/Groups/{id}`: renames a group, and sets its description if one is sent. The full names of all its
+//! subgroups change accordingly.
 
 use axum::Json;
 use woad_http::IamError;

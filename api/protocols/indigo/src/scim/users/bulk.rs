@@ -1,4 +1,4 @@
-//! `POST /scim/Users/Bulk`: people are made and changed one after the other, each in a transaction of its own.
+//! `POST /scim/Users/Bulk`: creates and updates users one after the other, each in its own transaction.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +20,11 @@ use super::sent::SentPerson;
 use crate::limits::MAX_BULK;
 use crate::operation::{Call, MemberCall, Scim};
 
-/// Several operations.
+/// A list of bulk operations.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct BulkRequest {
-    /// After how many errors no more is tried; none, or 0: all is tried.
+    /// The number of errors after which processing stops. If omitted or 0, all operations are attempted.
     #[serde(default)]
     fail_on_errors: usize,
     #[serde(alias = "Operations")]
@@ -36,11 +36,12 @@ pub(super) struct BulkRequest {
 struct BulkOperation {
     /// `POST` or `PATCH`.
     method: String,
-    /// `/Users`, or `/Users/` and an id or `bulkId:` and the `bulkId` of somebody made before.
+    /// `/Users`, or `/Users/` followed by an ID, or by `bulkId:` and the `bulkId` of a user created earlier in the
+    /// request.
     path: String,
     #[serde(default)]
     bulk_id: Option<String>,
-    /// A person, or what to change.
+    /// The user to create, or the patch to apply.
     #[serde(default)]
     data: Value,
 }
@@ -51,7 +52,7 @@ pub(super) struct BulkResponse {
     operations: Vec<BulkOutcome>,
 }
 
-/// What came of an operation.
+/// The outcome of one operation.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 struct BulkOutcome {
@@ -77,7 +78,7 @@ fn parsed<T: serde::de::DeserializeOwned>(data: Value) -> Result<T, IamError> {
     serde_json::from_value(data).map_err(|_| IamError::bad("Failed to process operation data: it has another form"))
 }
 
-/// Does one operation, and says where its person is.
+/// Runs one operation, and returns its status and the user's location.
 async fn one(
     call: &MemberCall,
     operation: BulkOperation,

@@ -13,7 +13,7 @@ use super::shown;
 use crate::objects::PersonObject;
 use crate::operation::{Call, Made, MemberCall, Scim};
 
-/// Makes a person. Unlike at `/scim/v2`, somebody who is not said to be active is not.
+/// Creates a user. Unlike at `/scim/v2`, the user is inactive unless the request says otherwise.
 pub(super) async fn create(call: &MemberCall, sent: &SentPerson) -> Result<(UserId, Revision), IamError> {
     let id = UserId::from_random(call.services.random()?);
     let checked = sent.check_whole().and_then(|()| {

@@ -1,4 +1,4 @@
-//! Certificates, SSH keys and accounts elsewhere that come with a person.
+//! The certificates, SSH keys and linked accounts in a user request.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -13,24 +13,24 @@ use woad_identity::{Caller, DomainError, RealmId, UserId};
 
 use super::sent::{SentCertificate, SentExtension, SentOidcId, SentSamlId, SentSshKey};
 
-/// What somebody may sign in with, checked.
+/// The validated identities that a user may sign in with.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Identities {
     certificates: Option<Vec<NewCertificate>>,
     ssh_keys: Option<Vec<KeyToAdd>>,
     linked: Vec<LinkedIdentity>,
-    /// Which kinds of accounts elsewhere were named at all.
+    /// The kinds of linked account that the request mentioned, even if as an empty list.
     kinds: Vec<i32>,
 }
 
 #[derive(Clone, Debug)]
 struct KeyToAdd {
     new: NewSshKey,
-    /// As it was sent, for messages.
+    /// The key as it was sent, for error messages.
     sent: String,
 }
 
-/// An SSH key with its type: some clients send the key alone, which begins with its type itself.
+/// Parses an SSH public key. Some clients omit the type prefix, which is then read from the start of the key data.
 fn public_key(text: &str) -> Result<PublicKey, IamError> {
     let text = text.trim();
     let with_type = || {
@@ -74,14 +74,14 @@ fn saml(sent: &SentSamlId) -> Result<LinkedIdentity, IamError> {
     Ok(LinkedIdentity { kind: LinkedIdentity::SAML, issuer: sent.idp_id.clone(), subject, ..LinkedIdentity::default() })
 }
 
-/// The accounts elsewhere.
+/// Parses the linked OIDC and SAML accounts.
 fn accounts(sent: &SentExtension) -> Result<Vec<LinkedIdentity>, IamError> {
     let oidc = sent.oidc_ids.iter().flatten().map(|one| Ok(oidc(one)));
     oidc.chain(sent.saml_ids.iter().flatten().map(saml)).collect()
 }
 
 impl Identities {
-    /// Checks all that are to be added.
+    /// Validates all identities that are to be added.
     pub(super) fn to_add(sent: &SentExtension) -> Result<Self, IamError> {
         let text = |text: &Option<String>| text.clone().unwrap_or_default();
         let new_certificate = |one: &SentCertificate| -> Result<NewCertificate, IamError> {
@@ -106,7 +106,7 @@ impl Identities {
         })
     }
 
-    /// Adds all. What the person has already is only given its new label.
+    /// Adds all identities. One that the user already has only gets its new label.
     pub(super) fn add(
         &self,
         tx: &mut Tx<'_>,
@@ -139,7 +139,7 @@ impl Identities {
         Ok(())
     }
 
-    /// Makes these the only ones of their kinds. Kinds that were not named stay as they are.
+    /// Replaces the user's identities of each kind with these. Kinds that the request did not mention are unchanged.
     pub(super) fn replace(
         &self,
         tx: &mut Tx<'_>,
@@ -177,7 +177,7 @@ fn told<T>(outcome: Result<T, LinkError>, taken: impl FnOnce() -> String) -> Res
     })
 }
 
-/// Whether a client means this key: by its text, its fingerprint, or its label alone.
+/// Returns whether the request refers to this key: by its text, its fingerprint, or only its label.
 fn names_key(sent: &SentSshKey, key: &SshKey) -> bool {
     let by_value = sent.value.as_deref().and_then(|text| public_key(text).ok());
     match (by_value, &sent.fingerprint, &sent.display) {
@@ -188,7 +188,7 @@ fn names_key(sent: &SentSshKey, key: &SshKey) -> bool {
     }
 }
 
-/// Removes what is named, as far as the person has it.
+/// Removes the specified identities, ignoring those that the user does not have.
 pub(super) fn remove(
     tx: &mut Tx<'_>,
     (realm, id): (&RealmId, UserId),

@@ -13,7 +13,7 @@ use crate::operation::{Call, ListOf, Scim};
 use crate::scim::project::Attributes;
 use crate::scim::{filters, page};
 
-/// People with the members asked for, and without the text of certificates.
+/// Lists users with the requested attributes, omitting the PEM of their certificates.
 pub(super) async fn handle(call: Call) -> Result<Scim<Json<ListOf<PersonPart>>>, IamError> {
     let (page, attributes) = (page(&call)?, Attributes::of(&call));
     let filter = match (call.text("filters"), call.text("filter")) {

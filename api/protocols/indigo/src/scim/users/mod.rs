@@ -1,4 +1,4 @@
-//! People: one operation a file.
+//! SCIM user endpoints, one operation per file.
 
 mod bulk;
 mod create;
@@ -32,24 +32,24 @@ const ONE: &str = "/scim/Users/{id}";
 pub(super) fn operations(all: Operations) -> Operations {
     let list = Operation::get(ALL, "People").query(&["count", "startIndex", "attributes", "filters", "filter"]);
     all.with(&list.scim(), list::handle)
-        .with(&Operation::post(ALL, "Makes a person").scim(), create::handle)
-        .with(&Operation::post("/scim/Users/Bulk", "Makes and changes several people").scim(), bulk::handle)
-        .with(&Operation::get(ONE, "A person").scim(), read)
-        .with(&Operation::put(ONE, "Replaces what a person is").scim(), replace::handle)
-        .with(&Operation::patch(ONE, "Changes something of a person").scim(), patch)
-        .with(&Operation::delete(ONE, "Deletes a person").scim(), delete::handle)
+        .with(&Operation::post(ALL, "Create a user").scim(), create::handle)
+        .with(&Operation::post("/scim/Users/Bulk", "Create and update users in bulk").scim(), bulk::handle)
+        .with(&Operation::get(ONE, "Get a user").scim(), read)
+        .with(&Operation::put(ONE, "Replace a user").scim(), replace::handle)
+        .with(&Operation::patch(ONE, "Update a user").scim(), patch)
+        .with(&Operation::delete(ONE, "Delete a user").scim(), delete::handle)
 }
 
 fn not_found(id: &str) -> IamError {
     IamError::not_found(format!("No user mapped to id '{id}'"))
 }
 
-/// The person in the path. What is no id is nobody's.
+/// Parses the user ID in the path. A malformed ID is reported as not found.
 fn named(call: &MemberCall) -> Result<UserId, IamError> {
     UserId::parse(call.parameter(0)).map_err(|_| not_found(call.parameter(0)))
 }
 
-/// A person, for callers with this right.
+/// Loads and renders a user, if the caller has this permission.
 pub(super) fn shown<R: Read>(
     call: &MemberCall,
     read: &R,
@@ -61,12 +61,12 @@ pub(super) fn shown<R: Read>(
     Ok(Shown::new(seen, &call.realm.row).person(&person)?)
 }
 
-/// A person without the members that the caller does not see, or did not ask for.
+/// A user, without the attributes that the caller may not see or did not request.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(transparent)]
 pub(super) struct PersonPart(#[schemars(with = "PersonObject")] Value);
 
-/// A person as the caller may see them: an application sees of its own person what its scopes cover.
+/// Returns a user as the caller may see them. A client sees only the parts of its own user that its scopes cover.
 pub(super) async fn told(call: &MemberCall, id: UserId) -> Result<Scim<Json<PersonPart>>, IamError> {
     let person = call.read(|view| {
         let person = shown(call, view, Right::ReadPerson(id), id)?;
@@ -83,7 +83,7 @@ async fn read(call: Call) -> Result<Scim<Json<PersonPart>>, IamError> {
     told(&call, named(&call)?).await
 }
 
-/// People change their own record here as at `/scim/Me`: INDIGO IAM's dashboard does so.
+/// Patches a user. Users can change their own record here as at `/scim/Me`, because INDIGO IAM's dashboard does so.
 async fn patch(call: Call<PersonPatch>) -> Result<(), IamError> {
     let id = named(&call);
     if let Ok(id) = id

@@ -1,4 +1,4 @@
-//! `PATCH` of a person, by whoever provisions people and by themselves.
+//! `PATCH` of a user, by a provisioning caller or by the user themselves.
 
 use raft_store_core::{Stored, Tx};
 use schemars::JsonSchema;
@@ -19,10 +19,10 @@ use super::sent::SentPerson;
 use crate::operation::MemberCall;
 use crate::scim::Op;
 
-/// What to change. `path` is ignored, if there is one.
+/// The changes to a user. `path` is ignored if present.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 pub(in crate::scim) struct PersonPatch {
-    /// In small letters, unlike the standard's.
+    /// The operations. Unlike in the standard, this member's name is in lower case.
     #[serde(alias = "Operations")]
     operations: Vec<PersonOperation>,
 }
@@ -30,21 +30,21 @@ pub(in crate::scim) struct PersonPatch {
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 struct PersonOperation {
     op: Op,
-    /// A part of a person.
+    /// A partial user.
     #[serde(default)]
     value: SentPerson,
 }
 
-/// Whose record is changed.
+/// The record that is patched, and in which capacity.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::scim) enum Whose {
-    /// Anybody's, by whoever provisions people.
+    /// Any user's record, changed by a caller who provisions users.
     Anybody(UserId),
-    /// One's own: name, picture, postal address, SSH keys, and links to other accounts that are to go.
+    /// The caller's own record: name, picture, postal address, SSH keys, and removal of linked accounts.
     Own(UserId),
 }
 
-/// An operation with what is checked and hashed before the transaction.
+/// An operation with the validation and password hashing that are done before the transaction.
 struct Prepared {
     op: Op,
     value: SentPerson,
@@ -61,25 +61,25 @@ impl Whose {
     }
 }
 
-/// Whether people change a part of their own record.
+/// The extent to which users may change a part of their own record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Own {
     No,
-    /// They can only send it as it is: forms do so.
+    /// Users may only send the current value, as forms do.
     Same,
-    /// They can only take it away.
+    /// Users may only remove it.
     Removed,
     Yes,
 }
 
-/// What a changed e-mail address is in INDIGO IAM's words.
+/// INDIGO IAM's name for changing the email address.
 const NEW_EMAIL: &str = "Replace user email";
 
 fn not_supported(what: &str) -> IamError {
     IamError::bad(format!("{what} not supported"))
 }
 
-/// Leaves out the e-mail address, which has to be the one that the person has.
+/// Checks that the email address is the user's current one, and removes it from the patch.
 fn with_same_email(fields: UserPatch, before: &User) -> Result<UserPatch, IamError> {
     let new = fields.emails.iter().flatten().next().map(|email| fold::email(&email.value));
     if new.is_some() && new != before.primary_email().map(|email| fold::email(&email.value)) {
@@ -89,12 +89,13 @@ fn with_same_email(fields: UserPatch, before: &User) -> Result<UserPatch, IamErr
 }
 
 impl PersonOperation {
-    /// Refuses an operation that names nothing, or something that it could not change.
+    /// Rejects an operation that contains no field, or a field that it cannot change.
     fn check(&self, whose: Whose) -> Result<(), IamError> {
         let (value, more) = (&self.value, self.value.extension());
         let name = value.name.as_ref();
         let emails = value.emails.as_ref().is_some_and(|emails| !emails.is_empty());
-        // What is named, in INDIGO IAM's words; whether it can be removed; whether it is one's own.
+        // Each row: whether the field is present, INDIGO IAM's name for the change, whether it can be removed, and
+        // self-service access.
         let parts = [
             (name.is_some_and(|name| name.given_name.is_some()), "Replace user given name", false, Own::Yes),
             (name.is_some_and(|name| name.family_name.is_some()), "Replace user family name", false, Own::Yes),
@@ -139,7 +140,7 @@ impl PersonOperation {
     }
 }
 
-/// Sets fields, and says in INDIGO IAM's words what is taken.
+/// Updates a user's fields, reporting a conflicting user name or email address with the given INDIGO IAM message.
 pub(super) fn set_fields(
     tx: &mut Tx<'_>,
     call: &MemberCall,
@@ -158,7 +159,7 @@ pub(super) fn set_fields(
     }
 }
 
-/// What is said if the user name or the address is somebody else's, when a person is replaced.
+/// Returns the messages for a user name and an email address that belong to another user, when a user is replaced.
 pub(super) fn taken_words(fields: &UserPatch) -> (String, String) {
     let (name, email) = named(fields);
     (
@@ -172,7 +173,7 @@ fn named(fields: &UserPatch) -> (String, String) {
     (fields.user_name.clone().unwrap_or_default(), email)
 }
 
-/// Changes somebody by all operations, or by none.
+/// Applies all operations to a user atomically.
 pub(in crate::scim) async fn change(call: &MemberCall, whose: Whose, patch: PersonPatch) -> Result<(), IamError> {
     let (Whose::Anybody(id) | Whose::Own(id)) = whose;
     let checked = match patch.operations.len() {
@@ -236,7 +237,7 @@ impl Prepared {
             }
             self.identities.add(tx, &realm.key, id, &call.caller)?;
         }
-        // Later operations see what this one did.
+        // Reload the user, so that later operations see this one's changes.
         Ok(call.see(tx, whose.right())?.user(id)?.ok_or_else(|| not_found(&id.to_string()))?)
     }
 }

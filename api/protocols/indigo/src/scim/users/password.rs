@@ -1,4 +1,4 @@
-//! A password that comes with a person. It is hashed before the transaction, on the bounded pool.
+//! The password in a user request. It is hashed on the bounded pool before the transaction.
 
 use raft_store_core::{Freshness, Stored, Tx};
 use woad_http::IamError;
@@ -13,14 +13,14 @@ use zeroize::Zeroizing;
 use super::sent::SentPassword;
 use crate::operation::MemberCall;
 
-/// A new password.
+/// A new password with its hash.
 pub(super) struct NewPassword {
     plain: Zeroizing<String>,
     pub(super) hash: PasswordHash,
 }
 
 impl NewPassword {
-    /// Hashing is slow, so it is done only for callers who may set it.
+    /// Hashes the password, if there is one. Hashing is slow, so it is done only for callers who may set it.
     pub(super) async fn of(call: &MemberCall, sent: Option<&SentPassword>) -> Result<Option<Self>, IamError> {
         let Some(SentPassword(plain)) = sent else { return Ok(None) };
         call.view(Freshness::Local, |view| Ok(call.may(view, Right::Provision).map(drop)?)).await?;
@@ -30,12 +30,12 @@ impl NewPassword {
         Ok(Some(Self { plain: plain.clone(), hash }))
     }
 
-    /// Checks it against the realm's rules for this person.
+    /// Validates the password against the realm's password policy for this user.
     pub(super) fn check(&self, realm: &Stored<Realms>, person: &Stored<Users>) -> Result<(), IamError> {
         check_policy(&realm.row, &person.row, &self.plain).map_err(|fault| DomainError::from(fault).into())
     }
 
-    /// Sets it.
+    /// Validates the password and sets it for the user.
     pub(super) fn set(
         &self,
         tx: &mut Tx<'_>,

@@ -1,4 +1,5 @@
-//! `PUT /scim/Users/{id}`. What INDIGO IAM does not show of a person stays as it is, so that what was read can be sent back.
+//! `PUT /scim/Users/{id}`. Fields that INDIGO IAM does not show are left unchanged, so that a client can send back what
+//! it has read.
 
 use axum::Json;
 use woad_http::IamError;

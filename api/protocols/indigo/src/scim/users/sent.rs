@@ -1,4 +1,5 @@
-//! A person as clients send them. What INDIGO IAM ignores is ignored here, too: ids, times, groups, `displayName`.
+//! Users as clients send them. Members that INDIGO IAM ignores are ignored here too: IDs, timestamps, groups and
+//! `displayName`.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -8,7 +9,7 @@ use zeroize::Zeroizing;
 
 use crate::objects::is_stand_in;
 
-/// A part of a person, or all of them.
+/// A complete or partial user.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct SentPerson {
@@ -16,20 +17,20 @@ pub(super) struct SentPerson {
     pub(super) password: Option<SentPassword>,
     pub(super) name: Option<SentName>,
     pub(super) active: Option<bool>,
-    /// The first one counts.
+    /// The email addresses. Only the first is used.
     pub(super) emails: Option<Vec<SentEmail>>,
     pub(super) addresses: Option<Vec<SentAddress>>,
-    /// The first one counts.
+    /// The pictures. Only the first is used.
     pub(super) photos: Option<Vec<SentPhoto>>,
-    /// What INDIGO IAM adds to a person.
+    /// INDIGO IAM's user extension.
     #[serde(rename = "urn:indigo-dc:scim:schemas:IndigoUser")]
     indigo: Option<SentExtension>,
-    /// Some clients send these without the extension's name.
+    /// The extension's members at the top level, where some clients send them.
     #[serde(flatten)]
     beside: SentExtension,
 }
 
-/// A password, which no log shows.
+/// A password, which is never logged.
 #[derive(Clone, Default, Deserialize, JsonSchema)]
 #[serde(from = "String")]
 pub(super) struct SentPassword(#[schemars(with = "String")] pub(super) Zeroizing<String>);
@@ -76,7 +77,7 @@ pub(super) struct SentAddress {
     country: String,
 }
 
-/// What INDIGO IAM adds to a person.
+/// INDIGO IAM's user extension.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct SentExtension {
@@ -108,7 +109,7 @@ pub(super) struct SentOidcId {
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
-#[expect(clippy::struct_field_names, reason = "INDIGO IAM names them so")]
+#[expect(clippy::struct_field_names, reason = "the field names are INDIGO IAM's")]
 pub(super) struct SentSamlId {
     pub(super) idp_id: String,
     pub(super) user_id: String,
@@ -135,7 +136,7 @@ pub(super) struct SentCertificate {
     pub(super) pem_encoded_certificate: Option<String>,
 }
 
-/// Characters of a part of a name.
+/// Maximum length of a name part in characters.
 const MAX_NAME: usize = 64;
 
 fn checked_name(field: &str, text: &str) -> Result<String, IamError> {
@@ -153,12 +154,12 @@ fn checked_name(field: &str, text: &str) -> Result<String, IamError> {
 }
 
 impl SentPerson {
-    /// INDIGO IAM's extension, wherever it stands.
+    /// Returns INDIGO IAM's extension, whether it was sent nested or at the top level.
     pub(super) fn extension(&self) -> &SentExtension {
         self.indigo.as_ref().unwrap_or(&self.beside)
     }
 
-    /// What a whole person must have.
+    /// Checks that the fields required for a complete user are present.
     pub(super) fn check_whole(&self) -> Result<(), IamError> {
         let blank = |text: Option<&String>| text.is_none_or(|text| text.trim().is_empty());
         let name = self.name.as_ref();
@@ -173,7 +174,8 @@ impl SentPerson {
         if faults.is_empty() { Ok(()) } else { Err(IamError::bad(format!("Invalid Scim User: {}", faults.join(",")))) }
     }
 
-    /// The fields that can be set at once. `before` is the record as it is: what INDIGO IAM does not show of it stays.
+    /// Returns the fields that can be set in one update. `before` is the current record, whose parts that INDIGO IAM
+    /// does not show are preserved.
     pub(super) fn fields(&self, before: &User) -> Result<UserPatch, IamError> {
         let mut name = before.name.clone().unwrap_or_default();
         if let Some(sent) = &self.name {
@@ -204,7 +206,7 @@ impl SentPerson {
     }
 }
 
-/// The postal addresses with this one in place of the first.
+/// Returns the postal addresses, with the first replaced by the submitted one.
 fn addresses(sent: &[SentAddress], before: &[Address]) -> Vec<Address> {
     let new = sent.first().map(|sent| Address {
         formatted: sent.formatted.clone(),
@@ -219,7 +221,7 @@ fn addresses(sent: &[SentAddress], before: &[Address]) -> Vec<Address> {
     new.into_iter().chain(before.iter().skip(1).cloned()).collect()
 }
 
-/// The e-mail addresses with this one in place of the one that counts.
+/// Returns the email addresses, with the primary one replaced by the submitted one.
 fn emails(sent: &[SentEmail], before: &[Email]) -> Option<Vec<Email>> {
     let value = sent.first().map(|email| email.value.trim())?;
     if is_stand_in(value) {
@@ -230,7 +232,7 @@ fn emails(sent: &[SentEmail], before: &[Email]) -> Option<Vec<Email>> {
         value: value.to_owned(),
         kind: "work".to_owned(),
         primary: true,
-        // As INDIGO IAM has it: whoever provisions people knows their addresses.
+        // As in INDIGO IAM, a caller who provisions users is trusted to know their addresses.
         verified: true,
         ..Email::default()
     };
@@ -241,7 +243,7 @@ fn emails(sent: &[SentEmail], before: &[Email]) -> Option<Vec<Email>> {
     Some(std::iter::once(new).chain(kept.map(|(_, email)| email.clone())).collect())
 }
 
-/// The pictures with this one in place of the first.
+/// Returns the pictures, with the first replaced by the submitted one.
 fn photos(sent: &[SentPhoto], before: &[Photo]) -> Vec<Photo> {
     let new = sent.first().filter(|photo| !photo.value.trim().is_empty()).map(|photo| Photo {
         value: photo.value.trim().to_owned(),

@@ -1,6 +1,6 @@
-//! Microsoft Entra ID. The attributes and requests are those of
-//! <https://learn.microsoft.com/en-us/entra/identity/app-provisioning/use-scim-to-provision-users-and-groups>, the
-//! changes in both of their forms those of
+//! Microsoft Entra ID. The attributes and requests follow
+//! <https://learn.microsoft.com/en-us/entra/identity/app-provisioning/use-scim-to-provision-users-and-groups>, and both
+//! forms of the updates follow
 //! <https://learn.microsoft.com/en-us/entra/identity/app-provisioning/application-provisioning-config-problem-scim-compatibility>.
 
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! JumpCloud. Its custom connector is described at
 //! <https://jumpcloud.com/support/provision-and-manage-users-and-groups-in-apps-using-custom-scim-identity-management-integration>,
-//! its default properties at <https://bitwarden.com/help/jumpcloud-scim-integration/>. Fields that nobody filled in are
-//! sent empty.
+//! and its default properties at <https://bitwarden.com/help/jumpcloud-scim-integration/>. Fields that were not filled
+//! in are sent empty.
 
 use serde_json::{Value, json};
 

@@ -1,5 +1,5 @@
-//! Provisioning services as they are: requests with every attribute that their default mappings send, and the person
-//! that is there afterwards. The requests are written after the pages that each file names.
+//! Compatibility tests for real provisioning services: requests with every attribute that their default mappings send,
+//! and the resulting user. The requests follow the documentation that each file cites.
 
 mod entra;
 mod jumpcloud;
@@ -12,29 +12,29 @@ use crate::testing::{GROUP, PATCH, ScimAnswer, World};
 
 const ENTERPRISE: &str = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User";
 
-/// The method, and the body over what was read.
+/// An HTTP method, and a function that builds the request body from the current resource.
 type Change = (&'static str, fn(Value) -> Value);
-/// A service, and what it says of a person whose manager has this id.
+/// A service's name, and a function that builds its scenario for a user whose manager has the given ID.
 type Service = (&'static str, fn(&str) -> Person);
 
-/// What a service says of one person.
+/// The requests that a service sends for one user, and the expected results.
 struct Person {
     /// The body of its `POST /Users`.
     create: Value,
-    /// The person then, but for what the server itself adds.
+    /// The expected user after creation, without the fields that the server adds.
     made: Value,
-    /// How it changes them.
+    /// The update requests.
     changes: Vec<Change>,
-    /// What is different after all changes; `null`: gone.
+    /// The expected differences after all updates; `null` means removed.
     changed: Value,
 }
 
-/// A PATCH of these operations.
+/// Builds a PATCH body with these operations.
 fn patch(operations: &Value) -> Value {
     json!({ "schemas": [PATCH], "Operations": operations })
 }
 
-/// What a client said of a person, without what the server adds.
+/// Returns a user's client-supplied attributes, without those that the server adds.
 fn said(person: &Value) -> Value {
     let mut said: Value = person.to_string().replace("/idm/hr/", "/").parse().unwrap();
     said.as_object_mut().unwrap().retain(|name, _| !["schemas", "id", "meta"].contains(&name.as_str()));
@@ -88,14 +88,14 @@ async fn people(world: fn() -> World) {
     }
 }
 
-/// How groups and their members come: `made` is the body that makes one, `changes` what is sent of a member.
+/// Covers how the services create groups and change their members.
 #[tokio::test]
 async fn each_service_makes_groups_and_moves_members() {
     groups(&World::new()).await;
 }
 
 async fn groups(world: &World) {
-    // Entra ID names a schema of its own.
+    // Entra ID specifies a schema of its own.
     let entra = "http://schemas.microsoft.com/2006/11/ResourceManagement/ADSCIM/2.0/Group";
     let made = json!({ "schemas": [GROUP, entra], "displayName": "a", "externalId": "1", "meta": { "resourceType": "Group" } });
     let by_value =
@@ -105,7 +105,7 @@ async fn groups(world: &World) {
     let group = world.call("POST", "/Groups", &made).await;
     assert_eq!(group.status, 201, "{}", group.text);
     let path = format!("/Groups/{}", group.id());
-    // Microsoft's own requests for tests repeat the id, and name a member by text alone.
+    // Microsoft's own test requests repeat the ID, and specify a member as a plain string.
     let mut by_text = patch(&json!([{ "op": "add", "path": "members", "value": person }]));
     by_text["id"] = group.id().into();
     for (body, members) in [
@@ -113,7 +113,7 @@ async fn groups(world: &World) {
         (patch(&by_value("Remove", &person)), 0),
         (by_text, 1),
         (patch(&by_filter(&person)), 0),
-        // Okta repeats the group's id with each new name.
+        // Okta repeats the group's ID with each rename.
         (patch(&json!([{ "op": "replace", "value": { "id": group.id(), "displayName": "b" } }])), 0),
     ] {
         let answer = world.call("PATCH", &path, &body).await;

@@ -1,6 +1,6 @@
-//! Okta. The requests are those of <https://developer.okta.com/docs/api/openapi/okta-scim/guides/scim-20>, with the
-//! default attributes of <https://help.ninjio.com/hc/en-us/articles/47661718960916-Okta-SCIM-Default-Attributes>: a
-//! person without some of them still has their types.
+//! Okta. The requests follow <https://developer.okta.com/docs/api/openapi/okta-scim/guides/scim-20>, with the default
+//! attributes of <https://help.ninjio.com/hc/en-us/articles/47661718960916-Okta-SCIM-Default-Attributes>. If a user
+//! lacks some of them, their types are still sent.
 
 use serde_json::json;
 
@@ -52,7 +52,7 @@ pub(super) fn person(manager: &str) -> Person {
             },
         }),
         changes: vec![
-            // It reads the person, and sends back all of it with what is new.
+            // Okta reads the user, and sends back the whole resource with the changes.
             ("PUT", |mut person| {
                 person["title"] = json!("Commodore");
                 person["groups"] = json!([]);

@@ -1,15 +1,15 @@
-//! OneLogin. It sends a template filled in, whole at each change. The templates are those of
+//! OneLogin, which sends a complete, filled-in template with every change. The SCIM 2.0 templates come from
 //! <https://doc.keepnetlabs.com/next-generation-product/platform/company/company-settings/scim-settings/onelogin-scim-integration>
-//! and <https://www.livingsecurity.com/migration/support/configuring-scim-for-onelogin> for SCIM 2.0, and of
-//! <https://developers.onelogin.com/scim/define-user-schema>, which has the names of SCIM 1.1.
+//! and <https://www.livingsecurity.com/migration/support/configuring-scim-for-onelogin>. The template with SCIM 1.1
+//! names comes from <https://developers.onelogin.com/scim/define-user-schema>.
 
 use serde_json::{Value, json};
 
 use super::{ENTERPRISE, Person};
 use crate::testing::USER;
 
-/// The extension is used and not named in `schemas`, `active` is text, and a manager's name is made of two, which may
-/// be missing.
+/// Builds the SCIM 2.0 template. It uses the extension without listing it in `schemas`, sends `active` as a string, and
+/// joins the manager's name from two parts that may be missing.
 fn template(manager: &str, name: &str) -> Value {
     json!({
         "schemas": [USER], "id": null, "meta": { "resourceType": "User" },
@@ -55,7 +55,7 @@ pub(super) fn person(_: &str) -> Person {
     }
 }
 
-/// One address stands where a list of them should.
+/// Returns the scenario for the SCIM 1.1 template, which sends a single email object instead of a list.
 pub(super) fn earlier_person(_: &str) -> Person {
     fn template(title: &str) -> Value {
         json!({

@@ -1,4 +1,4 @@
-//! The account itself: when it ends, rules of use, what administrators note of somebody, and the end of it all.
+//! The account sections of a user's page: expiry, AUP signature, attributes and labels, and suspension and deletion.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_identity::access::Right;
@@ -12,7 +12,8 @@ use super::section::{Button, Line, Section};
 use super::step::Step;
 use crate::people::act::Kind;
 
-/// A signature under the rules of use; `None`: there are none, or it is a program's account.
+/// Builds the row for the user's AUP signature. Returns `None` if the realm has no AUP or the account is a service
+/// account.
 pub(super) fn rules(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Option<Line>, Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let Some(rules) = rules::get(view, visitor.realm())?.filter(|_| !person.row.service_account) else {
@@ -37,7 +38,7 @@ pub(super) fn rules(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) 
     }))
 }
 
-/// Attributes, which applications may see, and labels.
+/// Builds the sections for attributes, which clients may see, and for labels.
 pub(super) fn notes(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<[Section; 2], Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let administers = visitor.has(view, Right::Administer)?;
@@ -59,7 +60,7 @@ pub(super) fn notes(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) 
     ])
 }
 
-/// What is rarely added.
+/// Builds the buttons for rarely used additions.
 pub(super) fn more(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Vec<Button>, Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let administers = visitor.has(view, Right::Administer)?;
@@ -77,7 +78,7 @@ pub(super) fn more(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -
     Ok(all.map(|(_, step, key)| Button::step(lang.text(key), id, step, &[])).collect())
 }
 
-/// When the account ends, and what ends it now.
+/// Builds the section with the account's expiry and the buttons that suspend, delete or erase it.
 pub(super) fn account(
     visitor: &Visitor,
     view: &View<'_>,
@@ -92,7 +93,7 @@ pub(super) fn account(
     if may(visitor, view, Right::SetEnd(id))? {
         section.buttons.push(Button::act(lang.text("people-end"), id, Kind::End, ""));
     }
-    // Nobody shuts themselves out here.
+    // Users cannot lock themselves out here.
     if changes && id != visitor.id() {
         if row.status()? != Status::Suspended {
             section.buttons.push(Button::act(lang.text("people-suspend"), id, Kind::Suspend, ""));

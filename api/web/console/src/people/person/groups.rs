@@ -1,4 +1,4 @@
-//! The groups and roles that somebody has.
+//! The groups and roles sections of a user's page.
 
 use raft_store_core::{Abort, Read, Stored, View};
 use woad_identity::access::{self, Right};
@@ -11,10 +11,11 @@ use super::step::Step;
 use crate::people::act::Kind;
 use crate::people::roles;
 
-/// Groups up to which each has a button that takes the person out. With more the page would be too heavy: one button asks which.
+/// Up to this many groups, each has a button that removes the user. With more, the page would be too large, so a single
+/// button asks for the group.
 const WITH_BUTTONS: usize = 50;
 
-/// The groups that somebody is in or will be, as far as the visitor sees them.
+/// Builds the section with the user's current and future groups that the caller may see.
 pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id, now_ms) = (visitor.lang(), person.key.1, view.now().0);
     let seen = visitor.see(view, Right::ReadGroupsOf(id))?;
@@ -32,7 +33,7 @@ pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>)
     for ((name, group, row), (_, manages)) in all.iter().zip(may).filter(|(_, (sees, _))| *sees) {
         let day = |key: &str, ms: u64| lang.with(key, "day", moment::day(lang, ms).words);
         let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
-        // What ends at midnight ends with the day before.
+        // An expiry at midnight is shown as the day before.
         let until = (row.ends_ms != 0).then(|| day("person-group-until", row.ends_ms.saturating_sub(1)));
         let leave =
             || Button::act(lang.with("person-leave", "group", name.as_str()), id, Kind::Leave, &group.to_string());
@@ -52,7 +53,7 @@ pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>)
     Ok(section)
 }
 
-/// The roles that somebody has, for ever, for a time, or by a group.
+/// Builds the section with the user's roles: permanent, temporary, or held through a group.
 pub(super) fn roles(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let seen = visitor.see(view, Right::ReadAccount(id))?;

@@ -1,4 +1,4 @@
-//! A link by which somebody chooses their password, shown once to whoever passes it on.
+//! Creates a link with which a user sets their password, and shows it once to the administrator who passes it on.
 
 use askama::Template;
 use axum::response::Response;
@@ -28,12 +28,12 @@ struct LinkTemplate {
     href: String,
 }
 
-/// Until when something works.
+/// Formats an expiry time.
 fn until(lang: Lang, ms: u64) -> String {
     moment::minute(lang, ms).words
 }
 
-/// Makes a link, and shows it. Inner: no link would work for them.
+/// Creates a link and renders it. The inner error says why no link would work for this user.
 pub(in crate::people) async fn show(
     visitor: &Visitor,
     id: UserId,

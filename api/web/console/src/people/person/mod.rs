@@ -1,4 +1,4 @@
-//! `/people/{id}`: who somebody is, what is not as usual with them, what belongs to them, and what can be done about it.
+//! `/people/{id}`: a user's profile, account status, credentials and memberships, and the actions on them.
 
 mod account;
 mod groups;
@@ -23,7 +23,7 @@ pub(super) use link::show as show_link;
 pub(super) use show::show;
 pub(super) use submit::submit;
 
-/// The person whom the path names.
+/// Loads the user named in the path.
 pub(super) async fn open(visitor: &Visitor) -> Result<Stored<Users>, PageError> {
     let gone = || visitor.visit.fail(PageFault::NotFound);
     let id = UserId::parse(visitor.path(0)).map_err(|_| gone())?;
@@ -31,17 +31,18 @@ pub(super) async fn open(visitor: &Visitor) -> Result<Stored<Users>, PageError> 
     found.ok_or_else(gone)
 }
 
-/// The page about somebody.
+/// Returns the URL of a user's page.
 pub(super) fn href(id: UserId) -> String {
     format!("/people/{id}")
 }
 
-/// What somebody is called.
+/// Returns a user's display name.
 pub(super) fn name(person: &Stored<Users>) -> String {
     called(&person.row)
 }
 
-/// Whether a visitor has a right, also one over a person: so that a page offers only what they may do.
+/// Returns whether the caller has a permission, including one on a specific user, so that a page offers only allowed
+/// actions.
 pub(super) fn may(visitor: &Visitor, read: &impl Read, right: Right) -> Result<bool, Abort> {
     match access::may(read, visitor.realm(), &visitor.caller, right) {
         Ok(_) => Ok(true),

@@ -1,4 +1,4 @@
-//! What is asked before a step for one person: whether they are sure, or what to add.
+//! The page shown before an action on one user, which asks for confirmation or for the value to add.
 
 use raft_store_core::{Abort, Stored, View};
 use woad_identity::access::Right;
@@ -16,7 +16,7 @@ use super::{href, name};
 use crate::groups::choose::{self, Reach};
 use crate::people::roles;
 
-/// The fields in which something is typed.
+/// The names of the form fields.
 pub(super) const CERTIFICATE: &str = "lines-certificate";
 pub(super) const SUBJECT: &str = "subject";
 pub(super) const ISSUER: &str = "issuer";
@@ -28,10 +28,11 @@ pub(super) const DAY: &str = "day";
 pub(super) const NAME: &str = "name";
 pub(super) const VALUE: &str = "value";
 
-/// The role of whoever manages a group, in the field for roles.
+/// The value of the role field for the group manager role.
 pub(super) const MANAGER: &str = "manager";
 
-/// The title, which has the person's `$name`, and the button. `None`: nothing is asked.
+/// Returns the message keys for the title, which takes the user's `$name`, and for the button. Returns `None` if the
+/// action needs no confirmation.
 const fn words(step: Step) -> Option<(&'static str, &'static str)> {
     Some(match step {
         Step::MailLink | Step::ShowLink | Step::RemoveAttribute | Step::RemoveLabel => return None,
@@ -53,7 +54,7 @@ const fn words(step: Step) -> Option<(&'static str, &'static str)> {
     })
 }
 
-/// What a step means for the person.
+/// Returns the message key that describes an action's effect on the user.
 const fn meaning(step: Step) -> Option<&'static str> {
     Some(match step {
         Step::ResetFactors => "person-means-reset-factors",
@@ -69,7 +70,8 @@ const fn meaning(step: Step) -> Option<&'static str> {
     })
 }
 
-/// What somebody loses with their account, in numbers. Whoever helps people need not see what they use.
+/// Counts what a user loses with their account. Help desk staff may lack the permission to see the user's sessions and
+/// clients.
 fn loses(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Vec<(&'static str, usize)>, Abort> {
     let (id, row) = (person.key.1, &person.row);
     let groups = visitor.see(view, Right::ReadGroupsOf(id))?.memberships_of(id)?.len();
@@ -82,7 +84,7 @@ fn loses(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<V
     Ok(all)
 }
 
-/// Where they are signed in, and which applications use their account.
+/// Counts the user's sessions and the clients that have access to the account.
 fn uses(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Vec<(&'static str, usize)>, Abort> {
     let id = person.key.1;
     if !visitor.has(view, Right::ReadOwned(id))? {
@@ -168,7 +170,7 @@ async fn inputs(visitor: &Visitor, step: Step) -> Result<Vec<Input>, PageError> 
         drop(all.splice(1..1, group));
     }
     for input in &mut all {
-        // One is always chosen.
+        // A radio group always has a selection.
         if let (true, Typed::Radio(choices)) = (input.value.is_empty(), &input.typed)
             && let Some(first) = choices.first()
         {
@@ -178,12 +180,12 @@ async fn inputs(visitor: &Visitor, step: Step) -> Result<Vec<Input>, PageError> 
     Ok(all)
 }
 
-/// What somebody agrees to who says yes.
+/// Returns the value that the user confirms.
 pub(super) fn sure(step: Step, counts: &[(&str, usize)]) -> String {
     format!("{} {counts:?}", step.name())
 }
 
-/// The question; `None`: there is none.
+/// Builds the confirmation page. Returns `None` if the action needs none.
 pub(super) async fn of(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Option<Question>, PageError> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let Some((title, submit)) = words(step) else { return Ok(None) };

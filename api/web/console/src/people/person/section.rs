@@ -1,4 +1,4 @@
-//! What a person's page is made of: headings, lines with a few buttons, and what can be added.
+//! The building blocks of a user's page: sections, rows and buttons.
 
 use woad_identity::UserId;
 use woad_ui::text::Lang;
@@ -7,10 +7,10 @@ use super::href;
 use super::step::Step;
 use crate::people::act::Kind;
 
-/// More lines than this are folded, so that the rest of the page stays in reach.
+/// A section with more rows than this is collapsed, to keep the rest of the page within reach.
 const MAX_UNFOLDED: usize = 12;
 
-/// A form that is only a button.
+/// A form that consists of a single button.
 pub(super) struct Button {
     pub(super) words: String,
     pub(super) action: String,
@@ -18,7 +18,7 @@ pub(super) struct Button {
 }
 
 impl Button {
-    /// Does something with this person alone that can be done with several, too.
+    /// Builds a button that applies a bulk action to this user only.
     pub(super) fn act(words: String, id: UserId, kind: Kind, about: &str) -> Self {
         let own = id.to_string();
         let fields = [("act", kind.name()), ("people", own.as_str()), ("page", own.as_str()), ("about", about)]
@@ -28,7 +28,7 @@ impl Button {
         Self { words, action: "/people".to_owned(), fields: fields.collect() }
     }
 
-    /// Takes a step that is for one person alone.
+    /// Builds a button for an action that exists only for a single user.
     pub(super) fn step(words: String, id: UserId, step: Step, fields: &[(&str, &str)]) -> Self {
         let all = [("act", step.name())].into_iter().chain(fields.iter().copied());
         let fields = all.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
@@ -36,25 +36,25 @@ impl Button {
     }
 }
 
-/// Something that belongs to somebody.
+/// A row of a section, such as a group, a credential or a client.
 #[derive(Default)]
 pub(super) struct Line {
     pub(super) what: String,
-    /// The page about it; `None`: there is none for this visitor.
+    /// The URL of the item's page; `None` if the caller has none.
     pub(super) href: Option<String>,
     pub(super) details: Vec<String>,
     pub(super) buttons: Vec<Button>,
 }
 
-/// A part of the page.
+/// A section of a user's page.
 pub(super) struct Section {
-    /// The heading's id.
+    /// The HTML ID of the heading.
     pub(super) id: &'static str,
     pub(super) title: String,
     pub(super) lines: Vec<Line>,
-    /// What stands in place of the lines until somebody opens them; `None`: they are few.
+    /// The text shown in place of the rows until they are expanded; `None` if the section is not collapsed.
     pub(super) folded: Option<String>,
-    /// What stands there if there are no lines.
+    /// The text shown if there are no rows.
     pub(super) none: String,
     pub(super) buttons: Vec<Button>,
 }
@@ -64,13 +64,13 @@ impl Section {
         Self { id, title: lang.text(title), lines, folded: None, none: String::new(), buttons: Vec::new() }
     }
 
-    /// Folds a long one.
+    /// Collapses the section if it is long.
     pub(super) fn fold(self, lang: Lang) -> Self {
         let count = self.lines.len();
         Self { folded: (count > MAX_UNFOLDED).then(|| lang.with("person-folded", "count", count)), ..self }
     }
 
-    /// Whether it has anything to show.
+    /// Returns whether the section has nothing to show.
     pub(super) fn is_empty(&self) -> bool {
         self.lines.is_empty() && self.none.is_empty() && self.buttons.is_empty()
     }

@@ -27,17 +27,17 @@ struct PersonTemplate {
     shell: Shell,
     csrf: String,
     name: String,
-    /// What keeps them out, and the way back in.
+    /// The reason the user cannot sign in, and a button that resolves it.
     notice: Option<(String, Option<Button>)>,
     facts: Vec<(String, String)>,
-    /// Where their details are changed.
+    /// The URL for editing the user's profile.
     edit: Option<String>,
     sections: Vec<Section>,
     more: Vec<Button>,
     history: Option<String>,
 }
 
-/// What keeps somebody from signing in.
+/// Describes the access blocker that keeps a user from signing in, if there is one.
 fn notice(
     visitor: &Visitor,
     view: &View<'_>,
@@ -67,7 +67,7 @@ fn notice(
     })
 }
 
-/// Who they are.
+/// Returns the profile fields to show, as labels and values.
 fn facts(visitor: &Visitor, person: &Stored<Users>, reads: bool) -> Vec<(String, String)> {
     let (lang, row) = (visitor.lang(), &person.row);
     let mut all = vec![("account-user-name", row.user_name.clone())];
@@ -86,7 +86,7 @@ fn template(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Resul
     let reads = visitor.has(view, Right::ReadPeople)?;
     let mut sections = vec![groups::groups(visitor, view, person)?];
     let (mut more, mut seen) = (Vec::new(), None);
-    // Whoever looks after groups chooses people by their names, and sees no more of them.
+    // Group managers select users by name and may see nothing else about them.
     if reads {
         let mut identities = signing_in::identities(visitor, view, person)?;
         identities.lines.extend(signing_in::sessions(visitor, view, person)?);
@@ -115,7 +115,7 @@ fn template(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Resul
     })
 }
 
-/// See the module's documentation.
+/// Renders a user's page.
 pub(in crate::people) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let person = open(&visitor).await?;

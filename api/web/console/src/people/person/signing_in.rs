@@ -1,4 +1,4 @@
-//! How somebody signs in, where they are signed in, and which applications use their account.
+//! The sections of a user's page for credentials, sessions and the clients that have access to the account.
 
 use raft_store_core::{Abort, Read, Stored, View};
 use woad_enrolment::forgotten_password;
@@ -13,12 +13,12 @@ use super::may;
 use super::section::{Button, Line, Section};
 use super::step::Step;
 
-/// A label, or else what names a thing anyway.
+/// Returns `label`, or the fallback if the label is empty.
 fn called(label: &str, otherwise: &str) -> String {
     if label.is_empty() { otherwise.to_owned() } else { label.to_owned() }
 }
 
-/// Their second factors; `None`: they have none.
+/// Builds the row for the user's second factors. Returns `None` if there are none.
 fn factors(visitor: &Visitor, view: &View<'_>, id: UserId) -> Result<Option<Line>, Abort> {
     let (lang, all) = (visitor.lang(), visitor.see(view, Right::ReadPerson(id))?.factors(id)?);
     if all.is_empty() {
@@ -36,7 +36,7 @@ fn factors(visitor: &Visitor, view: &View<'_>, id: UserId) -> Result<Option<Line
     }))
 }
 
-/// Their password, second factors, certificates, keys, and logins elsewhere.
+/// Builds the section with the user's password, second factors, certificates, SSH keys and linked external identities.
 pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id, row, now) = (visitor.lang(), person.key.1, &person.row, view.now());
     let seen = visitor.see(view, Right::ReadPerson(id))?;
@@ -59,7 +59,7 @@ pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Use
         links.then(|| Button::step(lang.with("person-unlink", "what", what), id, step, fields)).into_iter().collect()
     };
     let certificate = |one: &Certificate| {
-        // As programs of the grid write it.
+        // Use the format that grid software uses.
         let readable =
             |name: &str| DistinguishedName::parse(name).map_or_else(|_| name.to_owned(), |name| name.readable());
         let subject = readable(&one.subject);
@@ -99,7 +99,8 @@ pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Use
     Ok(Section::new(lang, "signing-in", "person-signing-in", lines))
 }
 
-/// Where they are signed in; `None`: nowhere, or the visitor may not know it.
+/// Builds the row for the user's sessions. Returns `None` if there is no session or sign-in to show, or the caller may
+/// not see them.
 pub(super) fn sessions(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Option<Line>, Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     if !visitor.has(view, Right::ReadOwned(id))? {
@@ -121,7 +122,7 @@ pub(super) fn sessions(visitor: &Visitor, view: &View<'_>, person: &Stored<Users
     }))
 }
 
-/// The applications that use their account, and those that they look after.
+/// Builds the section with the clients that have access to the account and those that the user owns.
 pub(super) fn applications(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id, mut lines) = (visitor.lang(), person.key.1, Vec::new());
     if visitor.has(view, Right::ReadOwned(id))? {

@@ -1,17 +1,17 @@
-//! The steps that can be taken for one person alone.
+//! The actions that apply only to a single user.
 
 use woad_http::Form;
 
 macro_rules! steps {
     ($($(#[$about:meta])* $step:ident $name:literal,)+) => {
-        /// See the module's documentation.
+        /// An action on a single user.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(super) enum Step {
             $($(#[$about])* $step,)+
         }
 
         impl Step {
-            /// The one that a form names.
+            /// Parses the action from a form.
             pub(super) fn of(form: &Form) -> Option<Self> {
                 match form.get("act")? {
                     $($name => Some(Self::$step),)+
@@ -19,7 +19,7 @@ macro_rules! steps {
                 }
             }
 
-            /// As [`of`](Self::of) reads it.
+            /// Returns the name that [`of`](Self::of) parses.
             pub(super) const fn name(self) -> &'static str {
                 match self {
                     $(Self::$step => $name,)+
@@ -30,15 +30,15 @@ macro_rules! steps {
 }
 
 steps! {
-    /// Mails them a link to a new password.
+    /// Emails the user a link to set a new password.
     MailLink "mail-link",
-    /// Shows such a link, to be passed on.
+    /// Shows such a link, for the administrator to pass on.
     ShowLink "show-link",
-    /// Removes all their second factors.
+    /// Removes all of the user's second factors.
     ResetFactors "reset-factors",
-    /// Signs them out everywhere.
+    /// Signs the user out everywhere.
     EndAccess "end-access",
-    /// Takes an application's access to their data back.
+    /// Revokes a client's access to the user's data.
     Withdraw "withdraw",
     AddCertificate "add-certificate",
     RemoveCertificate "remove-certificate",
@@ -48,9 +48,9 @@ steps! {
     RemoveLogin "remove-login",
     GiveRole "give-role",
     WithdrawRole "withdraw-role",
-    /// They have to sign the rules of use once more.
+    /// Requires the user to sign the AUP again.
     AskAgain "ask-again",
-    /// They have signed them elsewhere.
+    /// Records that the user has signed the AUP elsewhere.
     SignFor "sign-for",
     SetAttribute "set-attribute",
     RemoveAttribute "remove-attribute",

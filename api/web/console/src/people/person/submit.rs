@@ -1,4 +1,4 @@
-//! `POST /people/{id}`: takes a step for one person.
+//! `POST /people/{id}`: executes an action on one user.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Denied, Stored, Tx};
@@ -32,19 +32,19 @@ use crate::groups::choose::{self, Chosen, Reach};
 
 const BY: Provenance = Provenance::Administrator;
 
-/// What became of a step.
+/// The outcome of an action.
 enum Taken {
-    /// This is told on the person's page.
+    /// A message to show on the user's page.
     Told(Outcome),
-    /// The person has no page any more.
+    /// The user no longer has a page.
     Gone(Outcome),
-    /// A page of its own.
+    /// A separate page to return.
     Shown(Response),
-    /// What was typed can't be taken.
+    /// The submitted values are invalid.
     Wrong(Faults),
 }
 
-/// Why the domain refused, in words.
+/// Returns the message for a domain error.
 fn refused(lang: Lang, error: &DomainError) -> String {
     lang.text(match error.code {
         "identity-taken" => "person-not-taken",
@@ -60,7 +60,7 @@ fn refused(lang: Lang, error: &DomainError) -> String {
     })
 }
 
-/// Takes it in one transaction.
+/// Runs an operation in one transaction.
 async fn run<T: Send>(
     visitor: &Visitor,
     mut take: impl FnMut(&mut Tx<'_>, &Stored<Realms>) -> Result<T, Stop<DomainError>> + Send,
@@ -72,7 +72,7 @@ async fn run<T: Send>(
     run.await
 }
 
-/// Reads what a form has of a certificate: its text, or its two names.
+/// Parses a certificate from the form: either its PEM text, or its subject and issuer.
 fn certificate(form: &Form) -> Result<CertificateIdentity, LinkError> {
     let text = |field| trimmed(form.get(field).unwrap_or_default());
     let read = match text(CERTIFICATE) {
@@ -82,7 +82,7 @@ fn certificate(form: &Form) -> Result<CertificateIdentity, LinkError> {
     read.map_err(LinkError::from)
 }
 
-/// Adds or removes something that they sign in with.
+/// Links or unlinks a certificate, an SSH key or an external identity.
 async fn link_or_unlink(visitor: &Visitor, id: UserId, step: Step) -> Result<Result<(), DomainError>, PageError> {
     let (form, realm, caller) = (visitor.form(), visitor.realm(), &visitor.caller);
     let text = |field| trimmed(form.get(field).unwrap_or_default()).to_owned();
@@ -119,7 +119,7 @@ async fn link_or_unlink(visitor: &Visitor, id: UserId, step: Step) -> Result<Res
     done.await
 }
 
-/// Gives a role, if the form names one.
+/// Grants the role selected in the form.
 async fn give_role(
     visitor: &Visitor,
     person: &Stored<Users>,
@@ -149,18 +149,18 @@ async fn give_role(
     given.await.map(Ok)
 }
 
-/// Reads a role as `Role`'s `Display` writes it.
+/// Parses a role in the format of `Role`'s `Display`.
 fn role(text: &str) -> Option<Role> {
     let (name, group) = text.split_once(':').map_or((text, None), |(name, group)| (name, Some(group)));
     Role::by_name(name, group.map(GroupId::parse).transpose().ok()?).ok()
 }
 
-/// Prefix and name of a label; the prefix may be empty.
+/// Splits a label into its prefix, which may be empty, and its name.
 fn label(text: &str) -> (&str, &str) {
     text.rsplit_once('/').unwrap_or(("", text))
 }
 
-/// Sets or removes an attribute or a label. The way back has the former value.
+/// Sets or removes an attribute or a label. The outcome's undo button restores the previous value.
 async fn note(
     visitor: &Visitor,
     person: &Stored<Users>,
@@ -205,7 +205,7 @@ async fn note(
     Ok(Ok(Outcome::good(lang.text("person-done-note")).with_undo(href(id), &fields)))
 }
 
-/// Mails them a link to a new password, or shows it.
+/// Emails the user a link to set a new password, or shows the link.
 async fn send_link(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let error = if step == Step::ShowLink {
@@ -224,7 +224,7 @@ async fn send_link(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Res
     Ok(Taken::Told(Outcome::bad(refused(lang, &error))))
 }
 
-/// Deletes or erases them.
+/// Deletes or erases the user.
 async fn remove(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
     let (lang, id, caller) = (visitor.lang(), person.key.1, &visitor.caller);
     let called = UserId::from_random(visitor.visit.random()?);
@@ -245,7 +245,7 @@ async fn remove(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result
 
 async fn take(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<Taken, PageError> {
     let (lang, form, id, caller) = (visitor.lang(), visitor.form(), person.key.1, &visitor.caller);
-    // The field at which a refusal is told, and what is told if there is none.
+    // The field on which to report an error, and the message key for success.
     let (field, key, done) = match step {
         Step::MailLink | Step::ShowLink => return send_link(visitor, person, step).await,
         Step::Delete | Step::Erase => return remove(visitor, person, step).await,
@@ -318,7 +318,7 @@ async fn take(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<T
     })
 }
 
-/// See the module's documentation.
+/// Asks for confirmation if the action needs it, and otherwise executes it.
 pub(in crate::people) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let person = open(&visitor).await?;

@@ -1,4 +1,4 @@
-//! `POST /requests/groups`: lets those in who were chosen, or not.
+//! `POST /requests/groups`: approves or rejects the selected requests.
 
 use axum::response::Response;
 use http::StatusCode;
@@ -18,7 +18,7 @@ use woad_ui::page;
 use woad_ui::text::Lang;
 use woad_ui::visit::Visit;
 
-/// The decision in a form; `None`: it has none.
+/// Parses the decision in a form; `None` if the form has none.
 fn decision(lang: Lang, form: &Form) -> Option<Result<Decision, Faults>> {
     let sent = |name: &str| trimmed(form.get(name).unwrap_or_default()).to_owned();
     Some(match form.get("act")? {
@@ -35,7 +35,8 @@ fn decision(lang: Lang, form: &Form) -> Option<Result<Decision, Faults>> {
     })
 }
 
-/// Decides on one request. What the domain refuses stays as it is, and the next page says so.
+/// Decides one request. If the domain layer rejects the decision, the request is left unchanged, and the next page
+/// reports that.
 async fn settle(visit: &Visit, id: RequestId, decision: &Decision, caller: &Caller) -> Result<(), PageError> {
     let (random, request) = (visit.random()?, visit.call.context.request());
     let done = visit.services.store.transact(&request, |tx| {
@@ -47,17 +48,18 @@ async fn settle(visit: &Visit, id: RequestId, decision: &Decision, caller: &Call
     match done.await {
         Ok(done) => {
             if let Err(refused) = done.answer {
-                tracing::info!(%refused, request = %id, "request to join a group not decided");
+                tracing::info!(%refused, request = %id, "group membership request could not be decided");
             }
             Ok(())
         }
-        // A group with a role is an administrator's affair.
+        // Only an administrator can decide on a group that has a role.
         Err(StoreError::Denied(Denied::Needs(_) | Denied::Outranked)) => Ok(()),
         Err(error) => Err(visit.store(error)),
     }
 }
 
-/// See the module's documentation. Each request is decided on by itself: one that can't be keeps none of the others back.
+/// Approves or rejects the selected requests. Each is decided separately, so that one failure does not block the
+/// others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     if visitor.only_shows() {

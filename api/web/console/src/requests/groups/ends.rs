@@ -1,4 +1,4 @@
-//! `/requests/groups/{group}`: memberships that end soon, and a later day for them.
+//! `/requests/groups/{group}`: lists memberships that expire soon, and extends them.
 
 use askama::Template;
 use axum::response::Response;
@@ -23,9 +23,10 @@ use woad_ui::page;
 use woad_ui::shell::Shell;
 use woad_ui::visit::Visit;
 
-/// Members of one page, those first whose membership ends first: whoever is extended makes room for the next one.
+/// The number of members on a page. Those who expire first are listed first, so each extension makes room for the next
+/// member.
 const LISTED: usize = woad_ui::paging::MOST_BOXES;
-/// How the names of the boxes begin; the person's id follows.
+/// The prefix of the checkbox names; the user's ID follows.
 const PERSON: &str = "person-";
 const ENDS: &str = "ends";
 
@@ -43,17 +44,17 @@ struct EndsTemplate {
     faults: Faults,
     count: String,
     lines: Vec<EndLine>,
-    /// Whether there are more than the page shows.
+    /// Whether there are more members than the page shows.
     more: bool,
     ends: Input,
 }
 
-/// A member, as the page shows them.
+/// An expiring membership, as the page shows it.
 struct EndLine {
     id: String,
     name: String,
     user_name: String,
-    /// The last day.
+    /// The last day of the membership.
     until: Moment,
     ticked: bool,
 }
@@ -85,7 +86,7 @@ fn template(visitor: &Visitor, view: &View<'_>, group: GroupId) -> Result<Option
     let lines = found.members.into_iter().map(|(ends_ms, person)| EndLine {
         id: person.key.1.to_string(),
         name: called(&person.row),
-        // What ends at midnight ends with the day before.
+        // An expiry at midnight is shown as the day before.
         until: moment::day(lang, ends_ms.saturating_sub(1)),
         ticked: form.has(&format!("{PERSON}{}", person.key.1)),
         user_name: person.row.user_name,
@@ -114,14 +115,15 @@ fn template(visitor: &Visitor, view: &View<'_>, group: GroupId) -> Result<Option
     }))
 }
 
-/// `GET /requests/groups/{group}`.
+/// Handles `GET /requests/groups/{group}`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     let notice = (!visitor.asked("done").is_empty()).then(|| visitor.lang().text("group-ends-done"));
     draw(&visitor, group(&visitor.visit)?, Said { notice, ..Said::default() }).await
 }
 
-/// `POST /requests/groups/{group}`. Each membership is extended by itself: one that can't be keeps none of the others back.
+/// Handles `POST /requests/groups/{group}`. Each membership is extended separately, so that one failure does not block
+/// the others.
 pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (lang, form, group) = (visitor.lang(), visitor.form(), group(&visitor.visit)?);

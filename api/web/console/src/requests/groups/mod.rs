@@ -1,4 +1,4 @@
-//! `/requests/groups`: those who look after groups decide who joins them, and for how long.
+//! `/requests/groups`: group managers decide who joins their groups, and for how long.
 
 mod decide;
 mod ends;

@@ -1,4 +1,4 @@
-//! The requests that wait, and what became of those that were just decided on.
+//! The list of pending group requests, with the outcomes of those that were just decided.
 
 use std::collections::BTreeSet;
 
@@ -26,13 +26,13 @@ use woad_ui::text::Lang;
 use woad_ui::visit::Visit;
 use woad_ui::{moment, page};
 
-/// Requests of one page: so many can be decided on at once.
+/// The number of requests on a page, which is also how many can be decided at once.
 pub(super) const LISTED: usize = woad_ui::paging::MOST_BOXES;
-/// How the names of the boxes begin; the request's id follows.
+/// The prefix of the checkbox names; the request's ID follows.
 pub(super) const REQUEST: &str = "request-";
 pub(super) const REASON: &str = "reason";
 pub(super) const ENDS: &str = "ends";
-/// The parameter with the ids of what was just decided on.
+/// The query parameter with the IDs of the requests that were just decided.
 pub(super) const DECIDED: &str = "decided";
 const SEARCH: &str = "search";
 
@@ -43,22 +43,22 @@ struct RequestsTemplate {
     tabs: Vec<(String, String, bool)>,
     csrf: String,
     by: String,
-    /// What became of each request that was just decided on, and whether all went well.
+    /// The outcome of each request that was just decided; `went_well` is set if all succeeded.
     outcomes: Vec<Safe<String>>,
     went_well: bool,
     refusal: Option<String>,
     faults: Faults,
     count: String,
-    /// What is looked for; `None`: there are few.
+    /// The search text; `None` if there are too few requests to show a search field.
     search: Option<String>,
     lines: Vec<RequestLine>,
-    /// Whether there are more than the page shows.
+    /// Whether there are more requests than the page shows.
     more: bool,
     ends: Input,
     reason: Input,
 }
 
-/// A request, as the page shows it.
+/// A pending request, as the page shows it.
 struct RequestLine {
     id: String,
     name: String,
@@ -70,7 +70,7 @@ struct RequestLine {
     ticked: bool,
 }
 
-/// What the page says beside its list.
+/// The HTTP status and the messages shown with the list.
 #[derive(Default)]
 pub(super) struct Said {
     pub(super) status: StatusCode,
@@ -93,13 +93,13 @@ impl RequestLine {
         }
     }
 
-    /// Whether what people know of it holds these words.
+    /// Returns whether the name, username, email address or group contains the search text.
     fn has(&self, words: &str) -> bool {
         [&self.name, &self.user_name, &self.email, &self.group].into_iter().any(|text| fold::word(text).contains(words))
     }
 }
 
-/// What became of a request, in a sentence; whether that was what somebody decided.
+/// Describes a request's outcome in a sentence, and returns whether it has been decided.
 fn outcome(lang: Lang, one: &Shown) -> (Safe<String>, bool) {
     let (key, decided) = match one.state {
         GroupRequestState::Approved => ("group-requests-approved", true),
@@ -109,7 +109,7 @@ fn outcome(lang: Lang, one: &Shown) -> (Safe<String>, bool) {
     (around_two(lang, key, ("name", &one.called()), ("group", &one.group_name)), decided)
 }
 
-/// The page.
+/// Renders the page.
 pub(super) async fn draw(visitor: &Visitor, said: Said) -> Result<Response, PageError> {
     let template = visitor.read(|view| template(visitor, view)).await?;
     let Said { status, refusal, faults } = said;
@@ -125,7 +125,7 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
         let (words, decided) = match look(view, &realm.key, id, caller) {
             Ok(Some(one)) => outcome(lang, &one),
             Ok(None) => (plain(&lang.text("group-requests-gone")), false),
-            // Somebody has taken it back, or the address was made up.
+            // The request was withdrawn, or the URL was made up.
             Err(abort) if matches!(abort.denial(), Some(Denied::Needs(_))) => {
                 (plain(&lang.text("group-requests-gone")), false)
             }
@@ -178,7 +178,7 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
             value: sent(REASON),
             typed: Typed::Lines,
             hint: lang.text("group-requests-reason-hint"),
-            // The same form approves.
+            // Not required, because the same form also approves.
             required: false,
             max: 1_000,
             ..Input::line(REASON, lang.text("requests-reason"), "off")
@@ -186,13 +186,13 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<RequestsTemplate, Abor
     })
 }
 
-/// The requests that the address names, each once.
+/// Returns the distinct request IDs in the query.
 fn decided(visit: &Visit) -> BTreeSet<RequestId> {
     let ids = visit.call.query.get(DECIDED).unwrap_or_default().split('.');
     ids.filter_map(|id| RequestId::parse(id).ok()).take(LISTED).collect()
 }
 
-/// `GET /requests/groups`.
+/// Handles `GET /requests/groups`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
     draw(&visitor, Said::default()).await

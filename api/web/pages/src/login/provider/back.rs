@@ -1,4 +1,4 @@
-//! `/login/with/{id}/back` and `/openid_connect_login`: a provider's answer.
+//! `/login/with/{id}/back` and `/openid_connect_login`: the callback with a provider's authorization response.
 
 use std::fmt::Display;
 use std::sync::Arc;
@@ -28,13 +28,15 @@ use crate::page;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 
-/// An answer that another site posts comes without our cookies. The browser sends them when it follows this redirect.
+/// Redirects a posted response to `GET`. A cross-site post arrives without our cookies; the browser sends them when it
+/// follows this redirect.
 pub(crate) async fn posted(_: Services, call: PageCall) -> Response {
     let parameters = ["code", "state", "iss", "error"].map(|name| (name, call.form.get(name).unwrap_or_default()));
     page::see_other(&address::of(call.parts.uri.path(), &parameters))
 }
 
-/// INDIGO IAM's address: with `iss` alone a sign-in begins there, too (OpenID Connect Core §4).
+/// Handles INDIGO IAM's callback path. With only `iss`, it starts a sign-in at that provider instead (OpenID Connect
+/// Core §4).
 pub(crate) async fn common(services: Services, call: PageCall) -> Result<Response, PageError> {
     if call.query.has("state") {
         return back(services, call).await;
@@ -46,7 +48,7 @@ pub(crate) async fn common(services: Services, call: PageCall) -> Result<Respons
 
 pub(crate) fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
     let manager = &source.id;
-    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %manager, %reason, "sign-in at a provider refused");
+    tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %manager, %reason, "sign-in at an identity provider rejected");
     if failure == Failure::Down {
         visit.services.metrics.sign_in(SignInOutcome::Unavailable);
     } else {
@@ -98,7 +100,8 @@ async fn answer(visit: &Visit, remote: &Remote, departure: &Departure) -> Result
         .await
 }
 
-/// Leads somebody on who is back from a provider: into a session, to registration, or to the reason why not.
+/// Completes the return from a provider: creates a session, or redirects to registration or to the reason for the
+/// failure.
 pub(crate) async fn conclude(
     visit: &Visit,
     source: &Source,
@@ -130,7 +133,7 @@ pub(crate) async fn conclude(
     Ok(refuse(visit, source, going, failure, &why))
 }
 
-/// What this browser keeps of its way to a provider of these kinds.
+/// Loads the upstream sign-in state from this browser's cookie, for a provider of one of these kinds.
 pub(crate) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(Departure, Arc<Remote>), PageError> {
     let (realm, kept) = (&visit.call.realm.key, visit.call.cookie(cookie::DEPARTURE).unwrap_or_default());
     let look = |view: &View<'_>| {
@@ -143,13 +146,13 @@ pub(crate) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(
     visit.view(Freshness::Linearizable, look).await?.ok_or_else(|| visit.fail(PageFault::Stale))
 }
 
-/// The response, which now also makes the browser forget that.
+/// Makes the response also clear the cookie with the upstream sign-in state.
 pub(crate) fn without_departure(mut response: Response) -> Response {
     response.headers_mut().extend(cookie::DEPARTURE.clear().map(|cookie| (SET_COOKIE, cookie)));
     response
 }
 
-/// An answer counts only in the browser that went for it, and only once.
+/// Handles the callback. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn back(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (departure, remote) = departed(&visit, Kind::is_oauth).await?;

@@ -1,4 +1,4 @@
-//! `GET /login/with/{id}`: sends the browser to a provider.
+//! `GET /login/with/{id}`: redirects the browser to an identity provider.
 
 use std::sync::Arc;
 
@@ -18,14 +18,14 @@ use crate::page;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 
-/// Says that the account there is to be linked to the one that is signed in.
+/// The parameter that requests linking the provider's account to the signed-in user.
 pub(crate) const LINK: &str = "link";
 
-/// The way to a provider.
+/// A button that leads to an identity provider.
 pub(crate) struct Button {
     pub(crate) href: String,
     pub(crate) words: String,
-    /// That it can't be reached.
+    /// A warning that the provider is unreachable.
     pub(crate) warning: Option<String>,
 }
 
@@ -33,8 +33,9 @@ pub(crate) fn path(source: &Source) -> String {
     format!("/login/with/{}", source.id)
 }
 
-/// The buttons of the sign-in page, for what waits; with `None`, those by which somebody links an account.
-/// `first` is the provider of their organisation, which is offered also if others have no button for it.
+/// Lists the provider buttons of the sign-in page for the continuation `going` or, if that is `None`, the buttons for
+/// linking an account. `first` is the provider of the user's organisation, which is offered even if it has no button
+/// for other users.
 pub(crate) fn buttons(
     visit: &Visit,
     read: &impl Read,
@@ -59,7 +60,7 @@ pub(crate) fn buttons(
     Ok(all.iter().map(button).collect())
 }
 
-/// The way to the provider with this issuer or entity id, if there is one.
+/// Returns a redirect to the provider with this issuer or entity ID, if there is one.
 pub(in crate::login) fn hinted(
     visit: &Visit,
     read: &impl Read,
@@ -75,7 +76,7 @@ pub(in crate::login) fn hinted(
     }
 }
 
-/// Nothing is stored: what the way back needs is in a cookie.
+/// Starts a sign-in at a provider. Nothing is stored: the state that the callback needs is in a cookie.
 pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (realm, going) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
@@ -91,7 +92,7 @@ pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Respons
     if onwards.is_none() && !going.is_empty() {
         return Err(visit.fail(PageFault::Stale));
     }
-    // Somebody who is signed in is sent to the sign-in page only to prove who they are once more.
+    // A signed-in user is sent to the sign-in page only to re-authenticate.
     let is_again =
         |onwards: &Onwards| is_signed_in || onwards.request().is_some_and(|it| it.request.wants_recent_sign_in());
     let proves_anew = onwards.as_ref().is_some_and(is_again).then_some(now);

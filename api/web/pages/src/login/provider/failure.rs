@@ -1,4 +1,4 @@
-//! A sign-in at a provider that came to nothing. It leads back to the sign-in page, which says why.
+//! Failed sign-ins at an identity provider. The user is redirected to the sign-in page, which shows the reason.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Read};
@@ -11,26 +11,26 @@ use crate::visit::Visit;
 const FAILED: &str = "failed";
 const PROVIDER: &str = "provider";
 
-/// What people are told.
+/// The reason for a failed sign-in that is shown to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The provider can't be reached, or does not take our credentials.
+    /// The provider is unreachable, or rejects our credentials.
     Down,
-    /// The person, or the provider, has said no.
+    /// The user or the provider declined.
     Declined,
-    /// The answer counts for nothing; the log says why.
+    /// The provider's response is invalid; the log has the reason.
     Invalid,
-    /// They are of a tenant that is not listed.
+    /// The user belongs to a tenant that is not listed.
     Tenant,
-    /// The provider has left their groups out.
+    /// The provider omitted the user's groups.
     Groups,
-    /// They don't meet the rule of who may come in.
+    /// The user does not meet the provider's admission rule.
     Rule,
-    /// Their account is suspended, or has ended.
+    /// The user's account is suspended or has expired.
     Stopped,
-    /// Their institute has sent nothing that they could be known by next time.
+    /// The user's SAML IdP sent no identifier by which they could be recognised next time.
     NoIdentifier,
-    /// It has sent identifiers of different people.
+    /// The provider sent identifiers that belong to different users.
     Ambiguous,
 }
 
@@ -61,7 +61,7 @@ impl Failure {
         }
     }
 
-    /// Sends the browser to the sign-in page. `going` is the continuation of what waits.
+    /// Redirects the browser to the sign-in page. `going` is the continuation to resume after the sign-in.
     pub(crate) fn page(self, source: &Source, going: &str) -> Response {
         page::see_other(&address::of(
             "/login",
@@ -70,7 +70,7 @@ impl Failure {
     }
 }
 
-/// What the sign-in page says, if its address names a failure.
+/// Returns the message for the sign-in page, if its URL specifies a failure.
 pub(in crate::login) fn told(visit: &Visit, read: &impl Read) -> Result<Option<String>, Abort> {
     let query = &visit.call.query;
     let Some(failure) = Failure::ALL.into_iter().find(|failure| query.get(FAILED) == Some(failure.key())) else {

@@ -1,4 +1,5 @@
-//! Signing in at another provider: the way there, the way back, and the page for somebody who has no account here yet.
+//! Signing in at an external identity provider: the redirect to it, the callback, and the page for users who have no
+//! account here yet.
 
 pub(crate) mod back;
 pub(crate) mod depart;

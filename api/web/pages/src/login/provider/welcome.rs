@@ -1,6 +1,7 @@
-//! `GET /login/welcome`: for somebody who has proved an account at a provider that is linked to none here.
+//! `GET /login/welcome`: the page for a user who has authenticated with a provider account that is not linked to any
+//! account here.
 //!
-//! The page is the same whether or not an account here has their address.
+//! The page is the same whether or not an account here has the user's email address.
 
 use askama::filters::Safe;
 use axum::response::Response;
@@ -17,7 +18,7 @@ use crate::message::{self, Message};
 use crate::visit::Visit;
 use crate::{language, shell, support};
 
-/// Who this browser has proved to be at a provider.
+/// Returns the unlinked identity that this browser has authenticated at a provider.
 pub(crate) fn arrival(visit: &Visit, read: &impl Read) -> Result<Option<Arrival>, Abort> {
     Arrival::open(read, &visit.call.realm.key, visit.call.cookie(cookie::ARRIVAL))
 }

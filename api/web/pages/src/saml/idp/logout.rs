@@ -1,4 +1,5 @@
-//! `/saml/idp/logout`: an application's request, and the browser's round of the others.
+//! `/saml/idp/logout`: handles an application's logout request, and the browser's round of front-channel logouts at the
+//! other applications.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Freshness, Read};
@@ -23,7 +24,8 @@ fn address(read: &impl Read, realm: &RealmId, round: &Round) -> Result<String, A
     Ok(format!("{LOGOUT_PATH}?{ROUND}={}", round.write(read, realm)?))
 }
 
-/// The address that leads to `next` by way of the applications that only the browser can tell of the end of this session.
+/// Returns the URL that leads to `next` by way of the applications that only the browser can notify of this session's
+/// termination.
 pub(crate) fn by_way_of_applications(read: &impl Read, session: &LiveSession, next: &str) -> Result<String, Abort> {
     Round::before(read, session, next)?
         .map_or_else(|| Ok(next.to_owned()), |round| address(read, &session.user().key.0, &round))
@@ -50,7 +52,7 @@ async fn requested(visit: &Visit, received: Result<Received, Fault>) -> Result<R
     Ok(to_institute.unwrap_or_else(|| page::see_other(&next)))
 }
 
-/// `GET /saml/idp/logout`. An application's answer is not read: the round goes on whatever it says.
+/// Handles `GET /saml/idp/logout`. An application's logout response is not read: the round continues whatever it says.
 pub(super) async fn redirected(
     services: Services,
     SessionlessCall(call): SessionlessCall,
@@ -74,13 +76,13 @@ pub(super) async fn redirected(
     }
 }
 
-/// `POST /saml/idp/logout`.
+/// Handles `POST /saml/idp/logout`.
 pub(super) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call.page);
     let form = &visit.call.form;
     match form.get(REQUEST) {
         Some(request) => requested(&visit, Received::posted(request, form.get("RelayState").unwrap_or_default())).await,
-        // The cookie with the rest of the round comes with the redirect.
+        // The cookie with the rest of the round arrives with the redirect.
         None => Ok(page::see_other(LOGOUT_PATH)),
     }
 }

@@ -1,4 +1,4 @@
-//! `/saml/idp/…`: we as the identity provider of applications that speak SAML.
+//! `/saml/idp/…`: Woad as the identity provider for SAML applications.
 
 mod logout;
 mod provider;

@@ -1,4 +1,4 @@
-//! Our metadata, our key, and the page for a message that we refuse.
+//! The identity provider's metadata and signing key, and the error page for a rejected message.
 
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
@@ -12,10 +12,11 @@ use crate::error::PageError;
 use crate::shell;
 use crate::visit::Visit;
 
-/// Anybody can ask for the metadata of a realm without a key, and making one computes for a second.
+/// Serialises key generation: anyone can request the metadata of a realm without a key, and generating one takes a
+/// second of CPU time.
 static MAKING: Mutex<()> = Mutex::const_new(());
 
-/// The realm as identity provider. It gets its key when it first needs one.
+/// Returns the realm as a SAML identity provider, generating its key on first use.
 pub(super) async fn us(visit: &Visit) -> Result<IdentityProvider, PageError> {
     let realm = &visit.call.realm;
     if let Some(us) = visit.view(Freshness::Local, |view| saml::provider(view, realm)).await? {
@@ -27,7 +28,7 @@ pub(super) async fn us(visit: &Visit) -> Result<IdentityProvider, PageError> {
     let (has_key, level, now) = look.await?;
     if !has_key && level >= Level::PEOPLE {
         let name = realm.key.to_string();
-        // The lock is held until the computation ends, also if the request is dropped.
+        // The lock is held until the computation finishes, even if the request is dropped.
         let made = tokio::task::spawn_blocking(move || (KeyPairs::generate(&name, now.seconds()), alone)).await;
         let Ok((Ok(pem), _alone)) = made else { return Err(visit.fail(PageFault::Unavailable)) };
         visit.transact(|tx| saml::keep_key(tx, &realm.key, &pem)).await?;
@@ -38,7 +39,7 @@ pub(super) async fn us(visit: &Visit) -> Result<IdentityProvider, PageError> {
         .ok_or_else(|| visit.fail(PageFault::NotFound))
 }
 
-/// `GET /saml/idp/metadata`.
+/// Handles `GET /saml/idp/metadata`.
 pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let document = us(&visit).await?.metadata(&shell::organisation(&visit.call.realm));
@@ -46,7 +47,7 @@ pub(super) async fn metadata(services: Services, call: PageCall) -> Result<Respo
 }
 
 pub(super) async fn refuse(visit: &Visit, why: &Refused) -> Result<Response, PageError> {
-    tracing::info!(reason = %why, "a SAML application's request is refused");
+    tracing::info!(reason = %why, "request from a SAML application rejected");
     let is_malformed = matches!(why, Refused::Message(fault) if fault.is_malformed());
     crate::saml::page::refused(visit, "saml-application-refused", &why.to_string(), is_malformed).await
 }

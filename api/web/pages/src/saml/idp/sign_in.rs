@@ -1,4 +1,4 @@
-//! An application's request, and the page that posts our response to it.
+//! SAML single sign-on: an application's authentication request, and the page that posts our response to it.
 
 use axum::response::Response;
 use raft_store_core::{Freshness, Read as _, TxDecision};
@@ -29,20 +29,20 @@ async fn begin(visit: &Visit, received: Result<Received, Fault>) -> Result<Respo
     }
 }
 
-/// `GET /saml/idp/sso`.
+/// Handles `GET /saml/idp/sso`.
 pub(super) async fn redirected(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     begin(&visit, Received::redirected(visit.call.parts.uri.query().unwrap_or_default())).await
 }
 
-/// `POST /saml/idp/sso`.
+/// Handles `POST /saml/idp/sso`.
 pub(super) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call.page);
     let field = |name| visit.call.form.get(name).unwrap_or_default();
     begin(&visit, Received::posted(field("SAMLRequest"), field(RELAY_STATE))).await
 }
 
-/// `GET /saml/idp/start/{client}`.
+/// Handles `GET /saml/idp/start/{client}`: IdP-initiated sign-in.
 pub(super) async fn unasked(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (call, unknown) = (&visit.call, || visit.fail(PageFault::NotFound));
@@ -53,7 +53,8 @@ pub(super) async fn unasked(services: Services, call: PageCall) -> Result<Respon
     Ok(page::see_other(&begun.await?.ok_or_else(unknown)?))
 }
 
-/// What the answer to the authorization request means for the application; `None`: its code is not this browser's, or is used.
+/// Converts the authorization response to the result for the application; `None` if its code does not belong to this
+/// browser or has been used.
 async fn outcome(visit: &Visit, pending: &Pending) -> Result<Option<Result<Statement, Status>>, PageError> {
     let query = &visit.call.query;
     let Some(code) = query.get("code") else {
@@ -68,7 +69,7 @@ async fn outcome(visit: &Visit, pending: &Pending) -> Result<Option<Result<State
     redeemed.await
 }
 
-/// `GET /saml/idp/answer`.
+/// Handles `GET /saml/idp/answer`.
 pub(super) async fn answer(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (state, stale) = (visit.call.query.get("state").unwrap_or_default(), || visit.fail(PageFault::Stale));
@@ -78,7 +79,7 @@ pub(super) async fn answer(services: Services, call: PageCall) -> Result<Respons
     let us = us(&visit).await?;
     let told = outcome(&visit, &pending).await?.ok_or_else(stale)?;
     if let Err(status) = told {
-        tracing::info!(client_id = pending.client, reason = ?status, "a SAML application is told of nobody");
+        tracing::info!(client_id = pending.client, reason = ?status, "responding to a SAML application without an assertion");
     }
     match us.respond(&pending.request, told.as_ref().map_err(|status| *status), &fresh_id(&visit)?, now.seconds()) {
         Ok(response) => {

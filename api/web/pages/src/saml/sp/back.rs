@@ -1,4 +1,5 @@
-//! `/saml/SSO`: an institute's answer. It is posted from another site, so without our cookies: they come with the redirect after it.
+//! The assertion consumer service, `/saml/SSO`. A SAML IdP's response is posted cross-site and therefore without our
+//! cookies; they arrive with the redirect that follows.
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
@@ -21,9 +22,9 @@ use crate::login::provider::failure::Failure;
 use crate::page;
 use crate::visit::Visit;
 
-/// The token of an answer that is kept.
+/// The query parameter with the token of a stored response.
 const ANSWER: &str = "answer";
-/// The status with which an institute has signed nobody in.
+/// The query parameter with the status that an IdP returned instead of signing the user in.
 const DECLINED: &str = "declined";
 
 async fn verified(visit: &Visit) -> Result<Result<Answer, Refused>, PageError> {
@@ -45,7 +46,7 @@ async fn verified(visit: &Visit) -> Result<Result<Answer, Refused>, PageError> {
             remote.as_ref().map(|remote| institutes::find(view, remote.source(), &received.issuer())).transpose()?;
         Ok((remote.zip(institute.flatten()), view.now().0 / 1000))
     };
-    // A key that was taken out of the metadata must not count at a replica that lags.
+    // Read linearizably: a key that was removed from the metadata must not be accepted by a lagging replica.
     let (Some((remote, institute)), now) = visit.view(Freshness::Linearizable, look).await? else {
         return Ok(Err(Refused::Issuer));
     };
@@ -54,7 +55,7 @@ async fn verified(visit: &Visit) -> Result<Result<Answer, Refused>, PageError> {
     Ok(assertion.map(|assertion| Answer { assertion, relay_state: received.relay_state }).map_err(Refused::from))
 }
 
-/// `POST /saml/SSO`. Nothing is written for what no institute has signed.
+/// Handles `POST /saml/SSO`. Nothing is written for a response that no IdP has signed.
 pub(crate) async fn posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call.page);
     let answer = match verified(&visit).await? {
@@ -74,7 +75,7 @@ pub(crate) async fn posted(services: Services, call: UploadCall) -> Result<Respo
 async fn take_up(visit: &Visit, remote: &Remote, departure: &Departure) -> Result<Response, PageError> {
     let (source, realm, query) = (remote.source(), &visit.call.realm, &visit.call.query);
     let Some(token) = query.get(ANSWER).and_then(TokenHash::of_presented) else {
-        let status = woad_identity::text::one_line(query.get(DECLINED).unwrap_or("no answer"), 80);
+        let status = woad_identity::text::one_line(query.get(DECLINED).unwrap_or("no response"), 80);
         return Ok(back::refuse(visit, source, departure.going(""), Failure::Declined, &status));
     };
     let answer =
@@ -92,7 +93,7 @@ async fn take_up(visit: &Visit, remote: &Remote, departure: &Departure) -> Resul
     Ok(response)
 }
 
-/// `GET /saml/SSO`. An answer counts only in the browser that went for it, and only once.
+/// Handles `GET /saml/SSO`. A response is valid only in the browser that started the sign-in, and only once.
 pub(crate) async fn back(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     if visit.call.cookie(cookie::DEPARTURE).is_none() {

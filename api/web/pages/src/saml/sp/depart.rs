@@ -1,4 +1,4 @@
-//! The way to an institute.
+//! The redirect to a SAML IdP.
 
 use axum::response::Response;
 use raft_store_core::{Abort, Freshness, Read, View};
@@ -16,10 +16,11 @@ use crate::login::provider::failure::Failure;
 use crate::page;
 use crate::visit::Visit;
 
-/// The parameter with an institute's entity id, as INDIGO IAM calls it.
+/// The parameter with an IdP's entity ID, named as in INDIGO IAM.
 pub(super) const IDP: &str = "idp";
 
-/// The address at the institute that was chosen, or that is the only one. Otherwise the answer is the page to choose from.
+/// Returns the sign-in URL at the selected IdP, or at the only one. Otherwise, the error is a redirect to the discovery
+/// page.
 pub(crate) async fn depart(
     visit: &Visit,
     remote: &Remote,
@@ -47,13 +48,13 @@ pub(crate) async fn depart(
     Ok(saml::sign_in(&us, (source, &institute), (departure, going), now))
 }
 
-/// The way to the institute with this entity id, if a manager has it.
+/// Returns a redirect to the IdP with this entity ID, if an identity source has it.
 pub(crate) fn hinted(visit: &Visit, read: &impl Read, entity_id: &str, going: &str) -> Result<Option<Response>, Abort> {
     let found = institutes::everywhere(read, &visit.call.realm.key, entity_id)?.into_iter().next();
     Ok(found.map(|(source, _)| page::see_other(&address::of(&path(&source), &[(IDP, entity_id), ("continue", going)]))))
 }
 
-/// `GET /saml/login` and `/saml/discovery`.
+/// Handles `GET /saml/login` and `GET /saml/discovery`.
 pub(crate) async fn indigo_login(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let look = |view: &View<'_>| {

@@ -1,4 +1,5 @@
-//! Choosing one's institute among a federation's. There are no logos: each would be a request to a stranger's server.
+//! IdP discovery: users choose their institution among a federation's SAML IdPs. There are no logos, because each would
+//! be a request to a third party's server.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,9 +26,9 @@ use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, page};
 
-/// Institutes that are shown at once.
+/// The maximum number of IdPs shown at once.
 const SHOWN: usize = 20;
-/// For how long a browser remembers its person's institute.
+/// How long a browser remembers its user's IdP.
 const REMEMBERED: Duration = Duration::from_secs(365 * 86_400);
 
 struct Choice {
@@ -41,7 +42,7 @@ struct Choice {
 struct InstitutesTemplate {
     shell: Shell,
     action: String,
-    /// What the form passes on.
+    /// The hidden fields that the form passes on.
     carried: Vec<(&'static str, String)>,
     question: String,
     last: Option<Choice>,
@@ -50,7 +51,7 @@ struct InstitutesTemplate {
     back: String,
 }
 
-/// The cookie that remembers where somebody signed in.
+/// Returns the cookie that remembers the IdP at which the user signed in.
 pub(super) fn remember(entity_id: &str) -> Option<HeaderValue> {
     cookie::INSTITUTE.set(&BASE64_URL_SAFE_NO_PAD.encode(entity_id), Some(REMEMBERED))
 }
@@ -70,7 +71,7 @@ async fn index(visit: &Visit) -> Result<(Arc<Remote>, Arc<Search>), PageError> {
     Ok((remote, search))
 }
 
-/// `GET /login/with/{id}/institutes`. Its script asks for the same page while somebody types.
+/// Handles `GET /login/with/{id}/institutes`. The page's script requests the same page as the user types.
 pub(crate) async fn choose(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
@@ -116,7 +117,7 @@ pub(crate) async fn choose(services: Services, call: PageCall) -> Result<Respons
     Ok(page::show_console(StatusCode::OK, &template))
 }
 
-/// `GET /saml/idps`: the same as INDIGO IAM's pages ask for it.
+/// Handles `GET /saml/idps`: the same search, in the form that INDIGO IAM's pages request.
 pub(crate) async fn list(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (_, search) = index(&visit).await?;

@@ -1,4 +1,4 @@
-//! `/saml/SingleLogout`, and the way to the institute of somebody who has signed out here.
+//! SAML single logout: `/saml/SingleLogout`, and the redirect to the IdP of a user who has signed out here.
 
 use std::time::Duration;
 
@@ -20,10 +20,11 @@ use crate::saml::page::{SIGNED_OUT, fresh_id, leave};
 use crate::visit::Visit;
 
 const REQUEST: &str = "SAMLRequest";
-/// How long somebody may take at the institute.
+/// How long the user may take at the IdP.
 const LONGEST_STAY: Duration = Duration::from_secs(30 * 60);
 
-/// The page that leads to the institute of a session that has ended, and from there to `next`; `None`: there is none to tell.
+/// Returns the page that leads to the IdP of a terminated session, and from there to `next`; `None` if there is no IdP
+/// to notify.
 pub(crate) async fn farewell(visit: &Visit, session: &LiveSession, next: &str) -> Result<Option<Response>, PageError> {
     let Some(there) = session.record().institute.as_deref() else { return Ok(None) };
     let (realm, id) = (&visit.call.realm, fresh_id(visit)?);
@@ -44,7 +45,8 @@ pub(crate) async fn farewell(visit: &Visit, session: &LiveSession, next: &str) -
     leave(visit, (name, address), &kept).await.map(Some)
 }
 
-/// Carries out an institute's request, under the first manager to which it is addressed. Returns where the browser goes.
+/// Executes an IdP's logout request, under the first identity source to which it is addressed. Returns the URL to
+/// redirect the browser to.
 async fn carry_out(visit: &Visit, received: &Received) -> Result<Result<String, Refused>, PageError> {
     let realm = &visit.call.realm;
     let look = |view: &View<'_>| {
@@ -85,7 +87,8 @@ async fn requested(visit: &Visit, received: Result<Received, saml::Fault>) -> Re
     }
 }
 
-/// `GET /saml/SingleLogout`. An institute's answer is not read: the session here has ended whatever it says.
+/// Handles `GET /saml/SingleLogout`. An IdP's logout response is not read: the session here has been terminated
+/// whatever it says.
 pub(crate) async fn logout_redirected(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     if visit.call.query.has(REQUEST) {
@@ -101,13 +104,13 @@ pub(crate) async fn logout_redirected(services: Services, call: PageCall) -> Res
     })
 }
 
-/// `POST /saml/SingleLogout`.
+/// Handles `POST /saml/SingleLogout`.
 pub(crate) async fn logout_posted(services: Services, call: UploadCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call.page);
     let form = &visit.call.form;
     match form.get(REQUEST) {
         Some(request) => requested(&visit, Received::posted(request, form.get("RelayState").unwrap_or_default())).await,
-        // The cookie that says where to go on comes with the redirect.
+        // The cookie that says where to continue arrives with the redirect.
         None => Ok(page::see_other(LOGOUT_PATH)),
     }
 }

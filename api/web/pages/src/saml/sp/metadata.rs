@@ -1,4 +1,5 @@
-//! `GET /saml/metadata/{id}` and `/saml/metadata`: what institutes and federations register.
+//! `GET /saml/metadata/{id}` and `GET /saml/metadata`: the service provider metadata that IdPs and federations
+//! register.
 
 use axum::response::{IntoResponse as _, Response};
 use http::header::CONTENT_TYPE;
@@ -10,7 +11,7 @@ use crate::error::PageError;
 use crate::shell;
 use crate::visit::Visit;
 
-/// Also of a manager that is not in use yet: it has to be registered first.
+/// Serves the metadata, even for an identity source that is not enabled yet, since it has to be registered first.
 pub(crate) async fn metadata(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (remote, realm) =

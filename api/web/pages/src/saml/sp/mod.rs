@@ -1,4 +1,5 @@
-//! Signing in by SAML: choosing an institute, the way there and back, logout, and our metadata. The addresses are INDIGO IAM's.
+//! Signing in with SAML: IdP discovery, the authentication request and response, logout, and our metadata. The paths
+//! are INDIGO IAM's.
 
 mod back;
 mod depart;
@@ -28,7 +29,7 @@ use crate::error::PageError;
 use crate::login::note;
 use crate::visit::Visit;
 
-/// The SAML manager that the path names or, at an address of INDIGO IAM's, the oldest.
+/// Returns the SAML identity source in the path or, on one of INDIGO IAM's paths, the oldest one.
 fn named(visit: &Visit, read: &impl Read) -> Result<Option<Arc<Remote>>, Abort> {
     let realm = &visit.call.realm.key;
     let id = match visit.call.path.first() {
@@ -39,27 +40,27 @@ fn named(visit: &Visit, read: &impl Read) -> Result<Option<Arc<Remote>>, Abort> 
     Ok(remote.filter(|remote| remote.source().kind == Kind::Saml))
 }
 
-/// Why a message from an institute counts for nothing.
+/// The reason why a message from a SAML IdP is rejected.
 #[derive(Debug, thiserror::Error)]
 enum Refused {
     #[error(transparent)]
     Message(#[from] saml::Fault),
-    #[error("its issuer is no institute of an identity manager in use")]
+    #[error("its issuer is not a SAML IdP of an enabled identity source")]
     Issuer,
     #[error("it was used before")]
     Replayed,
-    #[error("it comes to a browser that did not ask for it")]
+    #[error("it was delivered to a browser that did not ask for it")]
     Browser,
 }
 
-/// Logs it, and shows the page that says so.
+/// Logs the rejection and shows the error page.
 async fn refuse(visit: &Visit, why: &Refused, is_sign_in: bool) -> Result<Response, PageError> {
     if is_sign_in {
-        tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", reason = %why, "an institute's answer is refused");
+        tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", reason = %why, "SAML response rejected");
         visit.services.metrics.sign_in(SignInOutcome::Refused);
         note(visit, RefusalKind::SignIn, None);
     } else {
-        tracing::info!(reason = %why, "an institute's request to log out is refused");
+        tracing::info!(reason = %why, "SAML logout request rejected");
     }
     let is_malformed = matches!(why, Refused::Message(fault) if fault.is_malformed());
     crate::saml::page::refused(

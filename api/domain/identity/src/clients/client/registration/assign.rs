@@ -1,4 +1,4 @@
-//! Administrators assign the owner of a registered client, and the token that manages it.
+//! Lets administrators assign a client's owners and its registration access token.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -12,22 +12,22 @@ use crate::ids::{ClientId, RealmId, UserId};
 use crate::opaque::OpaqueToken;
 use crate::{Decided, refuse, user};
 
-/// Why a client has the same owners as before.
+/// An error from adding an owner to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OwnerError {
-    /// There is no such client.
+    /// The client does not exist.
     #[error(transparent)]
     NoSuchClient(#[from] NoSuchClient),
-    /// There is no such person.
+    /// The user does not exist.
     #[error("no such user")]
     NoSuchUser,
-    /// The client has [`MAX_OWNERS`].
+    /// The client already has [`MAX_OWNERS`] owners.
     #[error("the client has {MAX_OWNERS} owners, which is the limit: remove one of them first")]
     TooManyOwners,
-    /// The person has [`MAX_CLIENTS_OF_PERSON`].
-    #[error("this person has {MAX_CLIENTS_OF_PERSON} clients, which is the limit")]
+    /// The user already owns [`MAX_CLIENTS_OF_PERSON`] clients.
+    #[error("this user has {MAX_CLIENTS_OF_PERSON} clients, which is the limit")]
     TooManyClients,
-    /// A node of the release before would not know of owners.
+    /// Nodes of the previous release do not support owners.
     #[error("clients can have owners once the cluster's upgrade is finalised")]
     TooEarly,
 }
@@ -44,7 +44,7 @@ impl Refusal for OwnerError {
     }
 }
 
-/// Makes a person an owner of a client. Doing so again changes nothing.
+/// Makes a user an owner of a client. Idempotent.
 ///
 /// # Errors
 /// Inner: see [`OwnerError`]; nothing is written then.
@@ -82,11 +82,11 @@ pub fn add_owner(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Takes a client from a person; changes nothing if they don't own it. A client that a person registered goes when nobody
-/// owns it and nobody uses it.
+/// Removes a user from a client's owners; does nothing if they are not one. A client that a user registered expires
+/// once it has no owner and is no longer used.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn remove_owner(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -106,10 +106,10 @@ pub fn remove_owner(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Gives a client a fresh registration access token, or none. Those that it had cease to work at once.
+/// Replaces or removes a client's registration access token. Its previous tokens stop working immediately.
 ///
 /// # Errors
-/// Inner: no such client.
+/// Inner: the client does not exist.
 pub fn set_token(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! The owner that a client gets by the first consent.
+//! Assigns an owner to a client at its first consent.
 
 use raft_store_core::{Abort, Stored, Tx};
 
@@ -8,11 +8,11 @@ use crate::access;
 use crate::client::Clients;
 use crate::ids::UserId;
 
-/// Every `oidc-agent` names its clients like this.
+/// The prefix of the name of every client that `oidc-agent` registers.
 const OIDC_AGENT: &str = "oidc-agent:";
 
-/// Gives a client of `oidc-agent` that registered itself to the first person who approves it, as INDIGO IAM does. It
-/// goes as before when it is no longer used.
+/// Makes the first user who consents to a self-registered `oidc-agent` client its owner, as INDIGO IAM does. The client
+/// still expires when it is no longer used.
 pub(crate) fn claim(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> Result<(), Abort> {
     let (realm, id) = &client.key;
     if !client.row.client_name.starts_with(OIDC_AGENT) || client.row.trust.is_some() || !are_there(tx) {

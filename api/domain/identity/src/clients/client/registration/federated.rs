@@ -1,4 +1,4 @@
-//! Clients that a federation vouches for (OpenID Federation 1.0 §12). Their id is their entity id.
+//! Clients registered through a federation (OpenID Federation 1.0 §12). Their client id is their entity id.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -18,28 +18,29 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::{Decided, domain, realm_scope, refuse};
 
-/// How long before its end a chain is resolved again, in ms: access tokens are not to end early for want of that.
+/// Time before its expiry at which a chain is resolved again, so that a chain about to expire does not cut access
+/// tokens short.
 const AHEAD_MS: u64 = 2 * 3_600_000;
-/// How long one that ends sooner is left alone, in ms.
+/// Minimum time between two resolutions of a chain that expires within that margin.
 const REST_MS: u64 = 300_000;
-const TAKEN: InvalidClient = InvalidClient { field: "client_id", why: "another client has it" };
+const TAKEN: InvalidClient = InvalidClient { field: "client_id", why: "another client has this id" };
 
 /// A relying party whose trust chain was verified.
 #[derive(Clone, Debug)]
 pub struct Member {
-    /// Its entity id.
+    /// The entity id.
     pub id: ClientId,
-    /// Its metadata, as the policies of the chain leave them.
+    /// The metadata, after applying the chain's metadata policies.
     pub metadata: Metadata,
-    /// The chain's anchor.
+    /// The chain's trust anchor.
     pub anchor: String,
-    /// When the chain ends, in seconds since 1970.
+    /// The expiry of the chain, in seconds since the Unix epoch.
     pub ends: u64,
-    /// If it has asked to be registered: a name for that request, which counts once.
+    /// For explicit registration, an identifier of the request, which is accepted only once.
     pub request: Option<String>,
 }
 
-/// Whether a request in the name of this id is a reason to resolve its trust chain.
+/// Whether a request with this client id should trigger resolving its trust chain.
 ///
 /// # Errors
 /// When storage fails.
@@ -51,7 +52,8 @@ pub fn is_chain_due(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<
     }))
 }
 
-/// The client's record with the member's metadata. That of a new client is written already.
+/// Returns the client's record with the member's metadata applied. For a new client, the record has already been
+/// written.
 fn described(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -80,7 +82,8 @@ fn described(
     })
 }
 
-/// Makes a member a client until its chain ends, or renews that. Its people's consents and tokens stay; a secret is replaced.
+/// Registers a member as a client until its chain expires, or renews the registration. Its users' consents and tokens
+/// are kept; a secret is replaced.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]; nothing is written then.
@@ -96,19 +99,20 @@ pub fn register_member(
     match &old {
         Some(old) if old.trust.is_none() => return refuse(TAKEN.into()),
         Some(old) if !old.active => return refuse(RegistrationError::Suspended),
-        // Anybody can ask in a member's name, and must not undo what the member itself has asked for.
+        // Any caller can send a request in a member's name, and it must not undo the member's own explicit
+        // registration.
         Some(_) if !explicit && !is_chain_due(tx, &realm.key, id)? => return refuse(TAKEN.into()),
         _ => {}
     }
     if let Err(seconds) = rate::count(tx, &realm.key, caller.address)? {
         return refuse(RegistrationError::TooOften { seconds });
     }
-    // A member that its federation has dropped is noticed within a day, whatever its old chain says.
+    // A member's removal from its federation is noticed within a day, whatever its old chain says.
     let ends_ms = member.ends.saturating_mul(1000).min(now.0 + if explicit { 366 * DAY_MS } else { DAY_MS });
     if let Some(request) = &member.request
         && !domain::use_once(tx, &realm.key, id.as_str(), request, now.plus_ms(DAY_MS))?
     {
-        return refuse(InvalidClient { field: "iat", why: "that of a new request: this one was sent before" }.into());
+        return refuse(InvalidClient { field: "iat", why: "this request was already sent: send a new one" }.into());
     }
     let is_new = old.is_none();
     let mut row = match described(tx, realm, (member, old.as_ref()), fresh)? {

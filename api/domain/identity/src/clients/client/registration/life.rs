@@ -1,4 +1,4 @@
-//! When a client was last used, and when one goes that registered itself.
+//! Tracks when a client was last used, and expires unused registered clients.
 
 use std::collections::BTreeMap;
 
@@ -12,16 +12,18 @@ use crate::client::{self, Client};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 
-/// Clients that one transaction deletes: each is at most 36 mutations, with all its owners, of the 1024 that it may hold.
+/// Number of clients that one transaction deletes. Each takes at most 36 of the 1024 mutations allowed, including all
+/// its owners.
 const STEP: usize = 10;
 
-/// Whether to write down that a client is used: once a day, so that tokens cost no write.
+/// Whether a use of the client should be recorded. That happens once a day, so that issuing tokens normally needs no
+/// write.
 #[must_use]
 pub const fn use_is_due(client: &Client, now: Timestamp) -> bool {
     now.0 >= client.last_used_ms.saturating_add(DAY_MS)
 }
 
-/// Writes down that a client was given a token, if that [is due](use_is_due). Returns whether anything was written.
+/// Records that a client was issued a token, if that [is due](use_is_due). Returns whether anything was written.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,8 +44,8 @@ pub fn note_use(tx: &mut Tx<'_>, realm: &Stored<Realms>, id: &ClientId) -> Resul
     Ok(true)
 }
 
-/// How long a client that registered itself is kept after a use: until the last refresh token has ended that it may get
-/// before its use is written down again.
+/// Returns how long a self-registered client is kept after a use: until the expiry of the last refresh token that it
+/// could get before its use is next recorded.
 fn kept_ms(client: &Client, realm: &Stored<Realms>) -> u64 {
     let refresh = match client.refresh_token_validity_seconds {
         0 => realm.row.refresh_token_seconds,
@@ -52,7 +54,7 @@ fn kept_ms(client: &Client, realm: &Stored<Realms>) -> u64 {
     (u64::from(refresh) * 1000).max(IDLE_MS) + DAY_MS
 }
 
-/// Clients to be deleted because nobody uses them, for [`expire`].
+/// Lists the next batch of clients that have expired from disuse, for [`expire`].
 ///
 /// # Errors
 /// When storage fails.
@@ -65,7 +67,7 @@ pub fn due(view: &View<'_>) -> Result<Vec<(RealmId, ClientId)>, Abort> {
     Ok(next.into_iter().take_while(|stored| stored.row.ends_ms <= now).map(|stored| stored.key).collect())
 }
 
-/// Deletes those of these clients that are still not used. Answers how many.
+/// Deletes those of these clients that are still unused, and returns their number.
 ///
 /// # Errors
 /// When storage fails.
@@ -89,7 +91,7 @@ pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], by: &Caller) -> 
     Ok(TxDecision::Commit(count))
 }
 
-/// Removes what is known of the registration of a client that is being deleted.
+/// Removes the owners and the registration record of a client that is being deleted.
 pub(in crate::clients::client) fn forget(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<(), Abort> {
     owner::disown(tx, realm, id)?;
     tx.delete::<Registrations>(&(realm.clone(), id.clone()))?;

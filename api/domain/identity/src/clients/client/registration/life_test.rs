@@ -1,4 +1,4 @@
-//! When clients go that registered themselves.
+//! Tests of the expiry of registered clients.
 
 use raft_store_core::TxDecision;
 
@@ -17,7 +17,7 @@ impl World {
         self.store.look(|view| client::get(view, &vo(), &client.id)).unwrap().is_some()
     }
 
-    /// What the leader's job does.
+    /// Deletes expired clients, as the leader's job does.
     fn clean(&self) -> usize {
         let mut gone = 0;
         loop {
@@ -57,7 +57,7 @@ fn a_client_that_nobody_used_goes_after_a_day_and_a_used_one_stays() {
     );
 }
 
-/// 30 days is the realm's refresh token, which may have been given a day after the use was written down.
+/// The realm's refresh tokens last 30 days, and one may have been issued a day after the use was recorded.
 #[test]
 fn a_used_client_goes_when_its_last_refresh_token_has_ended() {
     let world = open_to(Registrants::Anyone);
@@ -115,7 +115,7 @@ fn a_deleted_client_leaves_nothing() {
     assert_eq!(left.unwrap(), (vec![], vec![], None));
 }
 
-/// An administrator gives a client that nobody answers for to somebody, and takes it away again.
+/// An administrator assigns an owner to an ownerless client, and removes the owner again.
 #[test]
 fn a_client_with_an_owner_stays_and_one_without_goes() {
     let world = open_to(Registrants::Anyone);

@@ -6,7 +6,7 @@ use crate::client::{Client, ClientPatch};
 
 macro_rules! declare {
     ($($name:ident)+) => {
-        /// Keeps the locked fields that `sent` omits from returning to their defaults.
+        /// Prevents the locked fields that `sent` omits from being reset to their defaults.
         pub(super) fn keep_omitted(client: &Client, sent: &Metadata, patch: &mut ClientPatch) {
             $(
                 let is_sent = sent.$name.is_some() || (stringify!($name) == "jwk" && sent.jwks.is_some());
@@ -17,7 +17,7 @@ macro_rules! declare {
 }
 with_lockable_fields!(declare);
 
-/// Ignores all changes of locked fields, for metadata that a client publishes to a whole federation.
+/// Ignores all changes to locked fields, for metadata that a client publishes to a whole federation.
 pub(super) fn keep_all(client: &Client, patch: &mut ClientPatch) {
     keep_omitted(client, &Metadata::default(), patch);
     // Setting either of these clears the other.

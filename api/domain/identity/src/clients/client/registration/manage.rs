@@ -1,4 +1,4 @@
-//! Reading, changing and deleting a registered client (RFC 7592), and taking it over.
+//! Reading, updating and deleting a registered client (RFC 7592), and claiming its ownership.
 
 use raft_store_core::{Abort, Denied, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -16,12 +16,12 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::{Decided, realm_scope, refuse};
 
-/// The client that somebody manages, and how they show that they may.
+/// The client that a caller wants to manage, and the token that authorizes them.
 #[derive(Clone, Copy)]
 pub struct Managed<'a> {
-    /// Its id.
+    /// The client id.
     pub id: &'a ClientId,
-    /// The registration access token, as presented; without one the caller must own the client, or be an administrator.
+    /// The registration access token, as presented. Without one, the caller must own the client or be an administrator.
     pub token: Option<&'a str>,
 }
 
@@ -31,7 +31,7 @@ impl std::fmt::Debug for Managed<'_> {
     }
 }
 
-/// Whether a token is the one that is kept as this hash. One that was imported has any form.
+/// Whether a token matches this stored hash. An imported token may have any format.
 fn is_of(kept: &[u8], token: &str) -> bool {
     kept.ct_eq(TokenHash::of(token.as_bytes()).as_bytes()).into()
 }
@@ -48,10 +48,10 @@ fn proves(client: &Client, token: &str) -> bool {
     is_of(&client.registration_access_token_hash, token) || is_of(&client.previous_registration_token_hash, token)
 }
 
-/// The client, if it is the caller's to manage.
+/// Loads the client if the caller may manage it.
 ///
 /// # Errors
-/// Inner: see [`RegistrationError`]. Outer: when storage fails, or the caller's token or session is not enough.
+/// Inner: see [`RegistrationError`]. Outer: when storage fails, or the caller's token or session is insufficient.
 pub fn look(
     read: &impl Read,
     realm: &RealmId,
@@ -82,12 +82,12 @@ pub fn look(
     Ok(stored.and_then(|stored| if stored.row.active { Ok(stored) } else { Err(RegistrationError::Suspended) }))
 }
 
-/// Whether both learn the same, and send it to the same places.
+/// Whether two clients have the same redirect URIs, scopes and grant types.
 fn is_same_access(one: &Client, other: &Client) -> bool {
     (&one.redirect_uris, &one.scope, &one.grant_types) == (&other.redirect_uris, &other.scope, &other.grant_types)
 }
 
-/// The client's record with this metadata, and the scopes that were left out.
+/// Returns the client's record with this metadata applied, and the scopes that were rejected.
 fn updated(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -117,8 +117,8 @@ fn updated(
     Ok(checked.map(|()| (client, refused_scopes)).map_err(Into::into))
 }
 
-/// Replaces what a client says of itself, and its registration access token, if that was presented. The replaced token
-/// goes on working until the new one has been used for a change: otherwise a lost answer would lock the program out.
+/// Replaces a client's metadata and, if one was presented, its registration access token. The replaced token keeps
+/// working until the new one has been used for an update: otherwise a lost response would lock the client out.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]; nothing is written then.
@@ -135,7 +135,7 @@ pub fn replace(
         Err(refused) => return refuse(refused),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != managed.id.as_str()) {
-        return refuse(InvalidClient { field: "client_id", why: "it never changes" }.into());
+        return refuse(InvalidClient { field: "client_id", why: "it cannot be changed" }.into());
     }
     let (mut client, refused_scopes) = match updated(tx, realm, &stored, managed, metadata, caller)? {
         Ok(updated) => updated,
@@ -146,11 +146,11 @@ pub fn replace(
         secret::set(tx, &realm.key, managed.id, &mut client, &fresh.secret)?;
     }
     if let Some(token) = managed.token {
-        // It leaves an event behind, so that it counts like a registration.
+        // An update writes an audit event, so it is rate-limited like a registration.
         if let Err(seconds) = rate::count(tx, &realm.key, caller.address)? {
             return refuse(RegistrationError::TooOften { seconds });
         }
-        // Whoever still has the token before the present one never got that.
+        // A caller who presents the previous token never received the current one, so the previous token stays valid.
         if is_of(&client.registration_access_token_hash, token) {
             client.previous_registration_token_hash = client.registration_access_token_hash;
         }
@@ -160,7 +160,7 @@ pub fn replace(
     if let Err(invalid) = access::check_privileged_update(tx, &realm.key, by_user, &stored.row, &client)? {
         return refuse(invalid.into());
     }
-    // The organisation vouched for what it was.
+    // The organisation approved the client only in its previous form.
     if client.approved_for_everybody
         && !is_same_access(&stored.row, &client)
         && access::which(tx, &realm.key, caller, &[Right::Administer])? != [true]
@@ -175,7 +175,7 @@ pub fn replace(
     Ok(TxDecision::Commit(Ok(Registered { client, with_secret, refused_scopes })))
 }
 
-/// Deletes a client and kills every token issued to it.
+/// Deletes a client and revokes every token issued to it.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]; nothing is written then.
@@ -198,7 +198,7 @@ pub fn remove(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// Makes the caller, who has the client's registration access token, its owner.
+/// Makes the caller, who holds the client's registration access token, an owner of the client.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]; nothing is written then.
@@ -238,7 +238,7 @@ pub fn redeem(
     Ok(TxDecision::Commit(Ok(client)))
 }
 
-/// Who acts: the client itself, if it was its token that allowed it.
+/// Returns the caller to record in the audit log: the client itself if its token authorized the operation.
 fn actor(managed: Managed<'_>, caller: &Caller) -> Caller {
     if managed.token.is_some() { caller.as_client(managed.id) } else { caller.clone() }
 }

@@ -1,4 +1,4 @@
-//! What a program may say of itself when it registers.
+//! The metadata that a client may send when it registers.
 
 use raft_store_core::{Abort, Level};
 use serde::Deserialize;
@@ -15,11 +15,12 @@ use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
 use crate::scope::ScopeList;
 
-/// Client metadata (RFC 7591 §2, OpenID Connect Dynamic Client Registration §2) under the names that INDIGO IAM gives
-/// to the rest. Null and an empty text count as left out. What is not here is ignored: an operator decides it.
+/// Client metadata (RFC 7591 §2, OpenID Connect Dynamic Client Registration §2), with INDIGO IAM's names for the
+/// remaining fields. Null and the empty string are treated as omitted. Other members are ignored, because an operator
+/// decides them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-#[expect(missing_docs, reason = "each is the member of that name")]
+#[expect(missing_docs, reason = "each field is the metadata member of the same name")]
 pub struct Metadata {
     pub client_id: Option<String>,
     pub client_name: Option<String>,
@@ -55,10 +56,10 @@ pub struct Metadata {
     pub software_statement: Option<String>,
 }
 
-/// Grant types for anybody. `offline_access` brings `refresh_token` by itself.
+/// The grant types that any client may register. `offline_access` adds `refresh_token` automatically.
 const OPEN_GRANTS: [GrantType; 3] = [GrantType::AuthorizationCode, GrantType::RefreshToken, GrantType::DeviceCode];
 
-/// How some programs say that they want no signature.
+/// The value with which some clients request unsigned responses.
 const UNSIGNED: &str = "none";
 
 fn said(text: Option<&String>) -> Option<&str> {
@@ -70,9 +71,9 @@ const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, Registr
 }
 
 impl Metadata {
-    /// The fields to set in `row`, an existing client or a new one, and the scopes that are left out. All fields that a
-    /// client decides itself are set: those that are not mentioned return to their defaults (RFC 7592 §2.2). It keeps
-    /// grant types that an operator has given it.
+    /// Returns the patch for `row`, an existing or a new client, and the scopes that were rejected. All fields that a
+    /// client controls are set, so omitted ones return to their defaults (RFC 7592 §2.2). The client keeps grant types
+    /// that an operator has given it.
     pub(super) fn fields(
         &self,
         realm: &Realm,
@@ -101,8 +102,8 @@ impl Metadata {
         };
         let text = |text: &Option<String>| Some(text.clone().unwrap_or_default());
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
-        // A client can only switch these on: an operator may have required them, and a stolen registration access token must not
-        // undo that. Nodes of 0.2 ignore them, and so do all until the upgrade is finalised.
+        // A client can only switch these on: an operator may have required them, and a stolen registration access token
+        // must not undo that. Nodes of 0.2 ignore them, and so do all nodes until the upgrade is finalised.
         let switch = |asked: Option<bool>| asked.filter(|asked| *asked && level >= Level::PEOPLE);
         let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
         let jwks = self.own_jwks().filter(|_| said(self.jwk.as_ref()).is_none()).map(Value::to_string);
@@ -139,27 +140,27 @@ impl Metadata {
         Ok(Ok((patch, refused)))
     }
 
-    /// What signs its userinfo; empty: it is plain JSON. Before the upgrade to this release is finalised, nodes ignore this as
-    /// those of the release before do.
+    /// Returns the userinfo signing algorithm, or an empty string for plain JSON. Until the upgrade to this release is
+    /// finalised, nodes ignore it, as those of the previous release do.
     fn userinfo_alg(&self, level: Level) -> &str {
         let asked = said(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
         asked.filter(|alg| *alg != UNSIGNED).unwrap_or_default()
     }
 
-    /// Where it is told of logouts. Programs have registered with addresses without TLS while these were ignored, and still can: the
-    /// answer lacks the address then.
+    /// Returns the back-channel logout URI. Clients registered non-TLS URIs while this field was ignored, and still
+    /// can: the response then omits the URI.
     fn backchannel_logout_uri(&self, level: Level) -> &str {
         let asked = said(self.backchannel_logout_uri.as_ref());
         asked.filter(|uri| level >= Level::PEOPLE && uri.starts_with("https://")).unwrap_or_default()
     }
 
-    /// The sector that a client gets which asks for pairwise subjects: the one host of its redirect URIs. One that has a sector keeps
-    /// it, whatever it says later.
+    /// Returns the sector for a client that requests pairwise subjects: the single host of its redirect URIs. A client
+    /// that already has a sector keeps it, whatever it sends later.
     fn sector(&self, row: &Client, level: Level) -> Result<Option<String>, RegistrationError> {
         match said(self.subject_type.as_ref()) {
             None | Some("public") => return Ok(None),
             Some("pairwise") if level >= Level::PEOPLE => {}
-            Some(_) => return invalid("subject_type", "one that the discovery document lists"),
+            Some(_) => return invalid("subject_type", "a method that the discovery document lists"),
         }
         if !row.pairwise_sector.is_empty() {
             return Ok(None);
@@ -167,13 +168,13 @@ impl Metadata {
         if said(self.sector_identifier_uri.as_ref()).is_some() {
             return invalid(
                 "sector_identifier_uri",
-                "left out: an operator gives a client another sector than its host",
+                "must be omitted: only an operator can give a client a sector other than its host",
             );
         }
         let mut hosts = self.redirect_uris.iter().flatten().map(|uri| sector_host(uri));
         match hosts.next().flatten() {
             Some(first) if hosts.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
-            _ => invalid("subject_type", "pairwise only where all redirect URIs are https addresses of one host"),
+            _ => invalid("subject_type", "pairwise requires all redirect URIs to be https URLs on one host"),
         }
     }
 
@@ -181,23 +182,23 @@ impl Metadata {
         self.jwks.as_ref().filter(|jwks| !jwks.is_null())
     }
 
-    /// Refuses what would be misunderstood if it were ignored.
+    /// Rejects metadata that would be misunderstood if it were ignored.
     fn check(&self) -> Result<(), RegistrationError> {
         if said(self.software_statement.as_ref()).is_some() {
-            return invalid("software_statement", "statements are not read here: send the metadata by itself");
+            return invalid("software_statement", "software statements are not supported: send the metadata directly");
         }
         for (field, uri) in [("logo_uri", &self.logo_uri), ("sector_identifier_uri", &self.sector_identifier_uri)] {
             if said(uri.as_ref()).is_some_and(|uri| !uris::is_page(uri)) {
                 return invalid(field, "a URL of at most 2048 bytes");
             }
         }
-        // Our own answers have both, and programs send them back.
+        // Our own responses contain both, and clients send them back.
         if let (Some(jwks), Some(jwk)) = (self.own_jwks(), said(self.jwk.as_ref()))
             && serde_json::from_str::<Value>(jwk).ok().as_ref() != Some(jwks)
         {
             return invalid("jwks", "the same keys as in jwk, or left out");
         }
-        // Names are shown to people who are asked for their approval.
+        // The name is shown to users on the consent page.
         if said(self.client_name.as_ref()).is_some_and(|name| name.contains(['<', '>'])) {
             return invalid("client_name", "no < or >");
         }
@@ -205,7 +206,7 @@ impl Metadata {
         let served =
             |name: &str| AuthMethod::by_name(name).is_some_and(|known| discovery::AUTH_METHODS.contains(&known));
         if method.is_some_and(|name| !served(name)) {
-            return invalid("token_endpoint_auth_method", "one that the discovery document lists");
+            return invalid("token_endpoint_auth_method", "a method that the discovery document lists");
         }
         Ok(())
     }
@@ -236,7 +237,7 @@ impl Metadata {
         Ok(grants)
     }
 
-    /// Of the response types only `code` is served. Some programs list all that they know.
+    /// Only the response type `code` is supported. Some clients list every type they know.
     fn responses(&self, grants: &[GrantType]) -> Result<Vec<ResponseType>, RegistrationError> {
         if !grants.contains(&GrantType::AuthorizationCode) {
             return Ok(Vec::new());

@@ -1,12 +1,12 @@
-//! Clients that programs and people register themselves (RFC 7591, RFC 7592, INDIGO IAM's client registration).
+//! Dynamic client registration (RFC 7591, RFC 7592, INDIGO IAM's client registration).
 //!
-//! The realm says who may register ([`Registrants`](crate::realm::Registrants)). What is registered by a person who is
-//! signed in belongs to that person. Whoever holds a client's registration access token can manage it, too.
+//! The realm decides who may register ([`Registrants`](crate::realm::Registrants)). A client that a signed-in user
+//! registers belongs to that user. The holder of a client's registration access token can also manage it.
 //!
 //! | registered by | never used | used |
 //! |---|---|---|
-//! | nobody who is signed in | goes after [`UNUSED_MS`] | goes after [`IDLE_MS`] without use, and not before its last refresh token has ended |
-//! | a person | goes after [`IDLE_MS`] | stays until its owner deletes it |
+//! | an anonymous caller | deleted after [`UNUSED_MS`] | deleted after [`IDLE_MS`] without use, but not before its last refresh token expires |
+//! | a user | deleted after [`IDLE_MS`] | kept until its owner deletes it |
 
 mod assign;
 mod claim;
@@ -52,10 +52,9 @@ pub(crate) use scopes::offerable;
 pub(super) use life::forget;
 pub(super) use provenance::record_administrator_update;
 
-/// A day.
 const DAY_MS: u64 = 24 * 3600 * 1000;
-/// How long a client is kept that registered itself and was never used: programs that register at every start leave one
-/// each time.
+/// Lifetime of an anonymously registered client that is never used. Programs that register at every start leave one
+/// behind each time.
 pub const UNUSED_MS: u64 = DAY_MS;
-/// How long a client is kept without being used: a month, so that a program that runs once a month finds it again.
+/// Lifetime of an idle client: a month, so that a program that runs once a month keeps its client.
 pub const IDLE_MS: u64 = 31 * DAY_MS;

@@ -1,4 +1,4 @@
-//! People who own clients.
+//! Client ownership.
 
 use raft_store_core::{Abort, Level, Read, Stored, Tx};
 
@@ -9,12 +9,11 @@ use super::record::{
 use crate::client::Clients;
 use crate::ids::{ClientId, RealmId, UserId};
 
-/// Clients that a person may have registered: beyond that it is a program that registers again and again.
+/// Maximum number of clients that a user may register. More than that suggests a program that registers repeatedly.
 pub const MAX_CLIENTS_OF_PERSON: usize = 100;
-/// Owners that a client may have: all of them go with it, in one transaction.
+/// Maximum number of owners of a client. All of them are deleted with it, in one transaction.
 pub const MAX_OWNERS: usize = 10;
 
-/// A client's owners.
 pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
     if !are_there(read) {
         return Ok(Vec::new());
@@ -23,7 +22,8 @@ pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Re
     Ok(all.into_iter().map(|owner| owner.key.2).collect())
 }
 
-/// The owners on whose behalf a client may get tokens for itself: all but those who only approved it.
+/// Returns the owners on whose behalf a client may get tokens for itself: all except those who became owners only by
+/// consenting.
 pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
     if !are_there(read) {
         return Ok(Vec::new());
@@ -32,7 +32,7 @@ pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &Cli
     Ok(all.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
 }
 
-/// The clients that a person owns.
+/// Returns the clients that a user owns.
 pub(crate) fn clients_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, Abort> {
     if !are_there(read) {
         return Ok(Vec::new());
@@ -41,7 +41,7 @@ pub(crate) fn clients_of(read: &impl Read, realm: &RealmId, user: UserId) -> Res
     Ok(all.into_iter().map(|owner| owner.key.1).collect())
 }
 
-/// Whether a person has as many clients as one may have.
+/// Whether a user owns the maximum number of clients.
 pub(super) fn has_enough(read: &impl Read, realm: &RealmId, user: UserId) -> Result<bool, Abort> {
     Ok(read.count_bound::<ClientsOfOwner>(&(realm.clone(), user))? >= MAX_CLIENTS_OF_PERSON)
 }
@@ -70,7 +70,7 @@ pub(super) fn disown(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Res
     Ok(())
 }
 
-/// Writes down that a person answers for a client that registered itself, so that it stays once it was used.
+/// Records that a user is responsible for a self-registered client, so that it is kept once it has been used.
 pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> Result<(), Abort> {
     let (realm, id) = &client.key;
     if registration(tx, realm, id)?.is_some() {
@@ -82,10 +82,11 @@ pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId
     Ok(())
 }
 
-/// Takes a client from an owner. One that a person registered and nobody owns any more goes when nobody uses it; for one that
-/// others own, another owner answers.
+/// Removes an owner from a client. A user-registered client with no remaining owner expires when it is no longer used;
+/// otherwise another owner becomes responsible for it.
 pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
-    // With the registration access token they could replace the credentials, and use the other owners' permissions.
+    // With the registration access token, the former owner could replace the credentials and use the other owners'
+    // permissions.
     if let Some(Stored { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
         && !row.owner_scope.is_empty()
         && accountable_owners(tx, realm, client)?.contains(&user)
@@ -109,7 +110,7 @@ pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user:
     Ok(())
 }
 
-/// Takes at most `limit` clients from a person who is being deleted; answers how many.
+/// Removes a user who is being deleted from at most `limit` clients, and returns their number.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let all = clients_of(tx, realm, user)?;
     for client in all.iter().take(limit) {

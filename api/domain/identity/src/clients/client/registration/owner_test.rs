@@ -1,4 +1,5 @@
-//! Owners get no more through their clients than they may have themselves, and undo nothing that an administrator set.
+//! Tests that owners gain no more through their clients than they may have themselves, and cannot undo what an
+//! administrator set.
 
 use serde_json::{Value, json};
 
@@ -13,7 +14,7 @@ use crate::testing::{id, root, vo};
 use crate::token::scene::Scene;
 use crate::{access, user};
 
-/// Open to registration.
+/// A scope that is open to registration.
 const DATA: &str = "storage.read:/data";
 
 /// A realm with one of Anna's clients.

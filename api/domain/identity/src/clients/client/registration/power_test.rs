@@ -1,4 +1,4 @@
-//! Who may change how a client with power over the realm proves who it is.
+//! Tests of which callers may change the credentials of a privileged client.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ fn scene() -> Scene {
     scene
 }
 
-/// An application that may change Alice's own account.
+/// Returns a caller with a client's token that may change Alice's own account.
 fn application(scene: &Scene) -> Caller {
     let (realm, text) = (scene.realm(), scene.access("openid iam:self.write"));
     let token = scene.store.look(|view| token::verify(view, &realm, &scene.keys, &text)).unwrap().unwrap();
@@ -43,7 +43,7 @@ fn change(scene: &Scene, name: &str, more: &Value, caller: &Caller) -> Result<()
     scene.store.run(|tx| replace(tx, &realm, managed, &metadata, &fresh, caller)).map(|done| drop(done.unwrap()))
 }
 
-/// Its codes go to whoever has the redirect URI.
+/// The client's authorization codes go to the party that controls the redirect URI.
 #[test]
 fn an_owners_application_has_no_codes_of_a_public_client_with_power_sent_elsewhere() {
     let scene = scene();
@@ -80,7 +80,7 @@ fn an_owners_application_takes_over_no_client_with_power() {
     }
 }
 
-/// The organisation vouched for an application at the address that it had.
+/// The organisation approved the client only with the redirect URI that it had then.
 #[test]
 fn an_owner_who_sends_people_elsewhere_ends_the_approval_for_everybody() {
     let scene = scene();

@@ -12,7 +12,8 @@ use crate::scope::{Held, ScopeList};
 /// Nodes of 0.3 would drop these fields whenever they write the client.
 pub(super) const SINCE: Level = Level::RELEASE_0_4;
 
-/// Checks an update by an owner or by the holder of the registration access token, and notes the scopes that they chose.
+/// Checks an update by an owner or by the holder of the registration access token, and records the scopes that they
+/// chose.
 pub(super) fn record_owner_update(
     read: &impl Read,
     (realm, known): (&Realm, &[KnownScope]),
@@ -35,7 +36,7 @@ pub(super) fn record_owner_update(
     Ok(Ok(()))
 }
 
-/// Notes an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.
+/// Records an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.
 pub(in crate::clients::client) fn record_administrator_update(
     read: &impl Read,
     realm: &Realm,
@@ -59,7 +60,7 @@ pub(in crate::clients::client) fn record_administrator_update(
     Ok(())
 }
 
-/// The owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
+/// Returns the owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
 fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, Abort> {
     let ((chosen, exempt), held) = (old.scopes_by_origin()?, new.scopes()?);
     let removed: ScopeList = chosen.iter().filter(|scope| !held.has(scope.as_str())).cloned().collect();

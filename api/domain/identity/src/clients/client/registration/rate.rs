@@ -1,4 +1,4 @@
-//! How many clients a network may register, or change by their tokens, while nobody is signed in.
+//! Limits how often anonymous callers on one network may register clients, or update them with their tokens.
 
 use std::net::IpAddr;
 
@@ -8,17 +8,17 @@ use super::record::{RegistrationRate, RegistrationRates};
 use crate::ids::RealmId;
 use crate::signin::network;
 
-/// Clients that one network may register in an hour. Behind one address there may be a whole institute, or a course of
-/// some hundred people who set up the same program.
+/// Number of clients that one network may register per hour. One IP address may stand for a whole institution, or for a
+/// course of a few hundred users who set up the same program.
 pub const REGISTRATIONS_PER_HOUR: u64 = 500;
 const HOUR_MS: u64 = 3_600_000;
-/// The part of its hour that one registration takes.
+/// The share of the hourly budget that one registration consumes.
 const EACH_MS: u64 = HOUR_MS / REGISTRATIONS_PER_HOUR;
 
-/// Counts one registration.
+/// Charges one registration to the budget of the caller's network.
 ///
 /// # Errors
-/// Inner: after how many seconds there is room for it. Outer: when storage fails.
+/// Inner: the number of seconds after which to retry. Outer: when storage fails.
 pub(super) fn count(tx: &mut Tx<'_>, realm: &RealmId, address: Option<IpAddr>) -> Result<Result<(), u64>, Abort> {
     let key = (realm.clone(), network(address));
     let now = tx.now().0;

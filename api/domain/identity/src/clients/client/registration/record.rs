@@ -5,7 +5,7 @@ use raft_store_core::{Abort, Index, IndexId, Level, Read, Set, SetId, Table, Tab
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
 
-/// The cluster level from which clients can be registered by others than operators.
+/// The cluster level from which callers other than operators can register clients.
 const SINCE: Level = Level(2);
 
 /// Whether these tables can be read and written yet.
@@ -13,18 +13,18 @@ pub(super) fn are_there(read: &impl Read) -> bool {
     read.level() >= SINCE
 }
 
-/// A person owns a client.
+/// A user's ownership of a client.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct ClientOwner {
-    /// Since when, cluster time in ms.
+    /// The start of the ownership, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
-    /// Whether the user became an owner merely by approving the client, which another user may control.
+    /// Whether the user became an owner merely by consenting to the client, which another user may control.
     #[prost(bool, tag = "2")]
     pub by_consent: bool,
 }
 
-/// Owners by realm, client and person.
+/// Owners by realm, client and user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientOwners;
 
@@ -38,7 +38,7 @@ impl Table for ClientOwners {
     const SINCE: Level = SINCE;
 }
 
-/// A person's clients.
+/// Index of the clients that each user owns.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsByOwner;
 
@@ -67,7 +67,7 @@ impl Set for OwnersOfClient {
     }
 }
 
-/// A person's clients, under one guard.
+/// The clients that a user owns, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientsOfOwner;
 
@@ -81,19 +81,19 @@ impl Set for ClientsOfOwner {
     }
 }
 
-/// How a client came to be that no operator made.
+/// The registration record of a client that no operator created.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Registration {
-    /// The person who registered or redeemed it; empty: nobody who was signed in.
+    /// The user who registered or redeemed the client; empty for an anonymous registration.
     #[prost(bytes = "vec", tag = "1")]
     pub registered_by: Vec<u8>,
-    /// When it goes if it is not used until then, cluster time in ms; zero: it stays.
+    /// The time at which the client expires unless it is used, in milliseconds of cluster time; zero means never.
     #[prost(uint64, tag = "2")]
     pub ends_ms: u64,
 }
 
 impl Registration {
-    /// The person who registered it; `None`: nobody was signed in.
+    /// Returns the user who registered the client, or `None` for an anonymous registration.
     ///
     /// # Errors
     /// When the record holds no valid id.
@@ -102,7 +102,7 @@ impl Registration {
             return Ok(None);
         }
         let id = <[u8; 16]>::try_from(self.registered_by.as_slice());
-        id.map(|id| Some(UserId(id))).map_err(|_| Abort::corrupt("who registered a client"))
+        id.map(|id| Some(UserId(id))).map_err(|_| Abort::corrupt("registrant of a client"))
     }
 }
 
@@ -120,7 +120,7 @@ impl Table for Registrations {
     const SINCE: Level = SINCE;
 }
 
-/// Registrations that end, the next one first.
+/// Index of the registrations that expire, earliest first.
 #[derive(Clone, Copy, Debug)]
 pub struct RegistrationsByEnd;
 
@@ -135,7 +135,7 @@ impl Index for RegistrationsByEnd {
     }
 }
 
-/// How a client came to be; `None`: an operator made it.
+/// Returns a client's registration record, or `None` if an operator created the client.
 pub(crate) fn registration(
     read: &impl Read,
     realm: &RealmId,
@@ -144,15 +144,15 @@ pub(crate) fn registration(
     Ok(read.get::<Registrations>(&(realm.clone(), client.clone()))?.map(|stored| stored.row))
 }
 
-/// How much of its hour an address has used up by registering.
+/// The share of its hourly registration budget that a network has used.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
 pub struct RegistrationRate {
-    /// When all of it has come back, cluster time in ms.
+    /// The time at which the budget is full again, in milliseconds of cluster time.
     #[prost(uint64, tag = "1")]
     pub free_ms: u64,
 }
 
-/// These by realm and network.
+/// Registration budgets by realm and network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RegistrationRates;
 

@@ -1,4 +1,4 @@
-//! Registering a client.
+//! Dynamic registration of a new client.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -15,39 +15,39 @@ use crate::realm::{Realms, Registrants};
 use crate::scope::ScopeList;
 use crate::{Decided, realm_scope, refuse};
 
-/// Why a client was not registered, or can't be managed.
+/// An error from registering a client or managing a registered one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RegistrationError {
-    /// The realm lets nobody register.
-    #[error("clients can't be registered here: ask the operators for one")]
+    /// The realm does not allow client registration.
+    #[error("client registration is disabled: ask an operator to create a client")]
     Closed,
-    /// The realm lets people register, and nobody is signed in.
+    /// The realm allows only signed-in users to register clients, and the caller is not one.
     #[error(
-        "only people who are signed in can register clients here: send an access token with the scope iam:self.write"
+        "only signed-in users can register clients here: send an access token with the scope iam:self.write"
     )]
     SignIn,
-    /// The person has [`MAX_CLIENTS_OF_PERSON`].
+    /// The user already owns [`MAX_CLIENTS_OF_PERSON`] clients.
     #[error("you have {MAX_CLIENTS_OF_PERSON} clients, which is the limit: delete some of them first")]
     TooManyClients,
-    /// The client has [`MAX_OWNERS`].
+    /// The client already has [`MAX_OWNERS`] owners.
     #[error("the client has {MAX_OWNERS} owners, which is the limit")]
     TooManyOwners,
-    /// Too many came from this address in the last hour.
+    /// Too many requests came from this IP address in the last hour.
     #[error("too many clients were registered or changed from this address in the last hour")]
     TooOften {
-        /// When there is room again.
+        /// The number of seconds after which to retry.
         seconds: u64,
     },
-    /// Only an operator can give this grant type to a client. INDIGO's text.
+    /// Only an operator can give this grant type to a client. The message is INDIGO IAM's.
     #[error("Grant type not allowed: {0}")]
     Grant(&'static str),
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidClient),
-    /// The registration access token is not this client's, or there is no such client.
+    /// The registration access token does not belong to this client, or the client does not exist.
     #[error("wrong registration access token, or no such client")]
     Unproved,
-    /// The caller is a person who does not own the client, or there is no such client.
+    /// The caller is a user who does not own the client, or the client does not exist.
     #[error("you own no such client")]
     NotOwner,
     /// A registration access token is not enough to delete or claim this client.
@@ -60,23 +60,23 @@ pub enum RegistrationError {
     Suspended,
 }
 
-/// Fresh secrets for a client. The secret is used only if the client's authentication method needs one.
+/// Newly generated credentials for a client. The secret is used only if the client's authentication method needs one.
 #[derive(Clone, Debug)]
 pub struct Fresh {
     /// The client's secret.
     pub secret: ClientSecret,
-    /// Its registration access token.
+    /// The client's registration access token.
     pub token: OpaqueToken,
 }
 
-/// A client as it is after its registration, or after a change of it.
+/// A client after its registration or an update of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Registered {
-    /// As it is shown.
+    /// The client object to return.
     pub client: ClientObject,
-    /// Whether it uses the secret of [`Fresh`]. Only then is the secret to be shown.
+    /// Whether the client uses the secret of [`Fresh`]. Show the secret only if it does.
     pub with_secret: bool,
-    /// Scopes that it asked for and that only an operator can give it.
+    /// The requested scopes that were not granted because only an operator can give them.
     pub refused_scopes: ScopeList,
 }
 
@@ -97,7 +97,7 @@ pub fn register(
         Err(refused) => return refuse(refused),
     };
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty()) {
-        return refuse(InvalidClient { field: "client_id", why: "it is chosen here" }.into());
+        return refuse(InvalidClient { field: "client_id", why: "it is assigned by the server" }.into());
     }
     let known = realm_scope::known(tx, &realm.key)?;
     let fields = metadata.fields(&realm.row, &known, &Client::default(), person.is_some(), tx.level())?;
@@ -105,7 +105,7 @@ pub fn register(
         Ok(fields) => fields,
         Err(refused) => return refuse(refused),
     };
-    // People have to call it something.
+    // Users need a name for the client.
     fields.client_name.get_or_insert_with(|| id.to_string());
     let new = NewClient { id: id.clone(), fields, dynamically_registered: true };
     let Created { mut client, with_secret } = match make(tx, realm, &new, &fresh.secret)? {
@@ -130,14 +130,15 @@ pub fn register(
     if let Some(person) = person {
         owner::own(tx, &realm.key, id, person)?;
     }
-    // Events stay when the client has gone, so that this one has to be small.
+    // Audit events outlive the client, so this one must be small.
     let changes = json!({"name": client.client_name, "redirect_uri": client.redirect_uris.first()});
     Allowed::proven(&realm.key, caller).record(tx, "client.register", id.as_str(), changes)?;
     let client = object(id, &client)?;
     Ok(TxDecision::Commit(Ok(Registered { client, with_secret, refused_scopes })))
 }
 
-/// The person who registers a client, if the realm lets the caller do so; `None`: nobody who is signed in.
+/// Checks that the realm lets the caller register a client. Returns the registering user, or `None` for an anonymous
+/// caller.
 fn registrant(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -151,7 +152,7 @@ fn registrant(
     match person {
         Some(Ok(person)) if owner::has_enough(tx, &realm.key, person)? => Ok(Err(RegistrationError::TooManyClients)),
         Some(Ok(person)) => Ok(Ok(Some(person))),
-        // A token that was given for something else proves nothing here, and does no harm where anybody may register.
+        // A token issued for another purpose is treated as anonymous, which is harmless where anyone may register.
         Some(Err(abort)) if who == Registrants::People || abort.denial().is_none() => Err(abort),
         None if who == Registrants::People => Ok(Err(RegistrationError::SignIn)),
         Some(Err(_)) | None => {

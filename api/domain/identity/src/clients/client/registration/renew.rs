@@ -1,4 +1,4 @@
-//! A new secret for a registered client.
+//! Secret rotation for a registered client.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -10,7 +10,8 @@ use crate::client::{self, ClientObject, ClientSecret, InvalidClient, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::{Decided, refuse};
 
-/// Replaces the secret of a client that the caller owns by `secret`, which must be fresh. The old one ceases to work at once.
+/// Replaces the secret of a client that the caller owns with `secret`, which must be fresh. The old secret stops
+/// working immediately.
 ///
 /// # Errors
 /// Inner: see [`RegistrationError`]; nothing is written then.
@@ -26,7 +27,7 @@ pub fn renew_secret(
         Err(refused) => return refuse(refused),
     };
     if !stored.row.auth_method()?.needs_secret() {
-        let why = "one that uses a secret";
+        let why = "a method that uses a secret";
         return refuse(InvalidClient { field: "token_endpoint_auth_method", why }.into());
     }
     if access::is_privileged_client(&stored.row)? {

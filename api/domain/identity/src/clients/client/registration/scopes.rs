@@ -1,4 +1,4 @@
-//! The scopes of clients that register themselves.
+//! The scopes available to dynamically registered clients.
 
 use raft_store_core::Abort;
 
@@ -9,24 +9,24 @@ use crate::realm_scope::KnownScope;
 use crate::scope::system::{Power, SYSTEM_SCOPES};
 use crate::scope::{Held, Scope, ScopeList, canonical};
 
-/// The scope for groups in the WLCG profile. Like `profile` it tells who somebody is.
+/// The scope for groups in the WLCG profile. Like `profile`, it only describes the user.
 const GROUPS: &str = "wlcg.groups";
 
-/// The scopes that are left of those a client asks for.
+/// The scopes that a client requested, split into granted and rejected ones.
 pub(super) struct Chosen {
     pub(super) given: ScopeList,
-    /// Those that only an operator can give it.
+    /// The scopes that only an operator can give to the client.
     pub(super) refused: ScopeList,
 }
 
-/// Whether a realm may offer a scope to clients that register themselves: none that has power over the realm or a
-/// person's account, and none that INDIGO IAM restricts to administrators.
+/// Whether a realm may offer a scope to self-registering clients. It may not if the scope gives privileges over the
+/// realm or a user's account, or if INDIGO IAM restricts it to administrators.
 pub(crate) fn offerable(scope: &Scope) -> bool {
     let restricted = SYSTEM_SCOPES.iter().any(|system| system.restricted && system.value == scope.as_str());
     !restricted && Power::of(scope.as_str()) == Power::None && canonical(scope, &[]).is_ok()
 }
 
-/// All that a client may have that registers itself.
+/// Returns all scopes that a self-registering client may have.
 fn offered(realm: &Realm, known: &[KnownScope]) -> Result<ScopeList, Abort> {
     let open = known.iter().filter(|scope| !scope.restricted).map(|scope| scope.value.as_str());
     let all = open.chain([GROUPS, realm.registration_scopes.as_str()]).collect::<Vec<_>>().join(" ");
@@ -41,8 +41,8 @@ pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeLis
     Ok(scopes.iter().all(|scope| offered.allow(scope)))
 }
 
-/// Chooses among the scopes that a client requests. It may keep those that it holds, since an operator may have granted them.
-/// If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
+/// Decides which of the requested scopes a client gets. It may keep those that it holds, since an operator may have
+/// granted them. If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
 pub(super) fn choose(
     realm: &Realm,
     known: &[KnownScope],
@@ -67,7 +67,7 @@ pub(super) fn choose(
     let wider = Held::new(&refused, &realm.path_scopes);
     given.extend(held.iter().filter(|scope| wider.allow(scope)).cloned());
     if given.is_empty() {
-        let why = "only an operator can give these to a client";
+        let why = "only an operator can give these scopes to a client";
         return Ok(Err(InvalidClient { field: "scope", why }));
     }
     Ok(Ok(Chosen { given: given.into_iter().collect(), refused }))

@@ -6,8 +6,8 @@ use crate::access;
 use crate::client::{Client, ClientNotBefore, InvalidClient};
 use crate::ids::{ClientId, RealmId};
 
-/// Checks a registration or an update that no administrator makes, and revokes the tokens of a client that joins a sector:
-/// its refresh tokens would yield that sector's subjects.
+/// Checks a registration or update that is not made by an administrator. Revokes the tokens of a client that joins a
+/// sector, because its refresh tokens would yield that sector's subjects.
 pub(super) fn enforce(
     tx: &mut Tx<'_>,
     key: (&RealmId, &ClientId),

@@ -1,4 +1,4 @@
-//! Who may register what, and who manages it.
+//! Tests of which callers may register and manage clients.
 
 use std::net::IpAddr;
 
@@ -19,7 +19,7 @@ use crate::user;
 pub(super) const ANNA: UserId = UserId([1; 16]);
 pub(super) const BEN: UserId = UserId([2; 16]);
 
-/// A realm where these may register clients, with Anna and Ben.
+/// Creates a realm with the users Anna and Ben, in which these registrants may register clients.
 pub(super) fn open_to(who: Registrants) -> World {
     let mut realm = new_realm("vo");
     realm.settings.client_registration = who;
@@ -188,7 +188,7 @@ fn a_registration_token_manages_its_client_alone() {
     assert_eq!(world.events().last().unwrap()["actor"], json!({"kind": "client", "id": one.id.as_str()}));
 }
 
-/// A client whose answer was lost has to be able to try again.
+/// A client whose response was lost must be able to retry.
 #[test]
 fn a_replaced_registration_token_works_until_the_next_is_used() {
     let world = open_to(Registrants::Anyone);
@@ -278,7 +278,7 @@ fn a_person_has_a_hundred_clients_at_most() {
     assert!(add(&world, &web(), &signed_in(&world, BEN)).is_ok());
 }
 
-/// Behind one address there may be a whole institute.
+/// One IP address may stand for a whole institution.
 #[test]
 fn an_address_registers_five_hundred_clients_an_hour() {
     let world = open_to(Registrants::Anyone);
@@ -306,7 +306,7 @@ fn a_public_client_that_becomes_confidential_gets_a_secret() {
     assert!(world.present(client.id.as_str(), Some(secret.reveal()), AuthMethod::ClientSecretPost).is_ok());
 }
 
-/// Tokens for something else prove nothing, and an ended session is no session.
+/// A token issued for another purpose is not accepted, and neither is a terminated session.
 #[test]
 fn what_has_ended_registers_nothing() {
     let world = open_to(Registrants::People);

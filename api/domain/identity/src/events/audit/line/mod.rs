@@ -1,8 +1,8 @@
-//! Audit events as lines of the log, with the fields of INDIGO IAM's audit log in its order, and ours behind them.
+//! Formats audit events as log lines: the fields of INDIGO IAM's audit log in its order, followed by Woad's own.
 //!
-//! A chain has no names of people, so that deleting a person removes them everywhere. A line has the names that INDIGO's has.
-//! They are looked up while the transaction is evaluated: after its commit a deleted person has none any more. What is read
-//! for them is not guarded, so that no transaction conflicts because of the log.
+//! A chain stores no user names, so that deleting a user removes their name everywhere. A log line contains the names
+//! that INDIGO IAM's does. They are looked up while the transaction is evaluated, because a deleted user has no name
+//! after the commit. These reads are unguarded, so that logging never causes a conflict.
 
 mod named;
 mod types;
@@ -19,16 +19,16 @@ use types::{EventType, Fields};
 
 pub(super) use types::is_known;
 
-/// What INDIGO writes where nobody is logged in.
+/// The principal that INDIGO IAM logs when no user is authenticated.
 const NOBODY: &str = "<unknown>";
 
-/// An event of a transaction that is not committed yet.
+/// The log line for an event of a transaction that is not committed yet.
 #[derive(Debug)]
 pub struct Line(Map<String, Value>);
 
 impl Line {
-    /// The line as JSON, without a line break. `commit` is the revision of the transaction, which the event has as `index` in
-    /// its chain.
+    /// Serializes the line as JSON, without a line break. `commit` is the revision of the transaction, which is also
+    /// the event's `index` in its chain.
     #[must_use]
     pub fn text(mut self, commit: Revision) -> String {
         self.0.insert("index".to_owned(), commit.0.into());
@@ -36,7 +36,7 @@ impl Line {
     }
 }
 
-/// The lines of the events that a transaction is about to write. A name that can't be read is left out.
+/// Builds the log lines for the events that a transaction is about to write. A name that cannot be read is omitted.
 #[must_use]
 pub fn lines(evaluated: Evaluated<'_, '_>) -> Vec<Line> {
     let now = evaluated.before().now();
@@ -61,7 +61,7 @@ fn line(evaluated: Evaluated<'_, '_>, chain: &str, said: &Said<'_>, now: Timesta
         add(name, value);
     }
     add("source", (&*said.what).into());
-    // Log stores want one type for a field: the store's own events have text, all others an object.
+    // Log stores need one type per field: the store's own events have text here, all others an object.
     let changes = if said.changes.is_string() { "detail" } else { "changes" };
     let ours = [
         ("realm", json!(chain)),
@@ -78,14 +78,14 @@ fn line(evaluated: Evaluated<'_, '_>, chain: &str, said: &Said<'_>, now: Timesta
     Line(line)
 }
 
-/// A moment as all lines of the log have it, in RFC 3339's form.
+/// Formats a timestamp in RFC 3339 form, like all other log lines.
 fn moment(at: Timestamp) -> String {
     let form = format_description!("[year]-[month]-[day]T[hour]:[minute]:[second].[subsecond digits:3]Z");
     let at = OffsetDateTime::from_unix_timestamp_nanos(i128::from(at.0) * 1_000_000);
     at.ok().and_then(|at| at.format(form).ok()).unwrap_or_default()
 }
 
-/// The fields that the event has of its own.
+/// Returns the fields that are specific to the event's type.
 fn own_fields(names: &Names<'_, '_>, row: &EventType, said: &Said<'_>, principal: &str) -> Vec<(&'static str, Value)> {
     let detail = |member| said.changes.get(member).unwrap_or(&Value::Null);
     let account = |id: &str| UserId::parse(id).ok().map(|id| ("account", names.account(id)));
@@ -98,7 +98,7 @@ fn own_fields(names: &Names<'_, '_>, row: &EventType, said: &Said<'_>, principal
         Fields::None => [None, None, None],
         Fields::Account => [about(), None, None],
         Fields::Holder => {
-            // A client's token is about the client.
+            // The subject of a client's own token is the client, not a user.
             let person = [detail("user"), detail("sub")].into_iter().find_map(Value::as_str);
             [person.filter(|id| names.user(id).is_some()).and_then(account), None, None]
         }
@@ -114,7 +114,7 @@ fn own_fields(names: &Names<'_, '_>, row: &EventType, said: &Said<'_>, principal
         Fields::Policy => [field("policy", names.policy(&said.object)), None, None],
         Fields::SignIn => {
             let details = json!({ "remoteAddress": said.address, "sessionId": detail("session") });
-            // Spring's name for a person who has signed in at a form.
+            // Spring Security's event name for a form login.
             let spring = "InteractiveAuthenticationSuccessEvent";
             let event = json!({ "principal": principal, "type": spring, "details": details });
             [field("sourceEvent", event), about(), None]
@@ -123,14 +123,14 @@ fn own_fields(names: &Names<'_, '_>, row: &EventType, said: &Said<'_>, principal
     fields.into_iter().flatten().collect()
 }
 
-/// The row's message with names in it.
+/// Fills in the names in the event type's message template.
 fn message(row: &EventType, said: &Said<'_>, own: &[(&'static str, Value)]) -> String {
     let name = |field: &str| {
         let value = own.iter().find(|(name, _)| *name == field).map(|(_, value)| value);
-        // Who has no name any more has an id.
+        // Fall back to the id if the name no longer exists.
         value.and_then(|value| ["name", "uuid"].iter().find_map(|part| value.get(part)?.as_str())).unwrap_or(NOBODY)
     };
-    // Only the row has places for names. A name that has braces itself stays as it is.
+    // Only the template is scanned for placeholders, so a name that contains braces is left unchanged.
     let mut out = String::new();
     for part in row.message.split_inclusive('}') {
         let (before, place) = part.split_once('{').unwrap_or((part, ""));

@@ -1,4 +1,4 @@
-//! The people, clients and groups that an event names, as the log shows them with INDIGO's fields.
+//! Resolves the users, clients and groups that an event refers to, in the format of INDIGO IAM's log fields.
 
 use raft_store_core::{Evaluated, Read, Table};
 use serde_json::{Value, json};
@@ -9,10 +9,10 @@ use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{PolicyId, ScopePolicies, Selector};
 use crate::user::{User, Users};
 
-/// Looks in a realm as a transaction finds and leaves it.
+/// Looks up a realm's records as they are before and after a transaction.
 pub(super) struct Names<'t, 'v> {
     evaluated: Evaluated<'t, 'v>,
-    /// `None`: the event is the cluster's.
+    /// `None` for an event of the cluster.
     realm: Option<RealmId>,
 }
 
@@ -25,7 +25,7 @@ impl<'t, 'v> Names<'t, 'v> {
         Some(self.evaluated.before().get::<T>(key).ok()??.row)
     }
 
-    /// The record that the transaction leaves. If it leaves none: the one that it found.
+    /// Returns the record as the transaction leaves it or, if it writes none, as it was before.
     fn row<T: Table>(&self, key: &T::Key) -> Option<T::Row> {
         self.evaluated.written::<T>(key).ok().flatten().or_else(|| self.before::<T>(key))
     }
@@ -34,11 +34,11 @@ impl<'t, 'v> Names<'t, 'v> {
         self.before::<Users>(&(self.realm.clone()?, UserId::parse(id).ok()?))
     }
 
-    /// A user name; `None`: no such person.
+    /// Returns a user's name, or `None` if the user does not exist.
     pub(super) fn user(&self, id: &str) -> Option<String> {
         let key = (self.realm.clone()?, UserId::parse(id).ok()?);
         let written = self.evaluated.written::<Users>(&key).ok().flatten();
-        // A person whose deletion is under way has no name any more.
+        // A user whose deletion is in progress no longer has a name.
         let row = written.filter(|row| !row.user_name.is_empty()).or_else(|| self.before::<Users>(&key));
         Some(row?.user_name).filter(|name| !name.is_empty())
     }
@@ -52,7 +52,7 @@ impl<'t, 'v> Names<'t, 'v> {
         json!({ "uuid": id, "name": self.user_before(id).map(|row| row.user_name) })
     }
 
-    /// When an account was to end before, ms; null: never.
+    /// Returns the account's previous end time in milliseconds, or null if it had none.
     pub(super) fn previous_end(&self, id: &str) -> Value {
         self.user_before(id).map(|row| row.end_time_ms).filter(|end| *end != 0).into()
     }

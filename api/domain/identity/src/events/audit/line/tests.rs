@@ -17,7 +17,7 @@ use crate::user::{self, NewUser, Provenance, UserPatch};
 const ALICE: UserId = UserId([1; 16]);
 const GROUP: GroupId = GroupId([2; 16]);
 
-/// Runs a transaction; the lines of its events.
+/// Runs a transaction and returns the log lines of its events.
 fn told<T>(world: &World, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>, Abort>) -> Vec<Value> {
     let mut told = Vec::new();
     let run = world.store.run(|tx| {
@@ -29,7 +29,7 @@ fn told<T>(world: &World, mut f: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<T>
     told.into_iter().map(|line| serde_json::from_str(&line.text(Revision(7))).unwrap()).collect()
 }
 
-/// The same of a transaction that writes one event.
+/// Runs a transaction that writes exactly one event, and returns its log line.
 fn line<T, E>(world: &World, f: impl FnMut(&mut Tx<'_>) -> Decided<T, E>) -> Value {
     let told = told(world, f);
     let [line] = told.as_slice() else { panic!("{told:?}") };
@@ -132,7 +132,7 @@ fn every_event_has_a_type() {
     assert_eq!(rows.len(), TYPES.len(), "a row is there twice");
 }
 
-/// The table of docs/audit.md.
+/// Checks the table in docs/audit.md.
 #[test]
 fn the_manual_lists_every_type() {
     let mut wanted = String::new();

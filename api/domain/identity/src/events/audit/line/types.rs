@@ -1,28 +1,29 @@
-//! The type of each audit event in the log: INDIGO IAM's name where it has such an event, else one in the same style.
+//! The log type of each audit event: INDIGO IAM's name where it has such an event, otherwise one in the same style.
 
-/// How an event is written as a line.
+/// The description of how an event is written as a log line.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct EventType {
-    /// Our name of the event. Behind a space: the kind in its details for which this row is.
+    /// Woad's name for the event, optionally followed by a space and the `kind` in its details to which this row
+    /// applies.
     pub(super) event: &'static str,
-    /// `@type`.
+    /// The value of `@type`.
     pub(super) name: &'static str,
-    /// `category`. INDIGO has none for `AUDIT`, `CLUSTER`, `REALM` and `VO`.
+    /// The value of `category`. INDIGO IAM has no `AUDIT`, `CLUSTER`, `REALM` or `VO`.
     pub(super) category: &'static str,
-    /// Its own fields.
+    /// The fields that are specific to this event.
     pub(super) fields: Fields,
-    /// `message`; `{account}`, `{group}`, `{object}` and `{event}` stand for their names.
+    /// The template for `message`. `{account}`, `{group}`, `{object}` and `{event}` are replaced by their names.
     pub(super) message: &'static str,
 }
 
-/// The fields that an event has of its own, named and ordered as INDIGO's.
+/// The event-specific fields, named and ordered as in INDIGO IAM.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fields {
-    /// None.
+    /// No fields.
     None,
-    /// `account`: the person that it is about, if it is about one.
+    /// `account`: the event's object, if that is a user.
     Account,
-    /// `account`: the person whose token it was, if it was a person's.
+    /// `account`: the token's user, if it had one.
     Holder,
     /// `account`, `previousAccount`.
     Replaced,
@@ -32,7 +33,8 @@ pub(super) enum Fields {
     Authority,
     /// `account`, and `updaterType` with this value.
     Updater(&'static str),
-    /// The same and `group`. It is about a group, and names the person in its details.
+    /// `account`, `updaterType` with this value, and `group`. The event's object is the group, and its details name the
+    /// user.
     Membership(&'static str),
     /// `group`.
     Group,
@@ -44,12 +46,12 @@ pub(super) enum Fields {
     Owner,
     /// `policy`.
     Policy,
-    /// `sourceEvent`, and ours: `account`.
+    /// `sourceEvent`, and Woad's own `account`.
     SignIn,
 }
 
 impl Fields {
-    /// Their names, in order.
+    /// Returns the field names, in order.
     #[cfg(test)]
     pub(super) const fn names(self) -> &'static [&'static str] {
         match self {
@@ -70,11 +72,11 @@ impl Fields {
     }
 }
 
-/// The type of an event without a row. A test checks that there is none.
+/// The type of an event that has no row. A test checks that no such event exists.
 const OTHER: EventType =
     EventType { event: "", name: "AuditEvent", category: "NONE", fields: Fields::None, message: "{event}" };
 
-/// How an event of this name is written, whose details name this kind.
+/// Returns the type of the event with this name and with this `kind` in its details.
 pub(super) fn of(event: &str, kind: Option<&str>) -> &'static EventType {
     let is_of = |row: &&EventType| match row.event.split_once(' ') {
         Some((name, only)) => name == event && Some(only) == kind,
@@ -83,7 +85,7 @@ pub(super) fn of(event: &str, kind: Option<&str>) -> &'static EventType {
     TYPES.iter().find(is_of).unwrap_or(&OTHER)
 }
 
-/// Whether there is an event of this name or, where it ends with a dot, one that begins so.
+/// Whether an event has this name or, if `name` ends with a dot, this prefix.
 pub(in crate::events::audit) fn is_known(name: &str) -> bool {
     let names = || TYPES.iter().filter_map(|row| row.event.split(' ').next());
     if name.ends_with('.') { names().any(|event| event.starts_with(name)) } else { names().any(|event| event == name) }
@@ -91,7 +93,7 @@ pub(in crate::events::audit) fn is_known(name: &str) -> bool {
 
 macro_rules! types {
     ($($event:literal $name:literal $category:ident $fields:ident$(($updater:literal))? $message:literal,)+) => {
-        /// Every event there is.
+        /// All event types.
         pub(super) const TYPES: &[EventType] = &[$(EventType {
             event: $event,
             name: $name,

@@ -1,4 +1,4 @@
-//! Issuing an authorization code, or denying the request.
+//! Issues an authorization code, or denies the request.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,25 +17,25 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::{Decided, backchannel, binding, refuse};
 
-/// What the user approved on the consent page.
+/// The user's approval on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Approval {
     /// The scopes that the page showed.
     pub shown: ScopeList,
-    /// How long the approval is remembered.
+    /// How long the consent is remembered.
     pub remember: Remember,
 }
 
 /// The consent on which a code is issued.
 #[derive(Clone, Copy, Debug)]
 pub enum Consented<'a> {
-    /// A remembered approval, or one that the organisation gave for everybody.
+    /// A remembered consent, or one that the organisation has given for all users.
     Before,
-    /// The user has just been asked, and approved this.
+    /// The user has just been asked, and gave this approval.
     Now(&'a Approval),
 }
 
-/// Fresh random bytes for a code.
+/// Fresh random bytes for an authorization code.
 #[derive(Clone)]
 pub struct CodeSeed {
     /// The code.
@@ -50,12 +50,12 @@ impl std::fmt::Debug for CodeSeed {
     }
 }
 
-/// Evaluates the request again, and issues a code if nothing more is needed. Read session and realm in this
-/// transaction.
+/// Evaluates the request again, and issues a code if no further step is needed. The session and the realm must be read
+/// in this transaction.
 ///
 /// # Errors
-/// Inner: what is needed first, never [`Evaluation::Grant`]. [`Evaluation::Consent`] after the user was asked means
-/// that other scopes would be granted than the page showed. Outer: when storage fails.
+/// Inner error: the step that is needed first, never [`Evaluation::Grant`]. [`Evaluation::Consent`] after the user was
+/// asked means that the scopes to be granted differ from those that the page showed. Outer error: when storage fails.
 pub fn approve(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -113,7 +113,7 @@ pub fn approve(
     Ok(TxDecision::Commit(Ok(granted.target.answer(&[("code", code.reveal())]))))
 }
 
-/// Records the user's approval.
+/// Records the user's consent.
 fn give(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -136,8 +136,8 @@ fn give(
     allowed.record(tx, "consent.give", &user.to_string(), changes)
 }
 
-/// Where the browser goes when the user denies the request: to the client, with `access_denied`, or to a page of ours
-/// when the client must not be told.
+/// Decides where the browser goes when the user denies the request: to the client with `access_denied`, or to an error
+/// page if the client must not be notified.
 ///
 /// # Errors
 /// When storage fails.

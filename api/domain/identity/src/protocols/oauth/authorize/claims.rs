@@ -1,35 +1,35 @@
-//! The `claims` parameter (OpenID Connect Core §5.5). Claims are released by scope: a claim that is asked for by itself asks for
-//! a scope that brings no other, so that the person is asked for all that will be told.
+//! The `claims` parameter (OpenID Connect Core §5.5). Claims are released by scope: a request for an individual claim
+//! maps to a scope that releases no other claim, so that the user consents to everything that will be released.
 
 use serde_json::{Map, Value};
 
 use crate::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, telling};
 
-/// Longest value that is looked at, in bytes.
+/// Maximum length of the parameter, in bytes.
 const MAX_LEN: usize = 8 * 1024;
-/// Deepest nesting: the parameter's own form has three levels, and a claim's `values` may be structured.
+/// Maximum nesting depth. The parameter itself has three levels, and a claim's `values` may be structured.
 const MAX_DEPTH: usize = 8;
 
-/// What a request's `claims` ask for.
+/// The parsed `claims` parameter of a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AskedClaims {
-    /// The one person it is for.
+    /// The subject of the only user that the request is for.
     pub(super) subject: Option<String>,
-    /// Whether `auth_time` is wanted.
+    /// Whether `auth_time` is requested.
     pub(super) auth_time: bool,
-    /// The values of `acr` that are wanted, the preferred one first.
+    /// The requested `acr` values, in order of preference.
     pub(super) acr: Vec<String>,
-    /// Whether no other will do (§5.5.1.1).
+    /// Whether one of these `acr` values is essential (§5.5.1.1).
     pub(super) acr_essential: bool,
-    /// The scopes that bring the claims, often with others.
+    /// The scopes that release the claims, often together with others.
     pub(super) scopes: ScopeList,
-    /// The scopes that bring as little beside the claims as possible.
+    /// The scopes that release the claims and as little else as possible.
     pub(super) least: ScopeList,
-    /// Where the claims are wanted.
+    /// The destinations of the claims: the ID token or the `UserInfo` response.
     pub(super) destinations: ClaimDestinations,
 }
 
-/// The scope that brings a claim about a person; `None`: there is no such claim, or it is always told.
+/// Returns the scope that releases a claim about a user, or `None` if the claim does not exist or is always released.
 fn scope_of(claim: &str) -> Option<&'static str> {
     if let Some((_, scope)) = SINGLE_CLAIMS.into_iter().find(|(name, _)| *name == claim) {
         return Some(scope);
@@ -50,7 +50,7 @@ fn scope_of(claim: &str) -> Option<&'static str> {
 }
 
 impl AskedClaims {
-    /// Parses the parameter; `None` when it is none.
+    /// Parses the parameter. Returns `None` if it is malformed.
     pub(super) fn parse(text: &str) -> Option<Self> {
         if text.len() > MAX_LEN || depth(text) > MAX_DEPTH {
             return None;
@@ -78,7 +78,8 @@ impl AskedClaims {
     }
 }
 
-/// One member: an object whose members are null or objects. `None` when it is anything else.
+/// Returns one member of the parameter, which must be an object whose members are null or objects. Returns `None` for
+/// anything else.
 fn section(all: &Map<String, Value>, name: &str) -> Option<Map<String, Value>> {
     match all.get(name) {
         None | Some(Value::Null) => Some(Map::new()),
@@ -89,7 +90,7 @@ fn section(all: &Map<String, Value>, name: &str) -> Option<Map<String, Value>> {
     }
 }
 
-/// The deepest nesting that a text could have, before anyone parses it.
+/// Returns the greatest nesting depth that a JSON text could have, without parsing it.
 fn depth(text: &str) -> usize {
     let (mut now, mut deepest) = (0_usize, 0);
     for byte in text.bytes() {

@@ -1,7 +1,8 @@
-//! What can be wrong with an authorization request, and who is told.
+//! Errors in an authorization request, and whether they are reported to the user or the client.
 //!
-//! As long as it is not certain that the redirect URI is the client's, the person is told, on a page of ours: whoever
-//! wrote the link must not be able to send anybody anywhere. After that the client is told, by redirect.
+//! Until the redirect URI is known to belong to the client, errors are shown to the user on a Woad page, so that the
+//! author of a link cannot redirect users to an arbitrary site. After that, errors are returned to the client by
+//! redirect.
 
 use super::target::Address;
 use crate::client::RequestObjectFault;
@@ -9,104 +10,104 @@ use crate::ids::ClientId;
 use crate::obstacle::{Obstacle, Stopped};
 use crate::token::IssueRefused;
 
-/// What only the person is told.
+/// An error that is shown only to the user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PageFault {
-    /// No `client_id`.
+    /// The request has no `client_id`.
     #[error("client_id is missing")]
     ClientMissing,
-    /// No client of this id.
+    /// No client has this id.
     #[error("client_id is unknown")]
     ClientUnknown,
     /// The client is disabled.
     #[error("the client is suspended")]
     ClientSuspended,
-    /// `client_id` or `redirect_uri` stands twice.
+    /// `client_id` or `redirect_uri` appears more than once.
     #[error("{0} is repeated")]
     Repeated(&'static str),
-    /// No `redirect_uri`, and the client has not exactly one.
+    /// The request has no `redirect_uri`, and the client does not have exactly one.
     #[error("redirect_uri is missing")]
     RedirectMissing,
-    /// Not one of the client's.
+    /// The `redirect_uri` is not registered for the client.
     #[error("redirect_uri is not registered for this client")]
     RedirectUnknown,
-    /// A pushed request that has ended, has given its code, or is another client's or another browser's.
+    /// The pushed request has expired, was already used for a code, or belongs to another client or browser.
     #[error("request_uri is unknown, has expired or was used")]
     RequestGone,
 }
 
-/// What the client is told. The text holds nothing secret.
+/// An error that is returned to the client. Its message contains no secrets.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuthorizeError {
-    /// A parameter is missing, repeated or not well-formed.
+    /// A parameter is missing, repeated or malformed.
     #[error("{parameter}: {why}")]
     Parameter {
-        /// Which.
+        /// The parameter's name.
         parameter: &'static str,
-        /// What is wrong.
+        /// The problem with the parameter.
         why: &'static str,
     },
-    /// A parameter stands twice.
+    /// A parameter appears more than once.
     #[error("a parameter is repeated")]
     Repeated,
-    /// All together is more than a URL can carry onwards.
+    /// The request as a whole is too large to be passed on in a URL.
     #[error("the request is too large")]
     TooLarge,
-    /// Anything but `code`.
+    /// The `response_type` is not `code`.
     #[error("only response_type=code is supported")]
     ResponseType,
-    /// The client may not use codes.
+    /// The client may not use the authorization code grant.
     #[error("the client may not use the authorization code grant")]
     Unauthorized,
     /// The client must use PKCE.
     #[error("code_challenge is required for this client")]
     ChallengeMissing,
-    /// A request object where there can be none: at a device, twice, or in another.
+    /// A request object appears where none is allowed: in the device flow, twice, or inside another request object.
     #[error("request objects are not supported here")]
     Request,
-    /// A request object that counts for nothing.
+    /// The request object is invalid.
     #[error(transparent)]
     RequestObject(#[from] RequestObjectFault),
-    /// A request object by reference: nothing is fetched.
-    #[error("request_uri is not supported, but for that of a pushed request")]
+    /// A request object is passed by reference, but Woad never fetches one.
+    #[error("request_uri is supported only for pushed authorization requests")]
     RequestUri,
-    /// The `registration` parameter.
+    /// The request has the unsupported `registration` parameter.
     #[error("registration is not supported")]
     Registration,
-    /// The scopes.
+    /// The requested scopes are invalid.
     #[error("{0}")]
     Scope(String),
-    /// The audience.
+    /// The requested audience is invalid.
     #[error("{0}")]
     Target(String),
-    /// The person, or the realm, said no.
+    /// The user or the realm denied the request.
     #[error("access denied")]
     Denied,
-    /// `prompt=none`, and nobody is signed in, or not the one that is meant, or too long ago.
+    /// With `prompt=none`: no user is signed in, another user than the requested one is, or the sign-in is too old.
     #[error("sign-in is required")]
     LoginRequired,
-    /// Somebody signed in for this request, and not the one that is meant.
-    #[error("another person signed in than the one that is meant")]
+    /// A user signed in for this request, but not the requested one.
+    #[error("the user who signed in is not the requested user")]
     OtherPerson,
-    /// `prompt=none`, and the person must be asked.
-    #[error("approval is required")]
+    /// With `prompt=none`: the user's consent is needed.
+    #[error("consent is required")]
     ConsentRequired,
-    /// The person has to sign the realm's rules of use, and `prompt=none` shows them no page.
-    #[error("the rules of use have to be signed")]
+    /// The user must sign the realm's acceptable use policy, but `prompt=none` allows no page for that.
+    #[error("the acceptable use policy must be signed")]
     RulesUnsigned,
-    /// The session lacks a second factor, and `prompt=none` shows no page that asks for it.
+    /// The session lacks a second factor, but `prompt=none` allows no page that asks for it.
     #[error("a second factor is required")]
     SecondFactor,
-    /// The request insists on an `acr` that the sign-in does not have.
-    #[error("the sign-in does not have the authentication context class that is essential")]
+    /// The request requires an `acr` that the sign-in does not have.
+    #[error("the sign-in does not meet the essential authentication context class")]
     UnmetAcr,
-    /// A profile that is not served, a token that would be too large.
+    /// No token can be issued, for example because the profile is not supported or the token would be too large.
     #[error("{0}")]
     Refused(String),
 }
 
 impl AuthorizeError {
-    /// The `error` parameter.
+    /// Returns the value of the `error` parameter.
     #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
@@ -147,19 +148,20 @@ impl From<IssueRefused> for AuthorizeError {
     }
 }
 
-/// A fault of a request that says whom it is from. Whether the client may be told is [`super::refused`]'s to find out.
+/// An error in a request that identifies its client. [`super::refused`] decides whether it may be returned to that
+/// client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RedirectFault {
     pub(super) client_id: ClientId,
     pub(super) redirect_uri: Option<String>,
     pub(super) state: Option<String>,
     pub(super) form_post: bool,
-    /// What is wrong.
+    /// The error to report.
     pub error: AuthorizeError,
 }
 
 impl RedirectFault {
-    /// Another fault of the same request.
+    /// Replaces the error with another one for the same request.
     pub(super) fn with(self, error: AuthorizeError) -> RequestFault {
         RequestFault::Redirect(Box::new(Self { error, ..self }))
     }
@@ -174,13 +176,13 @@ impl RedirectFault {
     }
 }
 
-/// A fault of a request by itself.
+/// An error that is found in a request by itself, without stored state.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestFault {
-    /// Only the person is told.
+    /// The error is shown only to the user.
     #[error(transparent)]
     Page(#[from] PageFault),
-    /// The client is told, if it is one.
+    /// The error is returned to the client, if that client is valid.
     #[error("{}", .0.error)]
     Redirect(Box<RedirectFault>),
 }

@@ -1,4 +1,4 @@
-//! Decides what to do with an authorization request: sign in, ask for consent, grant, or refuse.
+//! Decides the next step for an authorization request: sign in, ask for consent, grant, or reject.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -17,59 +17,59 @@ use crate::session::{Acr, LiveSession};
 use crate::token::{self, IssueRefused, Preview};
 use crate::{access, backchannel, consent, factor};
 
-/// What comes next.
+/// The next step for an authorization request.
 #[derive(Clone, Debug)]
 pub enum Evaluation {
-    /// The person is told, on a page of ours.
+    /// The error is shown to the user on a Woad page.
     Refused(PageFault),
-    /// The client is told, by redirect.
+    /// The error is returned to the client by redirect.
     RedirectError {
-        /// Where to.
+        /// The URL to redirect to.
         url: RedirectUrl,
         /// The cause, for the log.
         error: AuthorizeError,
     },
-    /// The person must sign in.
+    /// The user must sign in.
     Login(Box<LoginAsk>),
-    /// The person is signed in, and must show a second factor, or add one.
+    /// The user is signed in, but must present or add a second factor.
     SecondFactor,
-    /// The person is signed in, and must sign the realm's rules of use.
+    /// The user is signed in, but must sign the realm's acceptable use policy.
     Rules,
-    /// The person must be asked.
+    /// The user must be asked for consent.
     Consent(Box<ConsentAsk>),
     /// Nothing more is needed: [`super::approve`] issues the code.
     Grant(Box<Granted>),
 }
 
-/// For the login page.
+/// The data for the login page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoginAsk {
-    /// For whom they sign in.
+    /// The client that the user signs in to.
     pub client: Stored<Clients>,
-    /// The user whom the client expects (`login_hint`). Not to be trusted: anybody can write it.
+    /// The user whom the client expects (`login_hint`). This is untrusted input.
     pub hint: Option<String>,
-    /// Languages the client would like. Anybody can write anything here.
+    /// The client's preferred languages. This is untrusted input.
     pub ui_locales: Option<String>,
 }
 
-/// For the consent page.
+/// The data for the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConsentAsk {
     /// The client.
     pub client: Stored<Clients>,
-    /// Where the answer will go.
+    /// The URI that the response will be sent to.
     pub redirect_uri: String,
-    /// The scopes that it will get.
+    /// The scopes that the client will get.
     pub scopes: ScopeList,
-    /// For whom its tokens will be; empty: for anyone.
+    /// The audience of the client's tokens; empty if they are unrestricted.
     pub audience: Vec<String>,
-    /// Whether the approval can be remembered: else they are asked each time.
+    /// Whether the consent can be remembered. Otherwise the user is asked each time.
     pub may_be_remembered: bool,
-    /// Languages the client would like. Anybody can write anything here.
+    /// The client's preferred languages. This is untrusted input.
     pub ui_locales: Option<String>,
 }
 
-/// What is granted, without asking.
+/// A grant that can be issued without further interaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Granted {
     /// The content of the consent page, if it were shown.
@@ -78,19 +78,19 @@ pub struct Granted {
     pub(super) target: Target,
 }
 
-/// A request at the browser of somebody, or of nobody yet.
+/// An authorization request together with the state of the browser that presents it.
 #[derive(Clone, Copy, Debug)]
 pub struct Arrival<'a> {
     /// The request.
     pub request: &'a AuthorizationRequest,
-    /// The browser's session, read with everything else.
+    /// The browser's session, if any, read from the same state as everything else.
     pub session: Option<&'a LiveSession>,
-    /// When the request's continuation was issued, if it comes back in one: a sign-in after that is one for this
-    /// request.
+    /// When the request's continuation was issued, if the request returns in one. A sign-in after that time was made
+    /// for this request.
     pub login_after_ms: Option<u64>,
 }
 
-/// The answer to an invalid request: the client is told of the error if the redirect URI is its own.
+/// Decides the response to an invalid request. The error is returned to the client only if the redirect URI is its own.
 ///
 /// # Errors
 /// When storage fails.
@@ -101,11 +101,11 @@ pub fn refused(read: &impl Read, realm: &Stored<Realms>, fault: &RedirectFault) 
     })
 }
 
-/// Where the answer to a request goes, if its client is one that may be told, and the redirect URI its own. A request
-/// for which this refuses is kept by no page of ours.
+/// Returns the URI that the response to a request goes to, if the client may receive responses and the redirect URI is
+/// its own. No Woad page keeps a request that this function rejects.
 ///
 /// # Errors
-/// Inner: what only the person is told. Outer: when storage fails.
+/// Inner error: an error that is shown only to the user. Outer error: when storage fails.
 pub fn destination(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -115,7 +115,8 @@ pub fn destination(
     Ok(found.map(|(_, target)| target.uri))
 }
 
-/// Tells the client of a well-formed request an error, if it is one and the redirect URI is its own.
+/// Rejects a well-formed request. The error is returned to the client if the client is valid and the redirect URI is
+/// its own.
 pub(super) fn turn_away(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -129,7 +130,7 @@ pub(super) fn turn_away(
     })
 }
 
-/// What comes next for a request. `read` must be linearizable.
+/// Decides the next step for a request. `read` must be linearizable.
 ///
 /// # Errors
 /// When storage fails.
@@ -137,7 +138,7 @@ pub fn evaluate(read: &impl Read, realm: &Stored<Realms>, arrival: &Arrival<'_>)
     evaluate_with(read, realm, arrival, false)
 }
 
-/// As [`evaluate`]; `asked`: the person has been asked, and said yes.
+/// Like [`evaluate`]. `asked` is `true` if the user has just given their consent.
 pub(super) fn evaluate_with(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -155,7 +156,7 @@ pub(super) fn evaluate_with(
     }
     let silent = request.prompts().has(Prompt::None);
     if arrival.session.is_some_and(|session| !is_meant(session, request) && signed_in_for(session, arrival)) {
-        // Asked again they would do the same again (OpenID Connect Core §3.1.2.1, id_token_hint).
+        // Prompting again would only lead to the same sign-in (OpenID Connect Core §3.1.2.1, id_token_hint).
         return Ok(target.error(AuthorizeError::OtherPerson));
     }
     let session = arrival.session.filter(|session| counts(read, &client.row, session, arrival));
@@ -182,7 +183,7 @@ pub(super) fn evaluate_with(
     let audience = request.audience();
     let at =
         consent::Place { user, client: &client.key.1, redirect_uri: &target.registered, audiences: audience.values() };
-    // An approval for everybody also stands for the one that offline_access needs (OpenID Connect Core §11).
+    // A consent for all users also serves as the consent that offline_access needs (OpenID Connect Core §11).
     let remembered = may_be_remembered
         && !request.prompts().has(Prompt::Consent)
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &at, &scopes)?);
@@ -210,7 +211,7 @@ pub(super) fn evaluate_with(
     })
 }
 
-/// Whether the client may ask like this.
+/// Checks that the client may make this request.
 pub(super) fn check_client(
     realm: &Realm,
     client: &Stored<Clients>,
@@ -218,7 +219,7 @@ pub(super) fn check_client(
     request: &AuthorizationRequest,
 ) -> Result<Result<(), AuthorizeError>, Abort> {
     let row = &client.row;
-    // A client that names no response types has the one of its grant (RFC 7591 §2).
+    // A client that specifies no response types has the one that matches its grant type (RFC 7591 §2).
     let code = row.response_types.is_empty() || row.response_types.contains(&ResponseType::Code.stored());
     if !code || !row.may_use(GrantType::AuthorizationCode) {
         return Ok(Err(AuthorizeError::Unauthorized));
@@ -236,19 +237,19 @@ pub(super) fn check_client(
     Ok(check_scopes(realm, row, request)?.map_err(AuthorizeError::from))
 }
 
-/// What is wrong with the way in which the request came, or in which its answer is to go.
+/// Returns the error, if any, in how the request was delivered or in how its response is to be returned.
 fn unfit_way(client: &Client, target: &Target, request: &AuthorizationRequest) -> Option<AuthorizeError> {
     let pushes = client.require_pushed_authorization_requests;
-    // Nobody has registered it, so each of its requests has to prove that it is its own.
+    // The client was registered automatically, so each request must prove that it comes from that client.
     let is_automatic = client.trust.as_ref().is_some_and(|trust| !trust.explicit);
     if pushes && request.pushed().is_none() {
-        Some(bad("request_uri", "this client has to push its requests"))
+        Some(bad("request_uri", "this client must use pushed authorization requests"))
     } else if pushes && request.redirect_uri().is_none() {
         Some(bad("redirect_uri", "missing"))
     } else if (client.require_signed_request_object || (is_automatic && request.pushed().is_none()))
         && !request.is_signed()
     {
-        Some(bad("request", "this client has to sign its requests"))
+        Some(bad("request", "this client must sign its requests"))
     } else if request.address().form_post && is_own_scheme(&target.registered) {
         Some(bad("response_mode", "form_post needs an http or https redirect URI"))
     } else {
@@ -256,8 +257,8 @@ fn unfit_way(client: &Client, target: &Target, request: &AuthorizationRequest) -
     }
 }
 
-/// Whether a session rests on enough for the client, the request and the realm's rules as they are now. A request can only ask for
-/// more than the other two: anybody can change it in the browser's address.
+/// Checks that a session's authentication satisfies the client, the request and the realm's current settings. A request
+/// can only raise the requirements of the other two, because anyone can change it in the browser's URL.
 pub(crate) fn check_level(
     read: &impl Read,
     realm: &Realm,
@@ -278,7 +279,7 @@ pub(crate) fn check_level(
     Ok(if request.accepts(Acr::of(session.amr())) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
 }
 
-/// Refuses what nobody could be granted, before anybody signs in for it.
+/// Rejects scopes that no user could be granted, before a user signs in for them.
 pub(crate) fn check_scopes(
     realm: &Realm,
     client: &Client,
@@ -288,7 +289,7 @@ pub(crate) fn check_scopes(
     Ok(offered.into_iter().try_for_each(|(_, held)| held).map_err(IssueRefused::from))
 }
 
-/// The scopes that a user can grant a client by this request; never none.
+/// Returns the scopes that a user can grant a client with this request. The list is never empty.
 pub(crate) fn grantable(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -306,17 +307,18 @@ pub(crate) fn grantable(
     })
 }
 
-/// Whether a session is of the person that the request is for, if it says.
+/// Returns whether a session belongs to the user that the request is for, if the request specifies one.
 fn is_meant(session: &LiveSession, request: &AuthorizationRequest) -> bool {
     request.subject().is_none_or(|subject| subject == session.user().key.1.to_string())
 }
 
-/// Whether somebody signed in after the request was made.
+/// Returns whether the user signed in after the request was made.
 fn signed_in_for(session: &LiveSession, arrival: &Arrival<'_>) -> bool {
     arrival.login_after_ms.is_some_and(|after| session.auth_time_ms() >= after)
 }
 
-/// Whether a session is of the person that is meant, and its sign-in recent enough for request and client.
+/// Returns whether a session belongs to the requested user, and its sign-in is recent enough for the request and the
+/// client.
 pub(crate) fn counts(read: &impl Read, client: &Client, session: &LiveSession, arrival: &Arrival<'_>) -> bool {
     let request = arrival.request;
     if !is_meant(session, request) {

@@ -1,8 +1,8 @@
-//! The authorization endpoint (RFC 6749 §4.1, OpenID Connect Core §3.1.2) without its HTTP.
+//! The logic of the authorization endpoint (RFC 6749 §4.1, OpenID Connect Core §3.1.2), without HTTP.
 //!
-//! [`Sent::parse`] checks a request as far as it goes by itself; [`evaluate`] says what comes next for
-//! this client and this person now; [`approve`] evaluates again in the transaction that issues the code, so that
-//! nothing that changed since the person looked goes unnoticed.
+//! [`Sent::parse`] validates a request as far as is possible without stored state. [`evaluate`] decides the next step
+//! for this client and user. [`approve`] evaluates the request again in the transaction that issues the code, so that
+//! no change since the user saw the consent page goes unnoticed.
 
 mod approve;
 mod claims;
@@ -35,5 +35,5 @@ pub use redirect::{PostedAnswer, RedirectUrl};
 pub use request::{AuthorizationRequest, MAX_REQUEST, ParsedRequest};
 pub use sent::{Sent, SignedRequest};
 
-/// How long a request waits for its person: long enough to find a password, too short to be forgotten in a tab.
+/// How long a request waits for its user: long enough to find a password, but too short to be forgotten in a tab.
 pub const MAX_WAIT: Duration = Duration::from_secs(3600);

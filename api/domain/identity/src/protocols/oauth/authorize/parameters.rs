@@ -1,14 +1,14 @@
-//! The parameters of an authorization request, one by one.
+//! Parses and validates the individual parameters of an authorization request.
 
 use super::error::AuthorizeError;
 use super::pkce;
 use crate::audience::{Audience, AudienceFault};
 use crate::client::ResponseType;
 
-/// Bytes of a hint: the longest name or address. A longer one is of no use, and is left out.
+/// Maximum size of a hint in bytes: the longest user name or email address. A longer hint is useless and is ignored.
 const MAX_HINT: usize = 256;
 
-/// The response mode in which the answer is posted.
+/// The response mode in which the response is sent by an HTML form post.
 pub(super) const FORM_POST: &str = "form_post";
 
 /// The decoded parameters of a request.
@@ -19,7 +19,7 @@ impl<'a> Parameters<'a> {
         self.0.iter().filter(|(known, _)| known == name).map(|(_, value)| value.as_str()).collect()
     }
 
-    /// A parameter without a value counts as not sent (RFC 6749 §3.1).
+    /// Returns a parameter's value. A parameter without a value is treated as omitted (RFC 6749 §3.1).
     pub(super) fn get(&self, name: &str) -> Option<&'a str> {
         self.all(name).into_iter().find(|value| !value.is_empty())
     }
@@ -33,7 +33,7 @@ pub(super) const fn bad(parameter: &'static str, why: &'static str) -> Authorize
     AuthorizeError::Parameter { parameter, why }
 }
 
-/// Parameters that ask for what is not done here, and that must not be overlooked.
+/// Rejects parameters that request unsupported features and must not be silently ignored.
 pub(super) fn check_unserved(parameters: &Parameters<'_>) -> Result<(), AuthorizeError> {
     if parameters.get("request_uri").is_some() {
         return Err(AuthorizeError::RequestUri);
@@ -77,12 +77,13 @@ pub(super) fn hint(parameters: &Parameters<'_>, name: &str) -> Option<String> {
 pub(super) fn audience(parameters: &Parameters<'_>) -> Result<Audience, AuthorizeError> {
     let all = |name| parameters.all(name);
     Audience::choose(&all("resource"), &all("aud"), &all("audience")).map_err(|fault| match fault {
-        AudienceFault::Malformed => bad("audience", "a character that is not allowed"),
+        AudienceFault::Malformed => bad("audience", "contains a character that is not allowed"),
         other => AuthorizeError::Target(other.to_string()),
     })
 }
 
-/// S256 alone: `plain`, also by leaving the method out, proves nothing to whoever reads the request.
+/// Parses the PKCE challenge. Only S256 is accepted: `plain`, which an omitted method also means, gives no protection
+/// against an attacker who can read the request.
 pub(super) fn challenge(parameters: &Parameters<'_>) -> Result<Option<String>, AuthorizeError> {
     match (parameters.get("code_challenge"), parameters.get("code_challenge_method")) {
         (None, None) => Ok(None),
@@ -95,5 +96,5 @@ pub(super) fn challenge(parameters: &Parameters<'_>) -> Result<Option<String>, A
 
 pub(super) fn max_age(text: &str) -> Result<u32, AuthorizeError> {
     let digits = text.len() <= 10 && text.bytes().all(|byte| byte.is_ascii_digit());
-    digits.then(|| text.parse().ok()).flatten().ok_or(bad("max_age", "not a number of seconds"))
+    digits.then(|| text.parse().ok()).flatten().ok_or(bad("max_age", "must be a number of seconds"))
 }

@@ -1,17 +1,17 @@
-//! Proof Key for Code Exchange (RFC 7636), S256 alone.
+//! Proof Key for Code Exchange (RFC 7636). Only the S256 method is supported.
 
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use subtle::ConstantTimeEq;
 
-/// Whether a text may be a challenge or a verifier: 43 to 128 unreserved characters (§4.1, §4.2).
+/// Returns whether `text` is a well-formed challenge or verifier: 43 to 128 unreserved characters (§4.1, §4.2).
 pub(crate) fn is_well_formed(text: &str) -> bool {
     let unreserved = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~');
     (43..=128).contains(&text.len()) && text.bytes().all(unreserved)
 }
 
-/// Whether a verifier is the one that a challenge was made from (§4.6).
+/// Returns whether the challenge was derived from this verifier (§4.6).
 pub(crate) fn fits(verifier: &str, challenge: &str) -> bool {
     let digest = digest(&SHA256, verifier.as_bytes());
     is_well_formed(verifier) && bool::from(BASE64_URL_SAFE_NO_PAD.encode(digest).as_bytes().ct_eq(challenge.as_bytes()))

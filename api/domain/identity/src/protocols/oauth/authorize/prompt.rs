@@ -1,22 +1,22 @@
 //! The `prompt` parameter (OpenID Connect Core §3.1.2.1).
 
-/// The parameter `prompt`: which pages the client wants to be shown.
+/// A value of the `prompt` parameter, which selects the pages that the client wants shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Prompt {
-    /// Nothing at all.
+    /// Show no page.
     None,
-    /// The login page, signed in or not.
+    /// Show the login page, even if the user is signed in.
     Login,
-    /// The consent page, approved or not.
+    /// Show the consent page, even if the user has already consented.
     Consent,
-    /// A choice among accounts: here, the login page.
+    /// Let the user select an account. Woad shows the login page.
     SelectAccount,
 }
 
 impl Prompt {
     const ALL: [Self; 4] = [Self::None, Self::Login, Self::Consent, Self::SelectAccount];
 
-    /// As it stands in the parameter.
+    /// Returns the value as it appears in the parameter.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -37,12 +37,12 @@ impl Prompt {
     }
 }
 
-/// The values of one request.
+/// The set of `prompt` values of one request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Prompts(u32);
 
 impl Prompts {
-    /// Parses the parameter. `None` for an unknown value, and for `none` beside another.
+    /// Parses the parameter. Returns `None` for an unknown value, or if `none` is combined with another value.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut bits = 0;
@@ -53,7 +53,7 @@ impl Prompts {
         alone.then_some(Self(bits))
     }
 
-    /// Whether this one is among them.
+    /// Returns whether the set contains `prompt`.
     #[must_use]
     pub const fn has(self, prompt: Prompt) -> bool {
         self.0 & prompt.bit() != 0

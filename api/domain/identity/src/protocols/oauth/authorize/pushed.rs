@@ -1,7 +1,7 @@
-//! Requests that clients push before they send the browser (RFC 9126).
+//! Pushed authorization requests (PAR, RFC 9126), which a client sends before it redirects the browser.
 //!
-//! A pushed request waits a short while for a browser. The first one that opens it keeps it for as long as a sign-in may take,
-//! through reloads. It goes with the one code that it gives.
+//! A pushed request is valid for a short time until a browser opens it. It is then bound to that browser for as long as
+//! a sign-in may take, and survives reloads. It is deleted when its single authorization code is issued.
 
 use std::fmt;
 
@@ -19,22 +19,22 @@ use crate::opaque::{OpaqueToken, TokenHash};
 use crate::realm::Realms;
 use crate::{Decided, refuse, restore, tables};
 
-/// What the address of a pushed request begins with.
+/// The prefix of a pushed request's `request_uri`.
 pub(super) const URN: &str = "urn:ietf:params:oauth:request_uri:";
-/// How long a pushed request waits for a browser, s.
+/// How long a pushed request is valid before a browser opens it, in seconds.
 pub const PUSHED_SECONDS: u64 = 90;
 
-/// A pushed request's record.
+/// The stored record of a pushed request.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct PushedRequest {
-    /// The request, encoded.
+    /// The encoded authorization request.
     #[prost(bytes = "vec", tag = "1")]
     pub request: Vec<u8>,
-    /// The hash of the token of the browser that has opened it; empty: none has.
+    /// The hash of the token of the browser that opened the request; empty if none has.
     #[prost(bytes = "vec", tag = "2")]
     pub browser: Vec<u8>,
-    /// When it ends, cluster time in ms.
+    /// Expiry time, in ms of cluster time.
     #[prost(uint64, tag = "3")]
     pub expires_ms: u64,
 }
@@ -45,7 +45,7 @@ impl fmt::Debug for PushedRequest {
     }
 }
 
-/// Pushed requests by realm and the hash of their address.
+/// Pushed requests by realm and the hash of their `request_uri`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PushedRequests;
 
@@ -62,7 +62,7 @@ impl Table for PushedRequests {
     }
 }
 
-/// The address of a pushed request, with the client that is said to have pushed it.
+/// The `request_uri` of a pushed request, with the client that is claimed to have pushed it.
 pub struct RequestUri {
     client: ClientId,
     hash: TokenHash,
@@ -74,11 +74,12 @@ impl RequestUri {
     }
 }
 
-/// Keeps a request of this client, if the authorization endpoint would take it, and returns its `request_uri`. `random` is fresh.
+/// Stores a client's request, if the authorization endpoint would accept it, and returns its `request_uri`. `random`
+/// must be fresh random bytes.
 ///
 /// # Errors
-/// Inner: see [`RequestFault`]; the client is told of either kind. Outer: when storage fails, or the cluster's upgrade is not
-/// finalised.
+/// Inner: see [`RequestFault`]; both kinds are reported to the client. Outer: when storage fails, or the cluster's
+/// upgrade is not finalised.
 pub fn push(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -93,7 +94,7 @@ pub fn push(
     let proved = client.possession().key();
     let request = request.pushed_as(&token.hash(), proved);
     if proved.is_some() && proved != request.dpop_key() {
-        return refuse(request.fault(client.id().clone(), bad("dpop_jkt", "not the key of the proof")));
+        return refuse(request.fault(client.id().clone(), bad("dpop_jkt", "does not match the key of the DPoP proof")));
     }
     let target = match Target::find(&realm.row, client.stored(), &request.address()) {
         Ok(target) => target,
@@ -109,7 +110,8 @@ pub fn push(
     Ok(TxDecision::Commit(Ok(format!("{URN}{}", token.reveal()))))
 }
 
-/// The record of a request that still waits. One from before a restore may have given its code since.
+/// Loads a request that is still pending. Requests from before a restore are ignored, because their code may have been
+/// issued since.
 fn waiting(read: &impl Read, realm: &RealmId, hash: TokenHash) -> Result<Option<PushedRequest>, Abort> {
     if read.level() < PushedRequests::SINCE {
         return Ok(None);
@@ -125,10 +127,10 @@ impl PushedRequest {
     }
 }
 
-/// Opens a pushed request in the browser that has the token of this hash.
+/// Opens a pushed request and binds it to the browser whose token has the hash `browser`.
 ///
 /// # Errors
-/// Inner: it has ended, or is another client's or another browser's. Outer: when storage fails.
+/// Inner: the request has expired or was used, or belongs to another client or browser. Outer: when storage fails.
 pub fn open_pushed(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -151,8 +153,8 @@ pub fn open_pushed(
     Ok(TxDecision::Commit(Ok(request)))
 }
 
-/// The request in a continuation's payload; `None`: there is none, or it was pushed and has ended, or `browser` is not the hash of
-/// the token of the browser that opened it.
+/// Returns the request in a continuation's payload. Returns `None` if the payload holds no request, or if it refers to
+/// a pushed request that is no longer pending or was not opened by the browser whose token has the hash `browser`.
 ///
 /// # Errors
 /// When storage fails.
@@ -169,7 +171,7 @@ pub fn resume(
     Ok(if is_own { Some(row.request()?.in_its_browser()) } else { None })
 }
 
-/// Uses a request up if it was pushed; `false`: it may give no code.
+/// Consumes the request if it was pushed. Returns `false` if no code may be issued for it.
 pub(super) fn take(tx: &mut Tx<'_>, realm: &RealmId, request: &AuthorizationRequest) -> Result<bool, Abort> {
     let Some(hash) = request.pushed() else { return Ok(true) };
     if !request.is_in_its_browser() || waiting(tx, realm, hash)?.is_none() {

@@ -1,46 +1,47 @@
-//! Where an answer goes: a registered redirect URI, with parameters added.
+//! Matches redirect URIs, and builds the authorization response from a registered URI and the response parameters.
 
 use std::fmt;
 
-/// The hosts whose port a request may choose (RFC 8252 §7.3).
+/// The loopback hosts, for which a request may choose any port (RFC 8252 §7.3).
 const LOOPBACK: [&str; 2] = ["http://127.0.0.1", "http://[::1]"];
-/// The name for them, which many desktop programs use. It may lead elsewhere, so it counts for public clients, whose
-/// codes are of no use without the verifier (PKCE); and in a realm that is itself served over plain HTTP, which is possible
-/// on loopback alone (`woad dev`).
+/// The loopback host name, which many desktop applications use. It may resolve to another host, so its port may vary
+/// only for public clients, whose codes are useless without the PKCE verifier, and in a realm that is itself served
+/// over plain HTTP, which is only possible on loopback (`woad dev`).
 const LOCALHOST: &str = "http://localhost";
 
-/// A URL that the browser is sent to, with an answer in its query. May hold a code: it can't be printed by accident.
+/// A URL that the browser is redirected to, with the response in its query. It may contain a code, so `Debug` omits the
+/// query.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RedirectUrl(String, Option<Box<PostedAnswer>>);
 
-/// An answer that the browser posts (OAuth 2.0 Form Post Response Mode).
+/// An authorization response that the browser posts (OAuth 2.0 Form Post Response Mode).
 #[derive(Clone, PartialEq, Eq)]
 pub struct PostedAnswer {
     /// The redirect URI.
     pub action: String,
-    /// The answer's parameters.
+    /// The response parameters.
     pub fields: Vec<(String, String)>,
 }
 
 impl RedirectUrl {
-    /// A registered redirect URI with these parameters added to its query.
+    /// Builds a redirect to a registered URI, with the parameters appended to its query.
     pub(crate) fn new(uri: &str, parameters: &[(&str, &str)]) -> Self {
         with_parameters(uri, parameters)
     }
 
-    /// A registered redirect URI to which these parameters are posted.
+    /// Builds a response that posts the parameters to a registered redirect URI.
     pub(super) fn posting(uri: &str, parameters: &[(&str, &str)]) -> Self {
         let fields = parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         Self(uri.to_owned(), Some(Box::new(PostedAnswer { action: uri.to_owned(), fields })))
     }
 
-    /// The answer, if it is posted: the URL has none then.
+    /// Returns the response if it is sent by form post. The URL then contains no response parameters.
     #[must_use]
     pub fn posted(&self) -> Option<&PostedAnswer> {
         self.1.as_deref()
     }
 
-    /// The URL, for the `Location` header: ASCII.
+    /// Returns the URL for the `Location` header. It is always ASCII.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -53,14 +54,14 @@ impl fmt::Debug for RedirectUrl {
     }
 }
 
-/// Whether the address belongs to a program on the person's machine, by a scheme of its own. Another program may have
-/// taken the same scheme.
+/// Returns whether the URI has a custom scheme, and so belongs to an application on the user's device. Another
+/// application may have claimed the same scheme.
 pub(super) fn is_own_scheme(registered: &str) -> bool {
     !registered.starts_with("https://") && !registered.starts_with("http://")
 }
 
-/// The registered redirect URI that a request's matches: the same, byte for byte, but for the port of a loopback
-/// address. `by_name`: also of `localhost`.
+/// Finds the registered redirect URI that matches the requested one. They must be equal byte for byte, except for the
+/// port of a loopback address. If `by_name` is set, the port of `localhost` may differ too.
 pub(crate) fn registered<'a>(by_name: bool, known: &'a [String], sent: &str) -> Option<&'a str> {
     let by_name = by_name.then_some(LOCALHOST);
     known.iter().map(String::as_str).find(|known| *known == sent || same_but_port(by_name, known, sent))
@@ -76,14 +77,15 @@ fn same_but_port(by_name: Option<&str>, known: &str, sent: &str) -> bool {
     })
 }
 
-/// What follows host and port; `None` when what follows the host is neither port nor path nor query.
+/// Strips the port from the text after the host. Returns `None` if the host is followed by anything but a port, a path
+/// or a query.
 fn without_port(rest: &str) -> Option<&str> {
     let after = match rest.strip_prefix(':') {
         None => rest,
         Some(port) => {
             let end = port.find(|c: char| !c.is_ascii_digit()).unwrap_or(port.len());
             let (digits, after) = port.split_at_checked(end)?;
-            // One spelling a port: no sign, no leading zero.
+            // Accept only the canonical spelling of a port: no sign, no leading zero.
             let number = digits.parse::<u16>().ok().filter(|port| *port != 0)?;
             if number.to_string() != digits {
                 return None;
@@ -113,7 +115,7 @@ fn with_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
     RedirectUrl(out, None)
 }
 
-/// Percent-encodes everything but unreserved characters, so that any reader decodes the same bytes.
+/// Percent-encodes everything except unreserved characters, so that every parser decodes the same bytes.
 fn encode(value: &str, out: &mut String) {
     const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
     let digit = |value: u8| DIGITS.get(usize::from(value)).map_or('0', |digit| char::from(*digit));

@@ -1,4 +1,4 @@
-//! An authorization request, checked as far as it goes by itself.
+//! Parses an authorization request and applies the checks that need no stored state.
 
 use prost::Message;
 use raft_store_core::{Abort, Level, Read, Stored};
@@ -20,31 +20,33 @@ use crate::scope::{ClaimDestinations, Held, ScopeList};
 use crate::session::Acr;
 use crate::token::{self, pairwise};
 
-/// Bytes of a request that travels on: in base64, with its proof, it fits a URL.
+/// Maximum size of an encoded request in bytes, so that it fits in a URL in base64 together with its integrity proof.
 pub const MAX_REQUEST: usize = 5 * 1024;
-/// Bytes of `state` and of `nonce`: each comes back whole.
+/// Maximum size of `state` and of `nonce` in bytes. Both are returned unchanged.
 const MAX_OPAQUE: usize = 2 * 1024;
-/// Bytes of a `state` that comes back with an error, also where it is the fault: as many as a URL may have here.
+/// Maximum size in bytes of a `state` that is echoed in an error response, even if it caused the error. This is the
+/// server's limit for a URL.
 const MAX_TOLD_STATE: usize = 8 * 1024;
-/// Bytes of a redirect URI: the longest that can be registered.
+/// Maximum size of a redirect URI in bytes: the longest that can be registered.
 const MAX_REDIRECT_URI: usize = 2048;
-/// Bytes of the thumbprint of a key.
+/// Length of a key thumbprint in bytes.
 const THUMBPRINT: usize = 43;
-/// Parameters that may stand more than once (RFC 8707 §2, RFC 8693 §2.1).
+/// Parameters that may appear more than once (RFC 8707 §2, RFC 8693 §2.1).
 const REPEATABLE: [&str; 2] = ["resource", "audience"];
-/// From which level on a claim can be told without the rest of its scope: older nodes would tell nothing.
+/// The cluster level from which a claim can be released without the rest of its scope. Older nodes would release
+/// nothing.
 const SINGLE_CLAIMS_SINCE: Level = Level::PEOPLE;
-/// OpenID Connect Core §3.1.2.1.
+/// The valid values of `display` (OpenID Connect Core §3.1.2.1).
 const DISPLAYS: [&str; 4] = ["page", "popup", "touch", "wap"];
 
-/// A request that is well-formed. Small enough to travel with the browser.
+/// A well-formed authorization request, small enough for the browser to carry between pages.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AuthorizationRequest(Fields);
 
-/// A request as it travels.
+/// The serialised form of a request.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a parameter of its own")]
+#[expect(clippy::struct_excessive_bools, reason = "each is an independent request parameter")]
 pub(super) struct Fields {
     #[prost(string, tag = "1")]
     client_id: String,
@@ -74,31 +76,32 @@ pub(super) struct Fields {
     auth_time_asked: bool,
     #[prost(bool, tag = "14")]
     audience_open: bool,
-    /// Scopes, separated by spaces, that bring the claims asked for, often with others.
+    /// Space-separated scopes that release the requested claims, often together with other claims.
     #[prost(string, tag = "15")]
     claim_scopes: String,
-    /// Scopes that bring as little beside these claims as possible.
+    /// Scopes that release the requested claims and as few others as possible.
     #[prost(string, tag = "20")]
     least_claim_scopes: String,
-    /// Whether the class that it prefers, of those that there are, takes a second factor.
+    /// Whether the most preferred supported authentication context class requires a second factor.
     #[prost(bool, tag = "21")]
     second_factor: bool,
-    /// The classes of which the sign-in must have one; empty: any.
+    /// The authentication context classes of which the login must have one; empty means any.
     #[prost(string, repeated, tag = "22")]
     essential_acr: Vec<String>,
-    /// The hash under which it was pushed; empty: it was not.
+    /// The hash under which the request was pushed; empty if it was not pushed.
     #[prost(bytes = "vec", tag = "23")]
     pushed: Vec<u8>,
-    /// Whether its client has signed it.
+    /// Whether the client signed the request.
     #[prost(bool, tag = "24")]
     signed: bool,
-    /// Whether the answer is to be posted.
+    /// Whether the response is sent by form post.
     #[prost(bool, tag = "25")]
     form_post: bool,
-    /// Whether the browser that brings a pushed request is the one that opened it. It is found out each time, and never written.
+    /// Whether the browser that presents a pushed request is the one that opened it. This is determined on every
+    /// request and never stored.
     #[prost(bool, tag = "26")]
     in_its_browser: bool,
-    /// The thumbprint of the key that is to redeem the code.
+    /// The thumbprint of the DPoP key that must redeem the code.
     #[prost(string, optional, tag = "27")]
     dpop_key: Option<String>,
     #[prost(message, optional, boxed, tag = "28")]
@@ -112,7 +115,7 @@ impl std::fmt::Debug for AuthorizationRequest {
     }
 }
 
-/// A request as it came, with the hint that only the realm's keys can read.
+/// A parsed request with its `id_token_hint`, which can only be verified with the realm's keys.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ParsedRequest {
     /// The request.
@@ -128,14 +131,14 @@ impl std::fmt::Debug for ParsedRequest {
 }
 
 impl ParsedRequest {
-    /// The same, known to be signed by its client.
+    /// Marks the request as signed by its client.
     pub(super) const fn signed(mut self) -> Self {
         self.request.0.signed = true;
         self
     }
 
-    /// The request, for the person that `id_token_hint` names. A hint that says nothing is left out, but where nobody
-    /// may be asked: then nobody can be the one that is meant.
+    /// Returns the request, restricted to the user that `id_token_hint` identifies. An invalid hint is ignored, except
+    /// with `prompt=none`: then no user matches the request.
     ///
     /// # Errors
     /// When storage fails.
@@ -165,7 +168,7 @@ impl ParsedRequest {
 }
 
 impl Fields {
-    /// Whom a request is from, and where and how it wants its answer.
+    /// Parses the client ID and the parameters that determine where and how the response is sent.
     pub(super) fn addressed(parameters: &Parameters<'_>) -> Result<(ClientId, Self), PageFault> {
         for name in ["client_id", "redirect_uri"] {
             if parameters.is_repeated(name) {
@@ -174,13 +177,13 @@ impl Fields {
         }
         let client_id = parameters.get("client_id").ok_or(PageFault::ClientMissing)?;
         let client_id = ClientId::parse(client_id).map_err(|_| PageFault::ClientUnknown)?;
-        // An empty one is no missing one: whoever sends it means something.
+        // An empty value is not treated as omitted, because it was sent on purpose.
         let redirect_uri = match parameters.all("redirect_uri").first().copied() {
             Some("") => return Err(PageFault::RedirectMissing),
             Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown),
             uri => uri.map(str::to_owned),
         };
-        // If it is repeated, and differs, nobody knows which one counts.
+        // If `state` is repeated with different values, it is ambiguous and is not echoed.
         let is_clear = |state: &&str| parameters.all("state").iter().all(|other| other == state);
         let state = parameters.get("state").filter(|state| state.len() <= MAX_TOLD_STATE).filter(is_clear);
         let fields = Self {
@@ -217,7 +220,7 @@ impl Fields {
         self.fill_common(parameters)
     }
 
-    /// What a device can ask for as well. Answers `id_token_hint`.
+    /// Parses the parameters that device authorization requests also support. Returns `id_token_hint`.
     fn fill_common(&mut self, parameters: &Parameters<'_>) -> Result<Option<String>, AuthorizeError> {
         self.nonce = bounded(parameters, "nonce", MAX_OPAQUE)?;
         if let Some(scope) = parameters.get("scope") {
@@ -229,14 +232,14 @@ impl Fields {
         self.audience_open = audience.is_open();
         self.code_challenge = challenge(parameters)?;
         let prompts = Prompts::parse(parameters.get("prompt").unwrap_or_default());
-        self.prompts = prompts.ok_or(bad("prompt", "unknown value, or none beside another"))?.bits();
+        self.prompts = prompts.ok_or(bad("prompt", "unknown value, or none combined with another value"))?.bits();
         self.max_age = parameters.get("max_age").map(max_age).transpose()?;
         if parameters.get("display").is_some_and(|display| !DISPLAYS.contains(&display)) {
             return Err(bad("display", "unknown value"));
         }
         let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::by_name);
         if let Some(claims) = parameters.get("claims") {
-            let asked = AskedClaims::parse(claims).ok_or(bad("claims", "not a claims request"))?;
+            let asked = AskedClaims::parse(claims).ok_or(bad("claims", "not a valid claims request"))?;
             self.subject = asked.subject;
             self.auth_time_asked = asked.auth_time;
             self.claim_scopes = asked.scopes.to_string();
@@ -258,7 +261,8 @@ impl Fields {
 }
 
 impl AuthorizationRequest {
-    /// Checks a request's decoded parameters, those of query and form together. Unknown ones are ignored.
+    /// Parses and validates a request's decoded parameters, from both the query and the form. Unknown parameters are
+    /// ignored.
     ///
     /// # Errors
     /// See [`RequestFault`].
@@ -271,24 +275,24 @@ impl AuthorizationRequest {
         }
     }
 
-    /// Checks the parameters of a device authorization request (RFC 8628 §3.1). It has no redirect URI, and what it says
-    /// about one is ignored.
+    /// Parses and validates the parameters of a device authorization request (RFC 8628 §3.1). Such a request has no
+    /// redirect URI, so parameters about one are ignored.
     ///
     /// # Errors
-    /// When a parameter is at fault, or `prompt` is `none`: at a device nobody is signed in.
+    /// When a parameter is invalid, or `prompt` is `none`, since no user is signed in at a device.
     pub fn of_device(client_id: &ClientId, parameters: &[(String, String)]) -> Result<Self, AuthorizeError> {
         let parameters = Parameters(parameters);
         check_unserved(&parameters)?;
         let mut fields = Fields { client_id: client_id.to_string(), ..Fields::default() };
         fields.fill_common(&parameters)?;
         if Prompts::from_bits(fields.prompts).has(Prompt::None) {
-            return Err(bad("prompt", "none has no meaning for a device"));
+            return Err(bad("prompt", "none is not allowed in a device authorization request"));
         }
         Ok(Self(fields))
     }
 
-    /// The request as a continuation's payload. Of a pushed one, the browser carries where it is kept, and what the pages for
-    /// signing in show of it.
+    /// Encodes the request as a continuation's payload. For a pushed request, the payload holds only the reference to
+    /// the stored request and the fields that the login pages show.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         if self.0.pushed.is_empty() {
@@ -338,43 +342,43 @@ impl AuthorizationRequest {
         self
     }
 
-    /// The request from a continuation's payload; `None` when it is none.
+    /// Decodes a request from a continuation's payload. Returns `None` if the payload is malformed.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         Fields::decode(bytes).ok().map(Self)
     }
 
-    /// Whom it is from, as sent: not yet known to be a client.
+    /// Returns `client_id` as sent. The client may not exist.
     #[must_use]
     pub fn client_id(&self) -> &str {
         &self.0.client_id
     }
 
-    /// `redirect_uri`, as sent.
+    /// Returns `redirect_uri` as sent.
     #[must_use]
     pub fn redirect_uri(&self) -> Option<&str> {
         self.0.redirect_uri.as_deref()
     }
 
-    /// `state`, as sent.
+    /// Returns `state` as sent.
     #[must_use]
     pub fn state(&self) -> Option<&str> {
         self.0.state.as_deref()
     }
 
-    /// Whether the client says how long ago the person may have proved who they are.
+    /// Returns whether the client limits how long ago the user may have authenticated.
     #[must_use]
     pub const fn wants_recent_sign_in(&self) -> bool {
         self.0.max_age.is_some() || self.prompts().has(Prompt::Login)
     }
 
-    /// Whom the client expects to sign in, for the login page to fill in. Anybody can write anything here.
+    /// Returns the user that the client expects, to prefill the login page. This is untrusted input.
     #[must_use]
     pub fn login_hint(&self) -> Option<&str> {
         self.0.login_hint.as_deref()
     }
 
-    /// Languages the client would like its person to read, separated by spaces. Anybody can write anything here.
+    /// Returns the client's preferred languages for the user, separated by spaces. This is untrusted input.
     #[must_use]
     pub fn ui_locales(&self) -> Option<&str> {
         self.0.ui_locales.as_deref()
@@ -385,12 +389,12 @@ impl AuthorizationRequest {
     }
 
     pub(crate) fn scopes(&self) -> Option<ScopeList> {
-        // The text is a list's own, so that it parses.
+        // The text was written from a `ScopeList`, so it always parses.
         self.0.scope.as_deref().and_then(|scope| ScopeList::parse(scope).ok())
     }
 
-    /// The scopes asked for, and those that bring the claims asked for, as far as the client may have them: who asks for a claim
-    /// is not refused for want of it. `None`: all that the client may have.
+    /// Returns the requested scopes, plus the scopes that release the requested claims if the client holds them.
+    /// Requesting a claim that the client may not have is not an error. `None` means all of the client's scopes.
     pub(super) fn wanted(&self, client: &ScopeList, own: &[String], level: Level) -> Option<ScopeList> {
         let scopes = self.scopes().filter(|scopes| !scopes.is_empty())?;
         let (held, asked) = (Held::new(client, own), Held::new(&scopes, own));
@@ -400,7 +404,8 @@ impl AuthorizationRequest {
         Some(scopes.iter().chain(more).cloned().collect())
     }
 
-    /// Where the requested claims belong. A scope that the request has itself keeps its usual claims in the ID token.
+    /// Returns where the requested claims are released. An explicitly requested scope keeps its usual claims in the ID
+    /// token.
     pub(super) fn claim_destinations(&self) -> Option<Box<ClaimDestinations>> {
         let (mut destinations, scopes) = (self.0.claim_destinations.clone()?, self.scopes().unwrap_or_default());
         destinations.userinfo_scopes.retain(|scope| !scopes.is_empty() && !scopes.has(scope));
@@ -427,7 +432,7 @@ impl AuthorizationRequest {
         self.0.second_factor
     }
 
-    /// Whether a sign-in of this class will do.
+    /// Returns whether a login with this authentication context class satisfies the request.
     pub(super) fn accepts(&self, acr: Option<Acr>) -> bool {
         let essential = &self.0.essential_acr;
         essential.is_empty() || acr.is_some_and(|acr| essential.iter().any(|name| name == acr.name()))

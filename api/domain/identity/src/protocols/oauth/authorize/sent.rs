@@ -1,4 +1,5 @@
-//! The three ways in which a client sends its request: in the open, signed (RFC 9101), or pushed beforehand (RFC 9126).
+//! The three ways in which a client sends an authorization request: as plain parameters, signed (RFC 9101), or pushed
+//! beforehand (RFC 9126).
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -9,25 +10,26 @@ use super::request::{AuthorizationRequest, Fields, ParsedRequest};
 use crate::client::{self, FetchedKeys, RequestObject};
 use crate::realm::Realms;
 
-/// A request as a browser brings it.
+/// An authorization request as the browser presents it.
 pub enum Sent {
-    /// Its parameters are in the address.
+    /// The parameters are sent directly.
     Open(Box<ParsedRequest>),
-    /// They are in a request object.
+    /// The parameters are in a request object.
     Signed(Box<SignedRequest>),
-    /// The client has pushed them.
+    /// The client has pushed the parameters.
     Pushed(RequestUri),
 }
 
-/// A request object, and where its client is told if it counts for nothing.
+/// A request object, with the target for the error response if the object is invalid.
 pub struct SignedRequest {
-    /// The object.
+    /// The request object.
     pub object: RequestObject,
     outside: RedirectFault,
 }
 
 impl Sent {
-    /// Reads decoded parameters. Beside a request object or the address of a pushed request only `client_id` counts.
+    /// Parses decoded parameters. With a request object or the `request_uri` of a pushed request, `client_id` is the
+    /// only other parameter that applies.
     ///
     /// # Errors
     /// See [`RequestFault`].
@@ -54,7 +56,8 @@ impl Sent {
 }
 
 impl SignedRequest {
-    /// The request that was signed. `fetched` are the keys at the client's `jwks_uri`, if it has one.
+    /// Verifies the request object and returns the request in it. `fetched` holds the keys from the client's
+    /// `jwks_uri`, if it has one.
     ///
     /// # Errors
     /// Inner: see [`RequestFault`]. Outer: when storage fails.

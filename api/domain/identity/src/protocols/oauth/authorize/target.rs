@@ -1,4 +1,4 @@
-//! Where a request's answer goes.
+//! Determines where and how the authorization response is sent.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -10,7 +10,7 @@ use crate::ids::ClientId;
 use crate::realm::{Realm, Realms};
 use crate::saml::ANSWER_PATH;
 
-/// Where a request wants its answer, as sent.
+/// The response target as the request specifies it, not yet validated.
 pub(super) struct Address<'a> {
     pub(super) client_id: &'a str,
     pub(super) redirect_uri: Option<&'a str>,
@@ -18,18 +18,18 @@ pub(super) struct Address<'a> {
     pub(super) form_post: bool,
 }
 
-/// Where a request's answer goes.
+/// The validated target of an authorization response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Target {
-    /// As the request has it; without one, the client's only one.
+    /// The redirect URI from the request or, if the request has none, the client's only registered one.
     pub(super) uri: String,
-    /// As it is registered.
+    /// The matching redirect URI, as registered.
     pub(super) registered: String,
     pub(super) state: Option<String>,
     pub(super) issuer: String,
-    /// Whether the answer is posted.
+    /// Whether the response is sent by form post.
     form_post: bool,
-    /// Whether it goes to a page of ours, which makes a SAML response of it.
+    /// Whether the response goes to Woad's own page that converts it to a SAML response.
     is_saml: bool,
 }
 
@@ -58,7 +58,7 @@ impl Target {
         })
     }
 
-    /// The answer: its parameters, then `state` and `iss` (RFC 9207).
+    /// Builds the response from the given parameters, followed by `state` and `iss` (RFC 9207).
     pub(super) fn answer(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
         let state = self.state.as_deref().map(|state| ("state", state));
         let all: Vec<_> = parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
@@ -75,7 +75,7 @@ impl Target {
     }
 }
 
-/// The client of a request, and where its answer goes; else what the person is told.
+/// Finds a request's client and response target, or returns the error to show to the user.
 pub(super) fn client_and_target(
     read: &impl Read,
     realm: &Stored<Realms>,

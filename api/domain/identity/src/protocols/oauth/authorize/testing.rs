@@ -1,4 +1,4 @@
-//! For this crate's tests: users with a browser, clients, and the whole flow from an authorization request to tokens.
+//! Test fixture: users with a browser, clients, and the whole flow from an authorization request to tokens.
 
 use std::cell::Cell;
 
@@ -32,12 +32,12 @@ pub(crate) const VERIFIER: &str = "abcdefghijklmnopqrstuvwxyz-0123456789-ABCDEFG
 pub(crate) const WEB: &str = "response_type=code&client_id=web&redirect_uri=https%3A%2F%2Frp.example%2Fcb&\
                               scope=openid%20profile%20offline_access&state=s1&nonce=n1";
 
-/// The challenge of [`VERIFIER`].
+/// Returns the PKCE challenge for [`VERIFIER`].
 pub(crate) fn challenge() -> String {
     BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, VERIFIER.as_bytes()))
 }
 
-/// The authorization request of the clients `app` and `native`.
+/// Builds an authorization request for the public client `app` or `native`.
 pub(crate) fn public(client: &str, redirect_uri: &str) -> String {
     form_urlencoded::Serializer::new(String::new())
         .extend_pairs([
@@ -55,19 +55,19 @@ pub(crate) fn pairs(query: &str) -> Vec<(String, String)> {
     form_urlencoded::parse(query.as_bytes()).into_owned().collect()
 }
 
-/// A query parameter of a redirect.
+/// Returns a query parameter of a redirect.
 pub(crate) fn parameter(url: &RedirectUrl, name: &str) -> Option<String> {
     let url = Url::parse(url.as_str()).unwrap();
     url.query_pairs().find(|(known, _)| known == name).map(|(_, value)| value.into_owned())
 }
 
-/// The claims of a JWT.
+/// Decodes the claims of a JWT.
 pub(crate) fn claims(token: &str) -> Value {
     let body = token.split('.').nth(1).unwrap();
     serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(body).unwrap()).unwrap()
 }
 
-/// See the module's documentation. Anna is signed in.
+/// A realm with users and clients for testing the authorization code flow. Anna is signed in.
 pub(crate) struct Flow {
     pub(crate) world: World,
     pub(crate) session: Cell<TokenHash>,
@@ -75,8 +75,8 @@ pub(crate) struct Flow {
 }
 
 impl Flow {
-    /// Clients: `web` and `other` authenticate with a secret, `app` is public with an https redirect URI, `native` with
-    /// a loopback one.
+    /// Creates the fixture. The clients `web` and `other` authenticate with a secret; `app` is public with an HTTPS
+    /// redirect URI, and `native` is public with a loopback one.
     pub(crate) fn new() -> Self {
         Self::with(&new_realm("vo"))
     }
@@ -106,7 +106,7 @@ impl Flow {
         flow
     }
 
-    /// Bytes that differ with each call.
+    /// Returns different bytes on each call.
     pub(crate) fn draw<const N: usize>(&self) -> [u8; N] {
         self.drawn.set(self.drawn.get() + 1);
         [self.drawn.get(); N]
@@ -144,7 +144,7 @@ impl Flow {
         self.come_back(query, None)
     }
 
-    /// Evaluates a request that comes back after a sign-in; `login_after_ms` is when it was first made.
+    /// Evaluates a request that resumes after a login. `login_after_ms` is when it was first made.
     pub(crate) fn come_back(&self, query: &str, login_after_ms: Option<u64>) -> Evaluation {
         let (realm, parsed) = (self.world.realm(), AuthorizationRequest::parse(&pairs(query)));
         let look = |view: &raft_store_core::View<'_>| match &parsed {
@@ -159,8 +159,8 @@ impl Flow {
         self.world.store.look(look).unwrap()
     }
 
-    /// The outcome of a request that the browser makes now: the `error` that the client is told, `page: ` and the fault
-    /// if only the user is told, or the next step.
+    /// Returns the outcome of a request that the browser makes now: the `error` sent to the client, `page: ` and the
+    /// message if the error is shown only to the user, or the next step.
     pub(crate) fn error(&self, query: &str) -> String {
         match self.follow(query) {
             Evaluation::RedirectError { url, error } => {
@@ -178,7 +178,7 @@ impl Flow {
         }
     }
 
-    /// Approves a request, with the scopes that the consent page showed or (`None`) by a remembered approval.
+    /// Approves a request, either with the scopes that the consent page showed or, with `None`, by remembered consent.
     pub(crate) fn approve(&self, query: &str, shown: Option<(&str, Remember)>) -> Result<RedirectUrl, Box<Evaluation>> {
         let request = self.request(query);
         let approval = shown.map(|(shown, remember)| Approval { shown: ScopeList::parse(shown).unwrap(), remember });
@@ -192,7 +192,7 @@ impl Flow {
         })
     }
 
-    /// A code for all scopes that the request asks for, approved for this one time.
+    /// Issues a code for all requested scopes, with consent that is not remembered.
     pub(crate) fn code(&self, query: &str) -> String {
         let shown = pairs(query).into_iter().find(|(name, _)| name == "scope").unwrap().1;
         let url = self.approve(query, Some((&shown, Remember::No))).unwrap();
@@ -206,7 +206,7 @@ impl Flow {
         }
     }
 
-    /// Redeems a code; `change` changes what is presented.
+    /// Redeems a code. `change` modifies the token request.
     pub(crate) fn redeem_with(
         &self,
         client: &str,
@@ -246,7 +246,7 @@ impl Flow {
         self.redeem_with("web", code, |_| {})
     }
 
-    /// The first refresh token of a client.
+    /// Issues the first refresh token for a client.
     pub(crate) fn refresh_token(&self, client: &str) -> String {
         let redeemed = match client {
             "web" => self.redeem(&self.code(WEB)),
@@ -281,7 +281,7 @@ impl Flow {
         self.refresh_with(client, token, None, &[]).map(|refreshed| refreshed.token.reveal().to_owned())
     }
 
-    /// The access token of a permit, issued at the last commit.
+    /// Issues the access token for a permit, at the revision of the last commit.
     pub(crate) fn access_token(&self, permit: &token::Permit) -> String {
         let alg = self.world.realm().row.access_token_alg().unwrap();
         let signer = self.world.store.look(|view| self.world.keys.signer(view, &vo(), alg)).unwrap().unwrap();
@@ -292,7 +292,7 @@ impl Flow {
         self.world.commit(|tx| tx.touch::<ConsentNotBefore>(&(vo(), ANNA, id(client))));
     }
 
-    /// The `what` of the last audit event.
+    /// Returns the `what` field of the last audit event.
     pub(crate) fn last_event(&self) -> String {
         self.world.events().last().unwrap()["what"].as_str().unwrap().to_owned()
     }

@@ -1,4 +1,4 @@
-//! How authorization requests are evaluated.
+//! Tests for the evaluation of authorization requests.
 
 use proptest::prelude::*;
 
@@ -14,7 +14,7 @@ use crate::token::{self, IdTokenAsk};
 
 const ALL: &str = "openid profile offline_access";
 
-/// The query with these parameters set instead of those of the same names; an empty value removes a parameter.
+/// Returns the query with `changes` replacing the parameters of the same name. An empty value removes a parameter.
 fn with(query: &str, changes: &str) -> String {
     let changes = pairs(changes);
     let kept = pairs(query).into_iter().filter(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
@@ -206,7 +206,8 @@ fn a_request_for_one_person_is_not_granted_to_another() {
     assert_eq!(flow.error(&format!("{WEB}&id_token_hint=x")), "grant", "a hint that says nothing");
     flow.sign_in(BEN);
     assert_eq!(flow.error(&hinted), "login_required");
-    // If the user signed in as somebody else for this request, asking again won't help: the client is told.
+    // If the user signed in with another account for this request, prompting again won't help, so the client gets an
+    // error.
     assert_eq!(flow.error(&claimed(ANNA)), "login");
     let for_anna = |at: u64| flow.come_back(&claimed(ANNA), Some(at));
     assert!(matches!(for_anna(START.0 + 1), Evaluation::Login(_)), "signed in before the request");
@@ -333,14 +334,15 @@ fn a_code_is_written_by_nobody_who_is_not_granted() {
     assert_eq!(flow.world.revision(), suspended);
 }
 
-/// A claim comes without the rest of its scope, and the person is told of it; one that the client may not have is left out.
+/// A claim is released without the rest of its scope and is shown on the consent page. A claim that the client may not
+/// have is omitted.
 #[test]
 fn a_claim_is_asked_for_like_a_scope() {
     let flow = Flow::new();
     let claims = "claims=%7B%22userinfo%22%3A%7B%22email%22%3Anull%2C%22phone_number%22%3Anull%7D%7D";
     let Evaluation::Consent(ask) = flow.follow(&format!("{WEB}&{claims}")) else { panic!("nobody is asked") };
     assert_eq!(ask.scopes.to_string(), "openid profile offline_access claim:email");
-    // Whoever approved the whole scope is not asked again for a part of it.
+    // A user who consented to the whole scope is not asked again for a part of it.
     let whole = WEB.replace("profile", "profile%20email");
     flow.approve(&whole, Some(("openid profile email offline_access", Remember::UntilRevoked))).unwrap();
     assert!(matches!(flow.follow(&format!("{WEB}&{claims}")), Evaluation::Grant(_)));

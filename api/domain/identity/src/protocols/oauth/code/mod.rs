@@ -1,6 +1,6 @@
-//! Authorization codes (RFC 6749 §4.1.2): 256 random bits, good once, for a minute, at any replica.
+//! Authorization codes (RFC 6749 §4.1.2): 256 random bits, redeemable once, within a minute, at any replica.
 //!
-//! A code's record stays for a while after its use: whoever presents it again ends the grant.
+//! A code's record is kept for a while after use, so that presenting the code again revokes the grant.
 
 mod record;
 mod redeem;

@@ -8,49 +8,49 @@ use crate::opaque::TokenHash;
 use crate::tables;
 use crate::token::GrantId;
 
-/// How long a code may be redeemed: a browser's redirect takes less, also to a sleepy client.
+/// How long a code can be redeemed, in ms. A browser redirect takes less time, even to a slow client.
 pub const CODE_LIFE_MS: u64 = 60_000;
-/// How long a used code is remembered, so that its second use is noticed. A code that leaked is tried at once or
-/// when somebody reads a log; what it could have bought by then ended as an access token ends.
+/// How long a used code is kept to detect reuse, in ms. A leaked code is tried immediately or when an attacker reads a
+/// log; after this time, the access token issued for it has normally expired.
 pub const USED_CODE_KEPT_MS: u64 = 3_600_000;
 
-/// A code's record.
+/// The stored record of an authorization code.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct AuthorizationCode {
-    /// The person, the client and the scopes.
+    /// The grant: user, client and scopes.
     #[prost(message, optional, tag = "1")]
     pub grant: Option<Grant>,
-    /// The grant's id.
+    /// The grant's ID.
     #[prost(bytes = "vec", tag = "2")]
     pub grant_id: Vec<u8>,
-    /// Where the code was sent.
+    /// The redirect URI that the code was sent to.
     #[prost(string, tag = "3")]
     pub redirect_uri: String,
-    /// The request's PKCE challenge, S256; empty when it sent none.
+    /// The request's S256 PKCE challenge; empty if it had none.
     #[prost(string, tag = "4")]
     pub code_challenge: String,
     /// The request's `nonce`.
     #[prost(string, optional, tag = "5")]
     pub nonce: Option<String>,
-    /// Whether the request asked to be told when the person signed in.
+    /// Whether the request asked for the `auth_time` claim.
     #[prost(bool, tag = "6")]
     pub auth_time_asked: bool,
-    /// When it was made, cluster time in ms.
+    /// Issue time, in ms of cluster time.
     #[prost(uint64, tag = "7")]
     pub created_ms: u64,
-    /// When the record may go, cluster time in ms. Until it is used: when it ends.
+    /// When the record may be deleted, in ms of cluster time. For an unused code this is also its expiry.
     #[prost(uint64, tag = "8")]
     pub expires_ms: u64,
-    /// When it was used, cluster time in ms; zero: it was not.
+    /// Time of redemption, in ms of cluster time; zero if unused.
     #[prost(uint64, tag = "9")]
     pub used_ms: u64,
-    /// When it was used again, cluster time in ms; zero: it was not.
+    /// Time of reuse, in ms of cluster time; zero if not reused.
     #[prost(uint64, tag = "10")]
     pub reused_ms: u64,
-    /// Whether the request named `redirect_uri`: then the client must name it again.
+    /// Whether the authorization request included `redirect_uri`. If so, the token request must repeat it.
     #[prost(bool, tag = "11")]
     pub redirect_uri_sent: bool,
-    /// The thumbprint of the key that the client has to prove (RFC 9449 §10); empty: none.
+    /// The thumbprint of the DPoP key that the client must prove (RFC 9449 §10); empty if none.
     #[prost(string, tag = "12")]
     pub dpop_key: String,
 }
@@ -65,8 +65,8 @@ impl AuthorizationCode {
     }
 }
 
-/// Codes by realm and hash. Without an index by person: every record goes within the hour by itself, and what it is
-/// for ends with the person at once.
+/// Authorization codes by realm and hash. There is no index by user: every record expires within an hour, and its grant
+/// becomes invalid as soon as the user is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Codes;
 

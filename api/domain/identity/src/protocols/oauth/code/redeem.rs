@@ -16,7 +16,7 @@ use crate::token::{GrantId, Permit};
 use crate::user::Users;
 use crate::{Decided, refuse};
 
-/// What a client presents to redeem a code.
+/// The parameters that a client presents to redeem a code.
 #[derive(Clone, Copy)]
 pub struct PresentedCode<'a> {
     /// The code, as sent.
@@ -25,11 +25,11 @@ pub struct PresentedCode<'a> {
     pub redirect_uri: Option<&'a str>,
     /// The `code_verifier`, if sent.
     pub verifier: Option<&'a str>,
-    /// The audiences asked for, a subset of those granted; empty: all of them.
+    /// The requested audiences, a subset of those granted; empty means all of them.
     pub audience: &'a Audience,
-    /// The access token's lifetime asked for, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
-    /// Fresh random bytes: the first refresh token's secret.
+    /// Fresh random bytes for the first refresh token's secret.
     pub secret: &'a [u8; 32],
 }
 
@@ -39,29 +39,29 @@ impl std::fmt::Debug for PresentedCode<'_> {
     }
 }
 
-/// Why no token is issued. For logs: a client is told of what [`GrantRefused`] says, and otherwise only that the code is
-/// invalid.
+/// The reason a code is not redeemed, for logging. The client learns the details of a [`GrantRefused`]; otherwise it
+/// learns only that the code is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RedeemError {
-    /// There is no such code, or no longer.
-    #[error("code unknown")]
+    /// The code does not exist or has expired.
+    #[error("unknown code")]
     Unknown,
     /// The code belongs to another client. It stays valid.
-    #[error("code of another client")]
+    #[error("code belongs to another client")]
     OtherClient,
-    /// Not the `redirect_uri` of the authorization request.
-    #[error("redirect_uri is not the request's")]
+    /// `redirect_uri` differs from that of the authorization request.
+    #[error("redirect_uri does not match the authorization request")]
     RedirectUri,
     /// The verifier is missing or wrong, or the authorization request had no challenge.
-    #[error("code_verifier does not fit the request")]
+    #[error("code_verifier does not match the authorization request")]
     Verifier,
-    /// The request named a key, which the client has not proved.
-    #[error("code without the proof of its key")]
+    /// The authorization request specified a DPoP key that the client has not proved.
+    #[error("code presented without a DPoP proof of its key")]
     Unproven,
-    /// The code was used before: its grant and all tokens from it have ended.
-    #[error("code used again")]
+    /// The code was already used. Its grant and all tokens issued under it are revoked.
+    #[error("code reused")]
     Reused,
-    /// The code's grant gives no token.
+    /// No token can be issued under the code's grant.
     #[error(transparent)]
     Grant(#[from] GrantRefused),
 }
@@ -73,23 +73,23 @@ pub struct Redeemed {
     pub permit: Permit,
     /// The first token of a refresh family, if the grant has one.
     pub refresh: Option<RefreshToken>,
-    /// The grant behind the code.
+    /// The code's grant.
     pub grant: Grant,
-    /// Its id.
+    /// The grant's ID.
     pub grant_id: GrantId,
     /// The user.
     pub user: Stored<Users>,
     /// The request's `nonce`.
     pub nonce: Option<String>,
-    /// Whether the request asked for the time at which the user signed in.
+    /// Whether the request asked for the `auth_time` claim.
     pub auth_time_asked: bool,
 }
 
-/// Redeems a code, once. The tokens are to be issued at the transaction's revision.
+/// Redeems a code, which works only once. The caller must issue the tokens at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RedeemError`]. The first [`RedeemError::Reused`] is committed, and ends the grant. Outer: when storage
-/// fails, or this node is sealed.
+/// Inner: see [`RedeemError`]. The first [`RedeemError::Reused`] is committed and revokes the grant. Outer: when
+/// storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -100,7 +100,7 @@ pub fn redeem(
     let Some(hash) = TokenHash::of_presented(presented.code) else { return refuse(RedeemError::Unknown) };
     let Some(code) = tx.get::<Codes>(&(realm.key.clone(), hash))? else { return refuse(RedeemError::Unknown) };
     let (held, id) = (code.row.grant()?.clone(), code.row.grant_id()?);
-    // Check the proofs first: a client without them could never use the code, and must not be able to end its grant
+    // Check the proofs first: a client without them could never use the code, and must not be able to revoke its grant
     // either.
     if let Err(error) = proven(&code.row, &held, client, presented) {
         return refuse(error);
@@ -152,7 +152,7 @@ fn proven(
     if fits { Ok(()) } else { Err(RedeemError::Verifier) }
 }
 
-/// A code that is used twice was probably stolen: ends its grant and all tokens from it.
+/// Revokes the grant and all of its tokens, because a code that is used twice was probably stolen.
 fn reused(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

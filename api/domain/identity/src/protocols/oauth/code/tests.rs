@@ -1,4 +1,4 @@
-//! When a code is valid, and what its second use ends.
+//! Tests for the validity of codes and for revocation on reuse.
 
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
@@ -15,7 +15,7 @@ use crate::testing::{id, root, vo};
 use crate::token::ConsentNotBefore;
 use crate::{session, user};
 
-/// An event that ends a grant, and the reason that is then given.
+/// An event that invalidates a grant, and the reason reported afterwards.
 type Case = (fn(&Flow), GrantDead);
 
 #[test]

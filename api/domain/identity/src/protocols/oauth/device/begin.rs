@@ -1,4 +1,4 @@
-//! A device asks for its codes (RFC 8628 §3.1).
+//! Handles device authorization requests (RFC 8628 §3.1).
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 
@@ -14,9 +14,9 @@ use crate::realm::{Realm, Realms};
 use crate::token::IssueRefused;
 use crate::{Decided, refuse};
 
-/// Lifetime of the codes of clients that have none of their own, in s: INDIGO's.
+/// The lifetime of the codes in seconds, unless the client has its own. The same as in INDIGO IAM.
 pub const DEFAULT_SECONDS: u32 = 600;
-/// User codes that are tried: among a million that wait, one in 25,000 is taken.
+/// The number of user codes to try. With a million pending codes, one in 25,000 is taken.
 const USER_CODES: usize = 4;
 
 /// Fresh random bytes for a device code.
@@ -24,7 +24,7 @@ const USER_CODES: usize = 4;
 pub struct DeviceSeed {
     /// The device code.
     pub device_code: [u8; OPAQUE_TOKEN_LEN],
-    /// The user codes that are tried.
+    /// Random bytes for each user code to try.
     pub user_codes: [[u8; 8]; USER_CODES],
 }
 
@@ -34,30 +34,30 @@ impl std::fmt::Debug for DeviceSeed {
     }
 }
 
-/// The answer to a device.
+/// The response to a device authorization request.
 #[derive(Clone, Debug)]
 pub struct Begun {
-    /// The code with which it polls.
+    /// The code that the device polls with.
     pub device_code: OpaqueToken,
-    /// The code that it shows to its user.
+    /// The code that the device shows to the user.
     pub user_code: UserCode,
-    /// How long both are valid, s.
+    /// The lifetime of both codes in seconds.
     pub expires_in: u32,
 }
 
-/// Why a device gets no codes.
+/// The reason a device authorization request fails.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BeginError {
-    /// The client may not use the grant, or not ask for these scopes.
+    /// The client may not use this grant type or request these scopes.
     #[error(transparent)]
     Refused(#[from] IssueRefused),
     /// All user codes that were tried are taken.
-    #[error("no user code is free")]
+    #[error("no unused user code was found; try again")]
     NoneFree,
 }
 
-/// The client that asks for a device's codes. One that presents no credentials is taken at its word: tokens are only given
-/// for them, and INDIGO's clients ask without. Wrong ones are refused.
+/// Identifies the client of a device authorization request. A client that presents no credentials is accepted, because
+/// INDIGO IAM's clients send none and tokens are issued only against credentials. Wrong credentials are rejected.
 ///
 /// # Errors
 /// Inner: see [`ClientAuthError`]. Outer: when storage fails, or this node is sealed.
@@ -77,8 +77,8 @@ pub fn client(
     })
 }
 
-/// Makes the codes of a device. The client need not have proved who it is: whoever approves sees its name, and tokens are
-/// only given for its credentials.
+/// Issues a device code and a user code. The client need not be authenticated: the approving user sees its name, and
+/// tokens are issued only against its credentials.
 ///
 /// # Errors
 /// Inner: see [`BeginError`]; nothing is written then. Outer: when storage fails, or the cluster's level is too low.

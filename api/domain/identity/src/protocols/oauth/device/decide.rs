@@ -1,4 +1,4 @@
-//! Approving and denying a device's request.
+//! Approves or denies a device's request.
 
 use raft_store_core::{Abort, Read, Stored, Tx};
 use serde_json::json;
@@ -15,8 +15,9 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::session::LiveSession;
 
-/// Approves the request behind a user code: the device gets tokens with these scopes, which the page showed. Approving
-/// again what one has approved changes nothing, so that a form may be sent twice. `grant_id` is fresh random bytes.
+/// Approves the request with this user code, so that the device gets tokens with the scopes that the page showed. A
+/// repeated approval by the same user changes nothing, so the form can be submitted twice. `grant_id` must be fresh
+/// random bytes.
 ///
 /// # Errors
 /// Inner: see [`NotAsked`]. Outer: when storage fails.
@@ -84,7 +85,8 @@ fn approve_waiting(
     Ok(Ok(()))
 }
 
-/// Denies the request behind a user code: its device is told so. Whoever knows the code may do that.
+/// Denies the request with this user code; the device learns of it when it polls. Any user who knows the code may do
+/// this.
 ///
 /// # Errors
 /// Inner: see [`NotAsked`]. Outer: when storage fails.
@@ -116,7 +118,7 @@ pub fn deny(
     settled(tx, answer)
 }
 
-/// Replaces a record. The user code stays the same, so that nobody can hold it.
+/// Replaces a record. The user code does not change, so it cannot conflict with another record.
 pub(super) fn put(
     tx: &mut Tx<'_>,
     key: <DeviceCodes as raft_store_core::Table>::Key,

@@ -1,4 +1,4 @@
-//! Limits how many user codes somebody can guess: by user, and by network.
+//! Limits attempts to guess user codes, per user and per network.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::access::{Allowed, Caller};
 use crate::ids::{RealmId, UserId};
 use crate::signin::{Account, Counter, Kind, Throttled, network};
 
-/// The counters of wrong codes that a user's next one is subject to.
+/// The counters of wrong codes that apply to a user's next attempt.
 pub(super) struct Guesses<'a> {
     realm: &'a RealmId,
     user: UserId,
@@ -27,7 +27,7 @@ impl<'a> Guesses<'a> {
         Ok(Self { realm, user, caller, counters })
     }
 
-    /// Refuses to look at a code while a delay lasts.
+    /// Rejects the attempt while a delay is in force.
     pub(super) fn check(&self, read: &impl Read) -> Result<(), Throttled> {
         let wait = self.counters.iter().map(|counter| counter.row.next_ms.saturating_sub(read.now().0)).max();
         match wait.unwrap_or_default() {
@@ -36,7 +36,7 @@ impl<'a> Guesses<'a> {
         }
     }
 
-    /// Counts a code that no device has shown.
+    /// Counts an attempt with an unknown code.
     pub(super) fn count(mut self, tx: &mut Tx<'_>) -> Result<(), Abort> {
         let now = tx.now().0;
         for counter in &mut self.counters {

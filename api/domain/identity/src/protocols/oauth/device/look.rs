@@ -1,4 +1,4 @@
-//! Looks up a user code that somebody entered, for the page on which they decide.
+//! Looks up an entered user code for the device consent page.
 
 use std::net::IpAddr;
 
@@ -17,57 +17,57 @@ use crate::session::LiveSession;
 use crate::signin::Throttled;
 use crate::{Decided, restore};
 
-/// For the page that asks whether a device may have access.
+/// The content of the page that asks the user whether a device may have access.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeviceAsk {
     /// The client.
     pub client: Stored<Clients>,
-    /// The scopes that it will get.
+    /// The scopes that the client will get.
     pub scopes: ScopeList,
-    /// The audiences that it requested.
+    /// The audiences that the client requested.
     pub audiences: Vec<String>,
-    /// When it asked, cluster time in ms.
+    /// Time of the device's request, in ms of cluster time.
     pub asked_ms: u64,
-    /// Where it asked from.
+    /// The IP address that the request came from.
     pub address: Option<IpAddr>,
 }
 
-/// Why a user is not asked about a code.
+/// The reason a user code cannot be shown, approved or denied.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotAsked {
-    /// The user entered too many wrong codes: this one was not looked at.
+    /// The user entered too many wrong codes, so this one was not checked.
     #[error(transparent)]
     Throttled(#[from] Throttled),
-    /// No device shows this code.
-    #[error("user code unknown")]
+    /// No device has this user code.
+    #[error("unknown user code")]
     Unknown,
-    /// The time to answer it is over.
+    /// The code has expired.
     #[error("user code expired")]
     Expired,
-    /// It has been approved or denied.
-    #[error("user code already answered")]
+    /// The code was already approved or denied.
+    #[error("user code already approved or denied")]
     Answered,
-    /// The request or the client wants a more recent sign-in.
+    /// The request or the client requires a more recent login.
     #[error("sign-in is required")]
     SignIn,
-    /// The client is gone or suspended.
+    /// The client was deleted or is suspended.
     #[error("the client is unknown or suspended")]
     Client,
-    /// The client would get nothing.
+    /// The request cannot be granted.
     #[error(transparent)]
     Refused(AuthorizeError),
-    /// Other scopes would be granted than the page showed.
+    /// The scopes that would be granted differ from those that the page showed.
     #[error("the scopes have changed")]
     Changed,
 }
 
-/// Ends a transaction that may have counted a wrong code, which is written in any case.
-#[expect(clippy::unnecessary_wraps, reason = "the shape that every writing function returns")]
+/// Finishes a transaction that may have counted a wrong code. The count is committed whatever the result.
+#[expect(clippy::unnecessary_wraps, reason = "all functions that write share this return type")]
 pub(super) fn settled<T>(tx: &Tx<'_>, answer: Result<T, NotAsked>) -> Decided<T, NotAsked> {
     Ok(if tx.has_written() { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) })
 }
 
-/// Finds the device code behind what a user entered, in whatever state it is. One that no device shows is counted.
+/// Finds the device code for an entered user code, in any state. An unknown code is counted as a failed attempt.
 pub(super) fn find(
     tx: &mut Tx<'_>,
     realm: &RealmId,
@@ -86,7 +86,7 @@ pub(super) fn find(
     Ok(found.ok_or(NotAsked::Unknown))
 }
 
-/// Whether a code still waits for an answer.
+/// Checks that a code is still awaiting a decision.
 pub(super) fn waits(read: &impl Read, code: &Stored<DeviceCodes>) -> Result<Result<(), NotAsked>, Abort> {
     let ended = code.row.ends_ms <= read.now().0 || restore::is_of_past_life(read, code.revision)?;
     Ok(match code.row.state()? {
@@ -96,7 +96,7 @@ pub(super) fn waits(read: &impl Read, code: &Stored<DeviceCodes>) -> Result<Resu
     })
 }
 
-/// The scopes that the user would grant now, for a code that waits for a decision.
+/// Builds the prompt for a pending code, with the scopes that the user would grant now.
 pub(super) fn ask(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -108,7 +108,7 @@ pub(super) fn ask(
     let Some(client) = client::get(read, &realm.key, &id)?.filter(|client| client.row.active) else {
         return Ok(Err(NotAsked::Client));
     };
-    // A sign-in since the device asked is one for this request.
+    // A login after the device's request is a login for this request.
     let arrival = Arrival { request: &request, session: Some(session), login_after_ms: Some(code.created_ms) };
     if !authorize::counts(read, &client.row, session, &arrival) {
         return Ok(Err(NotAsked::SignIn));
@@ -127,10 +127,10 @@ pub(super) fn ask(
     }))
 }
 
-/// The request behind a user code. Changes nothing about it.
+/// Returns the request with this user code, without changing it.
 ///
 /// # Errors
-/// Inner: see [`NotAsked`]; a code that no device shows is counted. Outer: when storage fails.
+/// Inner: see [`NotAsked`]; an unknown code is counted as a failed attempt. Outer: when storage fails.
 pub fn look(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,9 +1,10 @@
-//! The device authorization grant (RFC 8628): a program without a browser shows a user code, and its user approves it in
+//! The device authorization grant (RFC 8628): a client without a browser shows a user code, and the user approves it in
 //! a browser elsewhere.
 //!
-//! [`begin()`] makes the codes. Somebody who is signed in enters the user code: [`look()`] says what the page shows, and
-//! [`approve`] or [`deny`] what becomes of it. The program polls with its device code, and [`redeem()`] gives it tokens
-//! once. Remembered approvals never count here: whoever sends somebody a link could otherwise get that person's tokens.
+//! [`begin()`] issues the codes. A signed-in user enters the user code; [`look()`] returns the content of the page, and
+//! [`approve`] or [`deny`] records the decision. The client polls with its device code, and [`redeem()`] issues its
+//! tokens once. Remembered consent never applies here: otherwise an attacker could get a user's tokens just by sending
+//! them a link.
 
 mod begin;
 mod decide;
@@ -27,13 +28,13 @@ pub use record::{DeviceCode, DeviceCodeByUserCode, DeviceCodes, State};
 pub use redeem::{PollError, PresentedDeviceCode, may_be_approved, redeem};
 pub use user_code::UserCode;
 
-/// How often a device may poll, in s (RFC 8628 §3.2).
+/// The minimum polling interval in seconds (RFC 8628 §3.2).
 pub const INTERVAL_SECONDS: u32 = 5;
-/// How long an approved code can still be redeemed, at least, in ms: a device that asks rarely must not miss an approval
-/// in the last moment.
+/// The minimum time for which an approved code can be redeemed, in ms, so that a device that polls rarely does not miss
+/// a last-minute approval.
 pub const APPROVED_LIFE_MS: u64 = 300_000;
-/// How long a code that has ended is remembered, in ms, so that device and user are told that it has.
+/// How long an expired code is kept, in ms, so that the device and the user learn that it has expired.
 pub const ENDED_KEPT_MS: u64 = 600_000;
-/// How long a redeemed code gives the same refresh token again, in ms, for a device that lost the answer. After a timeout
-/// it asks only after a longer pause (RFC 8628 §3.5).
+/// How long a redeemed code returns the same refresh token again, in ms, for a device that lost the response. After a
+/// timeout, a device waits longer before it polls again (RFC 8628 §3.5).
 pub const REPEATED_MS: u64 = 120_000;

@@ -15,15 +15,15 @@ use crate::token::GrantId;
 /// The state of a device code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
-    /// Nobody has answered it yet.
+    /// The user has not decided yet.
     Waiting,
-    /// Somebody approved it, and its device has not come for its tokens yet.
+    /// The user approved the request, and the device has not fetched its tokens yet.
     Approved,
-    /// Somebody denied it.
+    /// The user denied the request.
     Denied,
-    /// Its device has its tokens.
+    /// The device has received its tokens.
     Redeemed,
-    /// It was used again long after that, which ended its grant.
+    /// The code was used again long after its redemption, which revoked its grant.
     Reused,
 }
 
@@ -39,41 +39,41 @@ impl State {
     }
 }
 
-/// A device code's record.
+/// The stored record of a device code.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct DeviceCode {
-    /// What the client asks for: an [`AuthorizationRequest`].
+    /// The client's encoded [`AuthorizationRequest`].
     #[prost(bytes = "vec", tag = "1")]
     pub request: Vec<u8>,
-    /// The letters of its user code.
+    /// The letters of the user code.
     #[prost(bytes = "vec", tag = "2")]
     pub user_code: Vec<u8>,
     /// A [`State`].
     #[prost(int32, tag = "3")]
     pub state: i32,
-    /// When the client asked, cluster time in ms.
+    /// Time of the request, in ms of cluster time.
     #[prost(uint64, tag = "4")]
     pub created_ms: u64,
-    /// Until when it can be answered or, once approved, redeemed; cluster time in ms.
+    /// The deadline for the user's decision or, once approved, for redemption, in ms of cluster time.
     #[prost(uint64, tag = "5")]
     pub ends_ms: u64,
-    /// When the record may go, cluster time in ms.
+    /// When the record may be deleted, in ms of cluster time.
     #[prost(uint64, tag = "6")]
     pub expires_ms: u64,
-    /// Where the client asked from; empty: not known.
+    /// The IP address that the request came from; empty if unknown.
     #[prost(string, tag = "7")]
     pub address: String,
-    /// What was approved, and by whom.
+    /// The grant, once a user has approved the request.
     #[prost(message, optional, tag = "8")]
     pub grant: Option<Grant>,
-    /// The grant's id.
+    /// The grant's ID.
     #[prost(bytes = "vec", tag = "9")]
     pub grant_id: Vec<u8>,
-    /// When it was redeemed, cluster time in ms; zero: it was not.
+    /// Time of redemption, in ms of cluster time; zero if not redeemed.
     #[prost(uint64, tag = "10")]
     pub redeemed_ms: u64,
-    /// With the device code, it gives the secret of the first refresh token.
+    /// The seed from which, together with the device code, the first refresh token's secret is derived.
     #[prost(bytes = "vec", tag = "11")]
     pub seed: Vec<u8>,
 }
@@ -85,7 +85,7 @@ impl std::fmt::Debug for DeviceCode {
 }
 
 impl DeviceCode {
-    /// Its state.
+    /// Returns the code's state.
     ///
     /// # Errors
     /// When the record holds a value this version does not know.
@@ -126,7 +126,7 @@ impl Table for DeviceCodes {
     }
 }
 
-/// A device code by what its user types.
+/// Index of device codes by user code.
 #[derive(Clone, Copy, Debug)]
 pub struct DeviceCodeByUserCode;
 

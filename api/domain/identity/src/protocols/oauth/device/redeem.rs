@@ -1,8 +1,8 @@
-//! A device polls for its tokens (RFC 8628 §3.4).
+//! Handles a device's polling for tokens (RFC 8628 §3.4).
 //!
-//! As long as nobody has answered, a poll writes nothing. The first one after the approval begins the grant's refresh
-//! family. Its token is derived from the device code and a stored seed: the store holds hashes alone, and can still answer
-//! a device that lost the answer with the same token, at any replica.
+//! Until the user decides, a poll writes nothing. The first poll after the approval creates the grant's refresh family.
+//! Its token is derived from the device code and a stored seed, so the store holds only hashes, yet any replica can
+//! return the same token to a device that lost the response.
 
 use aws_lc_rs::hmac;
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
@@ -23,21 +23,21 @@ use crate::realm::Realms;
 use crate::refresh;
 use crate::{Decided, refuse, restore};
 
-/// Separates this use of a device code from any other.
+/// Domain separation label for this use of a device code.
 const PURPOSE: &[u8] = b"woad device refresh token v1";
 
-/// What a device presents.
+/// The parameters that a device presents when it polls.
 #[derive(Clone, Copy)]
 pub struct PresentedDeviceCode<'a> {
     /// The device code, as sent.
     pub code: &'a str,
-    /// The `code_verifier`, if sent. It counts where the device asked with a challenge.
+    /// The `code_verifier`, if sent. It is checked only if the device's request had a challenge.
     pub verifier: Option<&'a str>,
-    /// The audiences asked for, a subset of those granted; empty: all of them.
+    /// The requested audiences, a subset of those granted; empty means all of them.
     pub audience: &'a Audience,
-    /// The access token's lifetime asked for, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
-    /// Fresh random bytes, by which the first refresh token is made.
+    /// Fresh random bytes from which the first refresh token is derived.
     pub seed: &'a [u8; 32],
 }
 
@@ -48,7 +48,7 @@ impl std::fmt::Debug for PresentedDeviceCode<'_> {
 }
 
 impl PresentedDeviceCode<'_> {
-    /// The random bytes of the first refresh token. From the seed alone nobody can tell them.
+    /// Derives the first refresh token's secret. It cannot be computed from the seed without the device code.
     fn secret(&self, seed: &[u8]) -> Zeroizing<[u8; 32]> {
         let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, self.code.as_bytes()));
         context.update(PURPOSE);
@@ -60,46 +60,45 @@ impl PresentedDeviceCode<'_> {
     }
 }
 
-/// Why a poll gives no token. The device is told of [`PollError::Pending`], [`PollError::Denied`],
-/// [`PollError::Expired`] and of what [`GrantRefused`] says, and otherwise only that its code is invalid.
+/// The reason a poll yields no token. The device learns of [`PollError::Pending`], [`PollError::Denied`],
+/// [`PollError::Expired`] and the details of a [`GrantRefused`]; otherwise it learns only that its code is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PollError {
-    /// Nobody has answered yet.
+    /// The user has not decided yet.
     #[error("The user has not answered yet")]
     Pending,
-    /// The user said no.
+    /// The user denied the request.
     #[error("The user denied the request")]
     Denied,
-    /// Nobody answered in time, or the device did not come for its tokens.
+    /// The user did not decide in time, or the device did not fetch its tokens in time.
     #[error("The device code has expired")]
     Expired,
-    /// There is no such code, or no longer.
-    #[error("device code unknown")]
+    /// The code does not exist or its record has been deleted.
+    #[error("unknown device code")]
     Unknown,
     /// The code belongs to another client. It stays valid.
-    #[error("device code of another client")]
+    #[error("device code belongs to another client")]
     OtherClient,
-    /// The device asked with a challenge, and the verifier is missing or wrong.
-    #[error("code_verifier does not fit the request")]
+    /// The device's request had a challenge, and the verifier is missing or wrong.
+    #[error("code_verifier does not match the device authorization request")]
     Verifier,
-    /// The device has used its refresh token already: it does not need the first one again.
-    #[error("device code redeemed")]
+    /// The device has already used its refresh token, so it does not need the first one again.
+    #[error("device code already redeemed")]
     Redeemed,
-    /// The code was used long ago: its grant and all tokens from it have ended.
-    #[error("device code used again")]
+    /// The code was redeemed long ago. Its grant and all tokens issued under it are revoked.
+    #[error("device code reused")]
     Reused,
-    /// The code's grant gives no token.
+    /// No token can be issued under the code's grant.
     #[error(transparent)]
     Grant(#[from] GrantRefused),
 }
 
-/// Answers a poll. Writes nothing before the user has approved, and once the code is redeemed. Within
-/// [`REPEATED_MS`] a redeemed code gives the same refresh token again. The tokens are to be issued at the transaction's
-/// revision.
+/// Handles a poll. Writes nothing before the user has approved, or once the code is redeemed. Within [`REPEATED_MS`], a
+/// redeemed code returns the same refresh token again. The caller must issue the tokens at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`PollError`]. The first [`PollError::Reused`] is committed, and ends the grant. Outer: when storage fails,
-/// or this node is sealed.
+/// Inner: see [`PollError`]. The first [`PollError::Reused`] is committed and revokes the grant. Outer: when storage
+/// fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -113,7 +112,7 @@ pub fn redeem(
     if let Err(error) = proven(&request, client, presented) {
         return refuse(error);
     }
-    // What became of the code after the point of a restore is not known: it may have been redeemed.
+    // The code's fate after the restore point is unknown: it may have been redeemed.
     let ended = code.row.ends_ms <= tx.now().0 || restore::is_of_past_life(tx, code.revision)?;
     match code.row.state()? {
         State::Waiting | State::Approved if ended => refuse(PollError::Expired),
@@ -127,8 +126,8 @@ pub fn redeem(
     }
 }
 
-/// Whether a client's device code may be approved by now, for a replica that can't ask the others: what it says is then
-/// that the device should ask again, and never that the code is invalid.
+/// Returns whether a client's device code may have been approved by now. A replica that cannot reach the others uses
+/// this to make the device poll again; it never reports the code as invalid.
 ///
 /// # Errors
 /// When storage fails.
@@ -151,7 +150,7 @@ fn proven(
     if request.code_challenge().is_none_or(fits) { Ok(()) } else { Err(PollError::Verifier) }
 }
 
-/// Gives the tokens of an approved code, or once more those of a redeemed one.
+/// Issues the tokens for an approved code, or repeats those of a redeemed one.
 fn give(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -198,8 +197,8 @@ fn give(
     Ok(if again { TxDecision::NoWrite(Ok(redeemed)) } else { TxDecision::Commit(Ok(redeemed)) })
 }
 
-/// A device that has its tokens does not poll any more. Whoever does it so late has found the code, or its device never got
-/// the tokens, and somebody else did: ends the grant and all tokens from it.
+/// Revokes the grant and all of its tokens. A device that has its tokens stops polling, so such a late poll means that
+/// an attacker has found the code, or that an attacker got the tokens instead of the device.
 fn reused(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,

@@ -1,4 +1,4 @@
-//! When a device gets its tokens, and how often.
+//! Tests for when and how often a device gets its tokens.
 
 use raft_store_core::{Read, Revision, TxDecision};
 use serde_json::json;
@@ -61,7 +61,7 @@ fn a_device_that_lost_the_answer_gets_the_same_refresh_token() {
         assert_eq!(token(devices.poll(client, &asked).unwrap()), first);
         assert_eq!(devices.revision(), before, "the repetition writes nothing");
 
-        // Once the device has used the token, it has it: a poll that was under way for long changes nothing.
+        // Once the device has used the refresh token, it evidently received it, so a delayed poll changes nothing.
         let next = devices.flow.refresh(client, &first).unwrap();
         assert_eq!(devices.poll(client, &asked).unwrap_err(), PollError::Redeemed);
         assert!(devices.flow.refresh(client, &next).is_ok());
@@ -194,7 +194,7 @@ fn two_polls_at_once_conflict() {
     assert!(race);
 }
 
-/// The state does not say whether the code was redeemed after the point that was restored.
+/// The restored state does not show whether the code was redeemed after the restore point.
 #[test]
 fn codes_from_before_a_restore_have_expired() {
     let devices = Devices::new();

@@ -1,4 +1,4 @@
-//! For these tests: devices that ask, and Anna, who answers.
+//! Test fixture: devices that request codes, and Anna, who approves or denies them.
 
 use raft_store_core::{Read, Tx};
 
@@ -13,10 +13,10 @@ use crate::scope::ScopeList;
 use crate::session::LiveSession;
 use crate::testing::{id, vo};
 
-/// What the devices of these tests ask for.
+/// The scopes that devices request in these tests.
 pub(crate) const SCOPES: &str = "openid profile offline_access";
 
-/// See the module's documentation. The clients `web`, `other` and `app` may use device codes.
+/// A realm for testing the device flow. The clients `web`, `other` and `app` may use device codes.
 pub(crate) struct Devices {
     pub(crate) flow: Flow,
 }
@@ -44,12 +44,12 @@ impl Devices {
         })
     }
 
-    /// A device of `client` asks for [`SCOPES`].
+    /// Requests codes for `client` with [`SCOPES`].
     pub(crate) fn ask(&self, client: &str) -> Begun {
         self.begin(client, &format!("scope={}", SCOPES.replace(' ', "%20"))).unwrap()
     }
 
-    /// Runs what the browser of whoever is signed in asks for.
+    /// Runs an action in the browser session of the signed-in user.
     fn browse<T>(
         &self,
         act: impl Fn(&mut Tx<'_>, &LiveSession, &Caller) -> crate::Decided<T, NotAsked>,
@@ -95,14 +95,14 @@ impl Devices {
         self.poll_with(client, asked.device_code.reveal(), |_| {})
     }
 
-    /// A device of `client` that Anna has approved.
+    /// Requests codes for `client` and has Anna approve them.
     pub(crate) fn approved(&self, client: &str) -> Begun {
         let asked = self.ask(client);
         self.approve(asked.user_code, SCOPES).unwrap();
         asked
     }
 
-    /// The revision of the state.
+    /// Returns the store's current revision.
     pub(crate) fn revision(&self) -> u64 {
         self.flow.world.store.look(|view| Ok(view.revision())).unwrap().0
     }

@@ -1,4 +1,4 @@
-//! What people see of a device's request, and what their answer does.
+//! Tests for what users see of a device's request, and for the effect of their decision.
 
 use std::time::Duration;
 
@@ -29,7 +29,7 @@ fn a_device_is_shown_with_its_name_and_its_rights() {
     assert_eq!(shown.address, Some("198.51.100.7".parse().unwrap()));
     assert!(!devices.flow.world.holds(asked.device_code.reveal().as_bytes()), "a device code is kept as its hash");
 
-    // The client's own lifetime, and all that it may have where it names no scope.
+    // The client's own lifetime applies, and a request without scopes gets all of the client's scopes.
     let fields = ClientPatch { device_code_validity_seconds: Some(60), ..ClientPatch::default() };
     devices.flow.patch("web", &fields);
     let asked = devices.begin("web", "").unwrap();
@@ -75,7 +75,8 @@ fn a_user_code_belongs_to_one_device() {
     assert_eq!(begin(4, [[1; 8]; 4]).unwrap().user_code, first.user_code, "free again once it is forgotten");
 }
 
-/// Lesson of INDIGO IAM: there, whoever sends somebody a link gets that person's tokens if the client was approved before.
+/// A lesson from INDIGO IAM, where an attacker who sends a user a link gets that user's tokens if the client was
+/// approved before.
 #[test]
 fn a_remembered_approval_never_answers_for_a_device() {
     let devices = Devices::new();

@@ -4,23 +4,23 @@ use std::fmt;
 
 use raft_store_core::key_newtype;
 
-/// Without vowels no words come about, and without digits nothing looks like a letter.
+/// The alphabet has no vowels, so that no words can form, and no digits, which could be mistaken for letters.
 const LETTERS: &[u8; 20] = b"BCDFGHJKLMNPQRSTVWXZ";
-/// 20^8 codes: over 34 bits.
+/// The length of a code. There are 20^8 codes, which is over 34 bits.
 const LEN: usize = 8;
-/// Characters that are looked at: also a code with blanks between all its letters is shorter.
+/// Maximum input length in characters. Even a code with spaces between all of its letters is shorter.
 const MAX_TYPED: usize = 64;
-/// From a full-width letter, as East Asian keyboards write it, to the same in ASCII.
+/// The offset from an ASCII letter to its full-width form, which East Asian keyboards produce.
 const FULL_WIDTH: u32 = 0xfee0;
 
-/// A user code. Whoever knows it can approve a device for themselves, and nothing else.
+/// A user code. Knowing it only allows a user to approve the device for their own account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct UserCode([u8; LEN]);
 
 key_newtype!(UserCode);
 
 impl UserCode {
-    /// From fresh random bytes.
+    /// Generates a code from fresh random bytes.
     pub(super) fn from_random(random: [u8; LEN]) -> Self {
         let mut rest = u64::from_be_bytes(random);
         Self([0; LEN].map(|_| {
@@ -30,7 +30,8 @@ impl UserCode {
         }))
     }
 
-    /// Reads a code as people type it: in any case, with blanks, hyphens and the like anywhere. `None`: it can be none.
+    /// Parses a code as users type it: in any letter case, with spaces, hyphens and the like anywhere. Returns `None`
+    /// if it cannot be a code.
     #[must_use]
     pub fn parse(typed: &str) -> Option<Self> {
         if typed.chars().nth(MAX_TYPED).is_some() {
@@ -56,7 +57,7 @@ impl UserCode {
 }
 
 impl fmt::Display for UserCode {
-    /// In two halves, as people read it.
+    /// Writes the code in two halves for readability.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (place, letter) in self.0.into_iter().enumerate() {
             if place == LEN / 2 {

@@ -1,4 +1,4 @@
-//! A certificate for a token: what programs of grid sites do that have a proxy certificate of their user.
+//! Exchanges a certificate for a token, for programs at grid sites that hold a user's proxy certificate.
 
 use std::collections::BTreeSet;
 
@@ -17,32 +17,33 @@ use crate::user::{self, CertificateIdentity};
 use crate::voms::{self, Fqan};
 use crate::{Decided, refuse};
 
-/// Why there is no token.
+/// The reason a certificate grant fails.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateGrantError {
-    /// The certificate signs nobody in.
+    /// The certificate does not authenticate any user.
     #[error(transparent)]
     SignIn(#[from] CertificateRefused),
-    /// The person gets no token by this client.
+    /// The user cannot get a token through this client.
     #[error(transparent)]
     Grant(#[from] GrantRefused),
 }
 
-/// A person's certificate. The caller has verified it, and knows that its key was proved.
+/// A user's certificate. The caller has verified it, including possession of its key.
 #[derive(Clone, Copy, Debug)]
 pub struct PresentedCertificate<'a> {
-    /// The person's own certificate, behind all proxies.
+    /// The user's end-entity certificate, from which any proxies derive.
     pub certificate: &'a CertificateIdentity,
-    /// When the first certificate of the chain ends, proxies included. The token ends no later.
+    /// The earliest expiry in the certificate chain, including proxies. The token expires no later.
     pub ends: Timestamp,
-    /// The groups and roles in the attribute certificates of its proxies: see [`voms::held`]. The token names no other groups.
+    /// The groups and roles in the proxies' attribute certificates; see [`voms::held`]. The token includes no other
+    /// groups.
     pub held: Option<&'a BTreeSet<Fqan>>,
-    /// What is asked for. There is never a refresh token: it would outlive the proxy that asked for it, and whoever has the
-    /// certificate can ask again.
+    /// The token request. No refresh token is ever issued: it would outlive the proxy, and the certificate's holder can
+    /// simply request another token.
     pub ask: DirectAsk<'a>,
 }
 
-/// Gives the client a token about whoever the certificate is linked to.
+/// Grants the client a token for the user that the certificate is linked to.
 ///
 /// # Errors
 /// Inner: see [`CertificateGrantError`]; nothing is written then.

@@ -1,7 +1,7 @@
-//! Grants that a person gives at the token endpoint itself, without a browser: by
-//! [their password](PresentedPassword) (RFC 6749 §4.3) or [their certificate](PresentedCertificate).
+//! Direct grants, in which the user authenticates at the token endpoint without a browser: with [a
+//! password](PresentedPassword) (RFC 6749 §4.3) or [a certificate](PresentedCertificate).
 //!
-//! Only clients that an administrator has given the grant type can use them: nobody is asked what the client may have.
+//! There is no consent prompt, so only clients that an administrator has given the grant type can use them.
 
 mod certificate;
 mod password;
@@ -25,18 +25,18 @@ use crate::scope::ScopeList;
 use crate::session::Amr;
 use crate::token::{self, GrantId, GroupLimit, Preview};
 
-/// What a client asks for.
+/// The parameters of a token request with a direct grant.
 #[derive(Clone, Copy)]
 pub struct DirectAsk<'a> {
-    /// Which scopes; `None` or empty: all that the client may have.
+    /// The requested scopes; `None` or empty means all of the client's scopes.
     pub scopes: Option<&'a ScopeList>,
-    /// For whom the token is.
+    /// The token's audience.
     pub audience: &'a Audience,
-    /// Requested lifetime of the access token, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
-    /// Fresh random bytes: the id of the grant.
+    /// Fresh random bytes for the grant's ID.
     pub grant: GrantId,
-    /// Fresh random bytes: the refresh token's secret.
+    /// Fresh random bytes for the refresh token's secret.
     pub secret: &'a [u8; 32],
 }
 
@@ -46,19 +46,19 @@ impl std::fmt::Debug for DirectAsk<'_> {
     }
 }
 
-/// Who has just proved who they are, and how.
+/// The user who has just authenticated, and the method used.
 struct Proven {
     user: UserId,
     amr: Amr,
-    /// By which grant type the client asks.
+    /// The grant type of the client's request.
     grant: GrantType,
     /// Whether the client may get a refresh token.
     lasting: bool,
-    /// The only groups of theirs that tokens may speak of; `None`: all.
+    /// The only groups of the user that tokens may include; `None` means all.
     groups: Option<GroupLimit>,
 }
 
-/// Makes the grant, which is kept only where there is a refresh token.
+/// Creates the grant. It is stored only if a refresh token is issued.
 fn give(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -92,7 +92,7 @@ fn give(
     let groups = proven.groups.as_ref();
     let wanted = FirstUse { grant, audience: ask.audience, expires_in: ask.expires_in, groups };
     let First { permit, user, lasting } = match grant::first(tx, realm, client, (ask.grant, &held), &wanted)? {
-        // Scopes may have come from policies for groups that are left out.
+        // The scopes may have come from policies for groups that the limit excludes.
         Ok(first) if first.permit.scopes().is_empty() => return Ok(Err(GrantRefused::NoScope)),
         Ok(first) => first,
         Err(refused) => return Ok(Err(refused)),

@@ -1,4 +1,4 @@
-//! The password grant (RFC 6749 §4.3). Attempts are counted as those of people who sign in.
+//! The password grant (RFC 6749 §4.3). Attempts are counted like those on the login page.
 
 use raft_store_core::{Stored, Tx, TxDecision};
 
@@ -14,10 +14,10 @@ use crate::signin::{self, Attempt, Proof, Proved, SignInRefused, Throttled};
 use crate::token::IssueRefused;
 use crate::{Decided, refuse};
 
-/// Why the password is not looked at.
+/// The reason a password is not checked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AttemptError {
-    /// The client may not use this grant.
+    /// The client may not use this grant type.
     #[error(transparent)]
     Refused(#[from] IssueRefused),
     /// Too many attempts.
@@ -25,30 +25,30 @@ pub enum AttemptError {
     Throttled(#[from] Throttled),
 }
 
-/// Why there is no token.
+/// The reason a password grant fails.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PasswordGrantError {
-    /// Nobody signs in with this name and password. The client is not told why.
+    /// The user name and password do not authenticate any user. The client does not learn the reason.
     #[error(transparent)]
     SignIn(#[from] SignInRefused),
-    /// The person was proved, and gets no token by this client.
+    /// The user is authenticated, but cannot get a token through this client.
     #[error(transparent)]
     Grant(#[from] GrantRefused),
 }
 
-/// A password that was verified.
+/// A password attempt with the result of its verification.
 #[derive(Clone, Copy, Debug)]
 pub struct PresentedPassword<'a> {
-    /// From [`begin_password`].
+    /// The attempt returned by [`begin_password`].
     pub attempt: &'a Attempt,
     /// The result of verifying the password against [`Attempt::hash`].
     pub proof: &'a Proof,
-    /// What is asked for.
+    /// The token request.
     pub ask: DirectAsk<'a>,
 }
 
-/// Counts an attempt, before the password is verified: see [`signin::begin`]. A client that may not use the grant can try no
-/// password at all.
+/// Counts an attempt before the password is verified; see [`signin::begin`]. A client that may not use the grant type
+/// cannot try any password.
 ///
 /// # Errors
 /// Inner: see [`AttemptError`]; nothing is written then.
@@ -65,10 +65,12 @@ pub fn begin_password(
     Ok(signin::begin(tx, &realm.key, login, None, caller)?.map(|attempt| attempt.map_err(AttemptError::from)))
 }
 
-/// Gives the client tokens about whoever the password belongs to. They are to be issued at the transaction's revision.
+/// Grants the client tokens for the user that the password belongs to. The caller must issue them at the transaction's
+/// revision.
 ///
 /// # Errors
-/// Inner: see [`PasswordGrantError`]. After [`PasswordGrantError::Grant`] it is committed that the attempt was no guess.
+/// Inner: see [`PasswordGrantError`]. After [`PasswordGrantError::Grant`], the transaction still commits that the
+/// password was correct.
 pub fn redeem_password(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -77,7 +79,7 @@ pub fn redeem_password(
 ) -> Decided<Redeemed, PasswordGrantError> {
     let person = match signin::prove(tx, realm, presented.attempt, presented.proof, Way::PasswordGrant)? {
         Ok(Proved { person, missing: None }) => person,
-        // Whoever knows the password may know what they have to do.
+        // A caller who knows the password may learn which action is required.
         Ok(Proved { person, missing: Some(obstacle) }) => {
             let dead = GrantDead::from(Stopped::new(&person, obstacle));
             return Ok(TxDecision::Commit(Err(GrantRefused::from(dead).into())));

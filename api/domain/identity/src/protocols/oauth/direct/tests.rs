@@ -57,7 +57,7 @@ fn a_client_without_the_grant_tries_no_password() {
     assert_eq!(refused, IssueRefused::Grant(GrantType::Password).into());
 }
 
-/// More than a stranger has, while somebody who knows the password asks for a scope that the client has not.
+/// Makes more attempts than a guesser is allowed, with the correct password and a scope that the client does not hold.
 #[test]
 fn a_right_password_is_no_guess_even_if_there_is_no_token() {
     let world = world();

@@ -1,71 +1,73 @@
-//! Why nothing is exchanged.
+//! The errors of a token exchange.
 
 use super::policy::ExchangePolicyId;
 use crate::keys::TokenFault;
 use crate::scope::Scope;
 use crate::token::{Inactive, IssueRefused, MAX_ACTORS};
 
-/// Why no token is issued. What is wrong with a token is for logs; a client is told only which one it is.
+/// The reason a token exchange fails. The details of an invalid token are only logged; the client learns only which
+/// token is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ExchangeError {
-    /// The subject token is none of this realm.
+    /// The subject token was not issued by this realm.
     #[error("subject_token: {0}")]
     Subject(TokenFault),
-    /// The subject token does not count.
+    /// The subject token is inactive.
     #[error("subject_token: {0}")]
     SubjectInactive(Inactive),
-    /// The actor token is none of this realm.
+    /// The actor token was not issued by this realm.
     #[error("actor_token: {0}")]
     Actor(TokenFault),
-    /// The actor token does not count.
+    /// The actor token is inactive.
     #[error("actor_token: {0}")]
     ActorInactive(Inactive),
-    /// The actor token was issued to another client, which has not said that this one may use it.
-    #[error("actor_token is not a token of this client")]
+    /// The actor token was issued to another client, which has not authorized this client to use it.
+    #[error("actor_token was not issued to this client")]
     ActorOfOther,
-    /// The token in this parameter is bound, and the request has not proved what to.
+    /// The token in this parameter is sender-constrained, and the request does not prove its key or certificate.
     #[error("{0} is bound to a key or certificate that this request does not prove")]
     Unproven(&'static str),
-    /// Both tokens are about the same.
-    #[error("actor_token and subject_token are about the same subject")]
+    /// Both tokens have the same subject.
+    #[error("actor_token and subject_token have the same subject")]
     ActorIsSubject,
-    /// The token would name more actors than [`MAX_ACTORS`].
+    /// The token would have more than [`MAX_ACTORS`] actors.
     #[error("the token was exchanged {MAX_ACTORS} times already, which is the limit")]
     TooManyActors,
-    /// A client asks for a refresh token in exchange for its own access token. INDIGO's rule.
+    /// The client requests a refresh token in exchange for its own access token, which INDIGO IAM forbids too.
     #[error("a client can't exchange its own token for a refresh token")]
     OwnRefreshToken,
-    /// The subject token speaks of a part of its person's groups only, as the proxy certificate did that it was given for. The
-    /// grant of a refresh token keeps no such limit.
+    /// The subject token is limited to some of its user's groups, like the proxy certificate that it was issued for. A
+    /// refresh token's grant cannot store such a limit.
     #[error(
-        "a token for a proxy certificate with groups can't be exchanged for a refresh token: get it with a proxy that has none"
+        "a token issued for a proxy certificate with groups can't be exchanged for a refresh token: obtain it \
+         with a proxy that has no groups"
     )]
     OfProxyGroups,
-    /// The client may have no refresh tokens.
+    /// The client may not have refresh tokens.
     #[error("the client is not registered for refresh tokens")]
     NoRefreshToken,
-    /// No policy concerns these two clients. INDIGO's text.
+    /// No policy applies to this pair of clients. The message is INDIGO IAM's.
     #[error("No policy found authorizing this exchange")]
     NoPolicy,
-    /// A policy denies it.
+    /// A policy denies the exchange.
     #[error("exchange policy {0} denies this exchange")]
     Denied(ExchangePolicyId),
-    /// The subject token's client could not have the scope. INDIGO's text.
+    /// The subject token's client does not hold the scope. The message is INDIGO IAM's.
     #[error("scope not allowed by origin client configuration: {0}")]
     OriginScope(Scope),
-    /// The policy does not permit the scope. INDIGO's text.
+    /// The policy does not permit the scope. The message is INDIGO IAM's.
     #[error("scope exchange not allowed by policy: {0}")]
     PolicyScope(Scope),
-    /// The client itself could not have the scope.
+    /// The exchanging client does not hold the scope.
     #[error("Scope '{0}' not allowed")]
     OwnScope(Scope),
-    /// The subject token does not have the scope, and the client may not add any.
+    /// The subject token does not have the scope, and the client may not add scopes.
     #[error("Scope '{0}' is not in the subject token")]
     AddedScope(Scope),
-    /// Nothing is left of what was asked for.
-    #[error("no scope is left that may be exchanged")]
+    /// None of the requested scopes remains.
+    #[error("none of the scopes may be exchanged")]
     NoScope,
-    /// The token decision refused it.
+    /// The token may not be issued.
     #[error(transparent)]
     Refused(#[from] IssueRefused),
 }

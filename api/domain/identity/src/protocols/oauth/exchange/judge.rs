@@ -1,4 +1,4 @@
-//! Decides which scopes a token exchange may have, from the two clients and the policy.
+//! Decides which scopes a token exchange may grant, based on the two clients and the policy.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -11,7 +11,7 @@ use crate::realm::Realms;
 use crate::scope::{Granted, Held, Scope, ScopeList, canonical};
 use crate::token::IssueRefused;
 
-/// The policy that permits an exchange between these clients.
+/// Finds the policy that permits an exchange between these clients.
 pub(super) fn permitted(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -25,21 +25,22 @@ pub(super) fn permitted(
     })
 }
 
-/// See the module's documentation.
+/// The inputs that decide whether a scope may be exchanged.
 pub(super) struct Judge<'a> {
-    /// The scopes of the client that exchanges.
+    /// The scopes of the exchanging client.
     pub(super) own: Held<'a>,
     /// The scopes of the client that the subject token was issued to.
     pub(super) origin: Held<'a>,
-    /// The scopes of the subject token; `None`: more may be asked for.
+    /// The scopes of the subject token; `None` if the client may request more (up-scoping).
     pub(super) had: Option<Granted<'a>>,
     pub(super) policy: ScopeRules,
-    /// The realm's own scopes that a path follows.
+    /// The realm's custom path scopes.
     pub(super) paths: &'a [String],
 }
 
 impl Judge<'_> {
-    /// The scope in its canonical form, if it may be exchanged. A refresh token is the new client's affair alone.
+    /// Returns the scope in canonical form, if it may be exchanged. `offline_access` depends only on the exchanging
+    /// client.
     pub(super) fn scope(&self, scope: &Scope) -> Result<Scope, ExchangeError> {
         let scope = canonical(scope, self.paths).map_err(|fault| IssueRefused::Scope(fault.into()))?;
         if !self.own.allow(&scope) {
@@ -58,13 +59,14 @@ impl Judge<'_> {
     }
 }
 
-/// A scope, and why it is refused.
+/// A scope, with the reason it is rejected, if it is.
 pub type ScopeJudged = (Scope, Option<ExchangeError>);
 
-/// For each scope, whether a client would get it by exchanging a token of another one that has them all, and why not.
+/// Explains, for each scope, whether `destination` would get it by exchanging a token of `origin` that has all of the
+/// scopes, and if not, why.
 ///
 /// # Errors
-/// Inner: why nothing is exchanged at all. Outer: when storage fails.
+/// Inner: the reason no exchange is permitted at all. Outer: when storage fails.
 pub fn explain(
     read: &impl Read,
     realm: &Stored<Realms>,

@@ -1,9 +1,9 @@
-//! Token exchange (RFC 8693): a service trades a token that it was sent for one of its own, about the same person or
-//! service.
+//! Token exchange (RFC 8693): a service exchanges a token that it received for one of its own, with the same user or
+//! service as subject.
 //!
-//! Whoever exchanges must have been registered for it, and a policy of the realm must permit these two clients. What is
-//! exchanged stands by itself from then on: it outlives the token it was made of, and ends with its client, with whom it is
-//! about, or by revocation.
+//! The client must be registered for the grant type, and an exchange policy of the realm must permit the pair of
+//! clients. The new token is independent from then on: it outlives the subject token, and becomes invalid with its
+//! client, with its subject, or by revocation.
 
 mod error;
 mod judge;

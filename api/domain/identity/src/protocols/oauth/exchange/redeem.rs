@@ -16,27 +16,28 @@ use crate::scope::{Granted, Held, Scope, ScopeList};
 use crate::token::{self, About, Ask, ExchangedSubject, GrantId, IssueRefused, Permit};
 use crate::{Decided, refuse};
 
-/// The scope that asks for a refresh token.
+/// The scope that requests a refresh token.
 pub(super) const OFFLINE: &str = "offline_access";
 
-/// What a client presents.
+/// The parameters of a token exchange request.
 #[derive(Clone, Copy)]
 pub struct PresentedExchange<'a> {
     /// The token to be exchanged, as sent.
     pub subject_token: &'a str,
-    /// A token of the client's own, about whoever is to act for the subject; `None`: the client itself acts.
+    /// A token issued to the client, whose subject is to act for the subject token's. If `None`, the client itself is
+    /// the actor.
     pub actor_token: Option<&'a str>,
-    /// Scopes requested; `None` or empty: those of the subject token that the client may have.
+    /// The requested scopes; `None` or empty means those of the subject token that the client may have.
     pub scopes: Option<&'a ScopeList>,
-    /// Whether a refresh token was asked for. The scope `offline_access` asks for one as well.
+    /// Whether a refresh token is requested. The scope `offline_access` also requests one.
     pub lasting: bool,
-    /// For whom the new token is.
+    /// The new token's audience.
     pub audience: &'a Audience,
-    /// Requested lifetime of the access token, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
-    /// Fresh random bytes: the id of the grant, if there is a refresh token.
+    /// Fresh random bytes for the grant's ID, used if there is a refresh token.
     pub grant: GrantId,
-    /// Fresh random bytes: the refresh token's secret.
+    /// Fresh random bytes for the refresh token's secret.
     pub secret: &'a [u8; 32],
 }
 
@@ -46,20 +47,21 @@ impl std::fmt::Debug for PresentedExchange<'_> {
     }
 }
 
-/// What an exchange gives.
+/// The result of a token exchange.
 #[derive(Clone, Debug)]
 pub struct Exchanged {
     /// Permission to issue the access token.
     pub permit: Permit,
-    /// The first token of a refresh family, if one was asked for.
+    /// The first token of a refresh family, if one was requested.
     pub refresh: Option<RefreshToken>,
-    /// Whom the tokens are about.
+    /// The subject of the tokens.
     pub about: About,
-    /// The person's name.
+    /// The user name, if the subject is a user.
     pub user_name: Option<String>,
 }
 
-/// Exchanges a token. Writes only where there is a refresh token. The tokens are to be issued at the transaction's revision.
+/// Exchanges a token. Writes only if a refresh token is issued. The caller must issue the tokens at the transaction's
+/// revision.
 ///
 /// # Errors
 /// Inner: see [`ExchangeError`]; nothing is written then. Outer: when storage fails, or this node is sealed.
@@ -70,7 +72,7 @@ pub fn redeem(
     client: &AuthenticatedClient,
     presented: &PresentedExchange<'_>,
 ) -> Decided<Exchanged, ExchangeError> {
-    // First what has nothing to do with the tokens, so that nobody else can try them here.
+    // Check the client first, so that unauthorized clients cannot use this grant to probe tokens.
     if !client.record().may_use(GrantType::TokenExchange) {
         return refuse(IssueRefused::Grant(GrantType::TokenExchange).into());
     }
@@ -97,7 +99,7 @@ pub fn redeem(
         Err(error) => return refuse(error),
     };
     let (about, own) = (subject.about(), subject.token.jti.grant);
-    // What its person proved stays what it was, however often a token is exchanged.
+    // The user's authentication time and methods stay the same, however often a token is exchanged.
     let (auth_time_ms, amr) = subject.token.sign_in();
     let grant = if lasting { Some(presented.grant) } else { own };
     let ask = Ask {
@@ -147,8 +149,8 @@ pub fn redeem(
     Ok(TxDecision::Commit(answer(Some(refresh))))
 }
 
-/// The scopes of the new token as far as clients and policies go, and whether there is a refresh token. What its person may
-/// have is decided for every token alike.
+/// Returns the scopes that the clients and the exchange policy allow for the new token, and whether it comes with a
+/// refresh token. The user's scope policies are applied later, as for every token.
 fn scopes(
     paths: &[String],
     client: &AuthenticatedClient,
@@ -168,7 +170,7 @@ fn scopes(
     let asked = presented.scopes.filter(|asked| !asked.is_empty());
     let judged: Result<Vec<Scope>, _> = match asked {
         Some(asked) => asked.iter().map(|scope| judge.scope(scope)).collect(),
-        // A refresh token must be asked for by this client itself.
+        // A refresh token is never inherited: this client must request it explicitly.
         None => Ok(subject
             .scopes
             .iter()
@@ -185,7 +187,7 @@ fn scopes(
         if subject.live.client.key == client.stored().key {
             return Ok(Err(ExchangeError::OwnRefreshToken));
         }
-        // It would outlive the proxy certificate by weeks.
+        // A refresh token would outlive the proxy certificate by weeks.
         if subject.token.groups().is_some() {
             return Ok(Err(ExchangeError::OfProxyGroups));
         }

@@ -1,4 +1,4 @@
-//! The tokens that a client presents.
+//! Validates the subject and actor tokens of an exchange.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -9,11 +9,11 @@ use crate::realm::Realms;
 use crate::scope::ScopeList;
 use crate::token::{self, About, Live, MAX_ACTORS, VerifiedToken, actors, present_scopes};
 
-/// A subject token that counts.
+/// An active subject token.
 pub(super) struct Subject {
     pub(super) token: VerifiedToken,
     pub(super) live: Live,
-    /// The scopes that are left.
+    /// The token's scopes that are still allowed.
     pub(super) scopes: ScopeList,
 }
 
@@ -40,8 +40,8 @@ impl Subject {
         about(&self.token)
     }
 
-    /// The chain of actors after the exchange, latest first: the client or the subject of its actor token, then those
-    /// of the subject token.
+    /// Builds the chain of actors after the exchange, latest first: the client or the subject of its actor token, then
+    /// the actors of the subject token.
     pub(super) fn actors(
         &self,
         read: &impl Read,

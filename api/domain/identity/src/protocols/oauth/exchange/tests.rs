@@ -17,7 +17,7 @@ use crate::user;
 
 const ALL: &str = "openid offline_access email storage.read:/ storage.modify:/";
 
-/// Alice's application `app`, the service `rucio`, and `fts`, which exchanges their tokens.
+/// A realm with Alice's client `app`, the service `rucio`, and `fts`, which exchanges their tokens.
 struct Grid(Scene);
 
 impl std::ops::Deref for Grid {
@@ -115,7 +115,8 @@ fn a_service_gets_a_token_about_the_same_person_that_names_it_as_actor() {
     assert_eq!(seen["act"], json!({"sub": "fts"}));
 }
 
-/// Tokens of RFC 9068 tell it, and userinfo and introspection tell what the token does.
+/// RFC 9068 access tokens include the authentication claims, and userinfo and introspection report what the token
+/// contains.
 #[test]
 fn what_a_person_proved_stays_with_exchanged_tokens_and_never_rises() {
     let grid = Grid::permitted();
@@ -206,7 +207,7 @@ fn a_refresh_token_goes_on_after_the_subject_token_and_ends_with_the_person() {
     assert!(matches!(grid.refresh(second.token.reveal()), Err(RefreshError::Grant(GrantRefused::Dead(_)))));
 }
 
-/// There may be hundreds of refresh tokens, and people see the service.
+/// There may be hundreds of refresh tokens, so users see the service instead.
 #[test]
 fn people_see_who_exchanged_their_tokens_and_end_it() {
     let grid = Grid::permitted();
@@ -228,7 +229,7 @@ fn people_see_who_exchanged_their_tokens_and_end_it() {
         let refused = grid.refresh(token.reveal()).unwrap_err();
         assert_eq!(refused, RefreshError::Grant(GrantRefused::Dead(GrantDead::ConsentRemoved)));
     }
-    // Without a refresh token nothing is noted, and it ends all the same.
+    // Without a refresh token nothing is recorded, but revocation still works.
     let short = grid.sign(&grid.exchange(&subject, "storage.read:/a").unwrap().permit);
     assert!(grid.active(&short));
     assert_eq!(take_back("fts"), Err(crate::consent::NoAccess));
@@ -325,7 +326,7 @@ fn the_closest_policy_decides_and_of_equals_the_one_that_denies() {
     assert_eq!(grid.exchange(&subject, "openid").unwrap_err(), ExchangeError::PolicyScope(scope("openid")));
 }
 
-/// The `claims` parameter asks for parts of scopes, which a service may name as well.
+/// The `claims` parameter requests single-claim scopes, which a service may also request directly.
 #[test]
 fn a_policy_about_a_scope_decides_on_its_parts() {
     let grid = Grid::new();
@@ -359,7 +360,7 @@ fn what_is_no_policy_is_refused() {
     assert_ne!(grid.revision(), Revision(0));
 }
 
-/// What `explain` says of a scope is what an exchange answers that asks for it alone.
+/// The result of `explain` for a scope equals the result of an exchange that requests only that scope.
 #[test]
 fn an_explanation_is_what_happens() {
     let grid = Grid::new();

@@ -1,4 +1,4 @@
-//! Beginning a family.
+//! Creates a refresh family.
 
 use raft_store_core::{Abort, Read, Stored, Tx};
 
@@ -11,10 +11,11 @@ use crate::grant::Grant;
 use crate::realm::Realms;
 use crate::token::{About, GrantId};
 
-/// With fewer families than this one more is within both limits.
+/// The lower of the two limits. With fewer families than this, one more exceeds neither.
 const FEWEST_OVER: usize = if MAX_FAMILIES < MAX_FAMILIES_PER_CLIENT { MAX_FAMILIES } else { MAX_FAMILIES_PER_CLIENT };
 
-/// Begins the family of a grant. Families over the limit go, the oldest first; those of exchanged tokens have none.
+/// Creates the family of a grant. Families over the limit are evicted, oldest first. Families from token exchange have
+/// no limit.
 pub(crate) fn begin(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -45,14 +46,14 @@ pub(crate) fn begin(
         expires_ms,
         bound_to: client.refresh_binding(),
     };
-    // The table has no unique index, so there is nothing that could be taken.
+    // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<RefreshFamilies>((realm.key.clone(), id), row)?;
     Ok(token)
 }
 
 fn make_room(tx: &mut Tx<'_>, realm: &Stored<Realms>, grant: &Grant) -> Result<(), Abort> {
     let of = (realm.key.clone(), grant.user()?);
-    // Nobody who has fewer is over a limit: none of them need be looked at.
+    // A user with fewer families exceeds no limit, so they need not be read.
     if tx.count_bound::<FamiliesOfUser>(&of)? < FEWEST_OVER {
         return Ok(());
     }

@@ -12,10 +12,10 @@ use crate::obstacle::Way;
 use crate::token::{About, GrantId};
 use crate::{Decided, grant, refuse};
 
-/// Families that one page of a listing holds at most.
+/// Maximum number of families on one page of a listing.
 pub const MAX_PAGE: usize = 200;
 
-/// There is no refresh token of this grant.
+/// The grant has no refresh token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such refresh token")]
 pub struct NoSuchRefreshToken;
@@ -26,7 +26,7 @@ impl Refusal for NoSuchRefreshToken {
     }
 }
 
-/// Whether a family is still valid; `None`: its grant has ended.
+/// Validates a family. Returns `None` if its grant is no longer valid.
 pub(crate) fn live(
     read: &impl Read,
     realm: &RealmId,
@@ -36,19 +36,20 @@ pub(crate) fn live(
     Ok(behind.ok().map(|(client, behind)| LiveRefresh { family, client, behind }))
 }
 
-/// The refresh token of a grant.
+/// Finds the active refresh token of a grant.
 pub(crate) fn one(read: &impl Read, realm: &RealmId, id: GrantId) -> Result<Option<LiveRefresh>, Abort> {
     let family = read.get::<RefreshFamilies>(&(realm.clone(), id))?;
     Ok(family.map(|family| live(read, realm, family)).transpose()?.flatten())
 }
 
-/// The families that a person allowed, without those that services exchanged.
+/// Lists the active families that a user granted, excluding those from token exchange.
 pub(crate) fn of_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<LiveRefresh>, Abort> {
     let all = read.all::<FamiliesOfUser>(&(realm.clone(), user))?;
     all.into_iter().filter_map(|family| live(read, realm, family).transpose()).collect()
 }
 
-/// At most `limit` families by grant, after `after`, and never more than [`MAX_PAGE`]. Their grants may have ended.
+/// Lists at most `limit` families, ordered by grant ID and starting after `after`, and never more than [`MAX_PAGE`].
+/// Their grants may no longer be valid.
 pub(crate) fn list(
     view: &View<'_>,
     realm: &RealmId,
@@ -58,11 +59,11 @@ pub(crate) fn list(
     view.scan::<RefreshFamilies>(realm, after.map(|id| (realm.clone(), id)).as_ref(), limit.min(MAX_PAGE))
 }
 
-/// Ends a refresh token and the access tokens of its grant. No replica accepts them once this is committed. People may end
-/// those that are about them.
+/// Revokes a refresh token and the access tokens of its grant. No replica accepts them once this is committed. Users
+/// may revoke tokens of which they are the subject.
 ///
 /// # Errors
-/// Inner: there is none.
+/// Inner: the refresh token does not exist.
 pub fn end(tx: &mut Tx<'_>, realm: &RealmId, id: GrantId, caller: &Caller) -> Decided<(), NoSuchRefreshToken> {
     let family = tx.get::<RefreshFamilies>(&(realm.clone(), id))?;
     let held = family.as_ref().map(|family| family.row.grant()).transpose()?;

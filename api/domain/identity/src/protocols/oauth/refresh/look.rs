@@ -1,4 +1,4 @@
-//! Whether a refresh token is valid.
+//! Validates refresh tokens.
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -11,43 +11,43 @@ use crate::ids::RealmId;
 use crate::obstacle::Way;
 use crate::token::GrantId;
 
-/// Why a refresh token is worth nothing. For logs, and for the one case that clients learn.
+/// The reason a refresh token is invalid. It is used for logging, and for the one case that clients may learn.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefreshFault {
-    /// Not a token of this realm, or of a family that ended.
-    #[error("refresh token unknown")]
+    /// The token was not issued by this realm, or its family has expired or was revoked.
+    #[error("unknown refresh token")]
     Unknown,
-    /// It was replaced.
+    /// The token was replaced by rotation.
     #[error("refresh token replaced")]
     Replaced,
-    /// Its grant ended.
+    /// The token's grant is no longer valid.
     #[error(transparent)]
     Dead(#[from] GrantDead),
 }
 
-/// A refresh token that counts, at one state.
+/// An active refresh token, read from one state.
 #[derive(Clone, Debug)]
 pub struct LiveRefresh {
-    /// Its family.
+    /// The token's family.
     pub family: Stored<RefreshFamilies>,
-    /// Its client.
+    /// The client that the token was issued to.
     pub client: Stored<Clients>,
-    /// The person or service that its tokens are about.
+    /// The user or service that is the subject of its tokens.
     pub behind: Behind,
 }
 
-/// Where a token stands in its family.
+/// The position of a token in its family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// It is the one to be used.
+    /// The current token.
     Current,
-    /// Its successor is current.
+    /// The predecessor of the current token.
     Previous,
-    /// It was replaced before that.
+    /// A token that was replaced earlier.
     Older,
 }
 
-/// A token of this realm, found.
+/// A token of this realm, with its family and its position in it.
 pub(super) struct Found {
     pub(super) key: TagKey,
     pub(super) id: GrantId,
@@ -57,13 +57,14 @@ pub(super) struct Found {
 }
 
 impl Found {
-    /// A token of the same family, with this secret.
+    /// Builds a token of the same family with this secret.
     pub(super) fn token(&self, secret: &Secret) -> RefreshToken {
         self.key.token(self.id, secret)
     }
 }
 
-/// Finds a token's family. `None` for what this realm did not make, and when the family is over.
+/// Finds a token's family. Returns `None` if this realm did not issue the token, or if the family has expired or was
+/// revoked.
 pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<Found>, Abort> {
     let key = TagKey::load(read, realm)?;
     let Some((id, secret)) = key.parse(token) else { return Ok(None) };
@@ -78,19 +79,19 @@ pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Opt
     Ok(Some(Found { key, id, secret, place, family }))
 }
 
-/// The family of a token, whether or not the token still counts.
+/// Finds the family of a token, whether or not the token is still valid.
 pub(crate) fn family_of(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, Abort> {
     Ok(find(read, realm, token)?.map(|found| found.family.row))
 }
 
-/// Whether the token that was just replaced may still answer with its successor.
+/// Returns whether the token that was just replaced may still return its successor.
 pub(super) fn in_grace(read: &impl Read, family: &RefreshFamily, method: AuthMethod) -> bool {
-    // Without a secret, whoever presents the token again may be an attacker: public clients get no grace.
+    // Without a client secret, the second presenter may be an attacker, so public clients get no grace period.
     method != AuthMethod::None && read.now().0 < family.rotated_ms.saturating_add(GRACE_MS)
 }
 
-/// The first token of a family once more, made from the same random bytes, while it is the current one: for a client
-/// that may not have got the answer with it.
+/// Derives a family's first token again from the same random bytes, as long as it is still the current one. This is for
+/// a client that may have lost the response.
 pub(crate) fn first_again(
     read: &impl Read,
     realm: &RealmId,
@@ -103,7 +104,7 @@ pub(crate) fn first_again(
     current.then(|| Ok(TagKey::load(read, realm)?.token(id, &secret))).transpose()
 }
 
-/// The family of a valid refresh token. `read` must be linearizable.
+/// Validates a refresh token and returns its family. `read` must be linearizable.
 ///
 /// # Errors
 /// Inner: see [`RefreshFault`]. Outer: when storage fails, or this node is sealed.

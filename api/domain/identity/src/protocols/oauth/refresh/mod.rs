@@ -1,9 +1,9 @@
-//! Refresh tokens (RFC 6749 §6, RFC 9700 §4.14): one family a grant, of which one token is current.
+//! Refresh tokens (RFC 6749 §6, RFC 9700 §4.14). Each grant has one family of tokens, of which one is current.
 //!
-//! A refresh replaces the current token by its successor, which is derived from it and a stored seed: the store holds
-//! hashes alone, and can still answer a confidential client that lost the answer with the same successor, for a few
-//! seconds. Any other use of a replaced token ends the family. Clients may be set to keep their token instead; then
-//! a refresh writes nothing.
+//! A refresh replaces the current token with a successor that is derived from it and a stored seed. The store thus
+//! holds only hashes, yet for a few seconds it can return the same successor to a confidential client that lost the
+//! response. Any other use of a replaced token revokes the family. A client can be configured to keep its token
+//! instead; a refresh then writes nothing.
 
 mod begin;
 mod held;
@@ -30,10 +30,11 @@ pub(crate) use look::first_again;
 pub(crate) use record::{PARTS, purge};
 pub(crate) use token::former;
 
-/// How long after its replacement a confidential client's token still answers with the same successor, in ms: as long
-/// as a client waits before it tries again at another replica.
+/// How long a confidential client's replaced token still returns the same successor, in ms. This is as long as a client
+/// waits before it retries at another replica.
 pub const GRACE_MS: u64 = 10_000;
-/// Families of one person with one client: a client on every machine of a small farm. The oldest goes for a new one.
+/// Maximum number of families per user and client: enough for a client on every machine of a small farm. A new family
+/// evicts the oldest.
 pub const MAX_FAMILIES_PER_CLIENT: usize = 100;
-/// Families of one person: bounds what is read when one is begun. The oldest goes for a new one.
+/// Maximum number of families per user, which bounds the reads when one is created. A new family evicts the oldest.
 pub const MAX_FAMILIES: usize = 1_000;

@@ -7,32 +7,32 @@ use crate::ids::{RealmId, UserId};
 use crate::tables;
 use crate::token::GrantId;
 
-/// A family's record. An ended family has none.
+/// The stored record of a refresh family. It is deleted when the family expires or is revoked.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
 pub struct RefreshFamily {
-    /// The person, the client and the scopes.
+    /// The grant: user, client and scopes.
     #[prost(message, optional, tag = "1")]
     pub grant: Option<Grant>,
-    /// SHA-256 of the current token's secret.
+    /// The SHA-256 hash of the current token's secret.
     #[prost(bytes = "vec", tag = "2")]
     pub current: Vec<u8>,
-    /// SHA-256 of the secret that the current one replaced; empty: none.
+    /// The SHA-256 hash of the previous token's secret; empty if there is none.
     #[prost(bytes = "vec", tag = "3")]
     pub previous: Vec<u8>,
-    /// With the previous secret, it gives the current one.
+    /// The seed that derives the current secret from the previous one.
     #[prost(bytes = "vec", tag = "4")]
     pub seed: Vec<u8>,
-    /// When the current token came, cluster time in ms.
+    /// When the current token was issued, in ms of cluster time.
     #[prost(uint64, tag = "5")]
     pub rotated_ms: u64,
-    /// When the family began, cluster time in ms.
+    /// Creation time of the family, in ms of cluster time.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
-    /// When it ends however it is used, cluster time in ms.
+    /// The family's absolute expiry time, regardless of use, in ms of cluster time.
     #[prost(uint64, tag = "7")]
     pub expires_ms: u64,
-    /// The thumbprint of the key or certificate without which its tokens count for nothing; empty: there is none.
+    /// The thumbprint of the key or certificate that the tokens are bound to; empty if they are not sender-constrained.
     #[prost(string, tag = "8")]
     pub bound_to: String,
 }
@@ -44,16 +44,16 @@ impl std::fmt::Debug for RefreshFamily {
 }
 
 impl RefreshFamily {
-    /// The grant that the family was issued for.
+    /// Returns the grant that the family was issued for.
     ///
     /// # Errors
-    /// When the record holds nothing of it.
+    /// When the record has no grant.
     pub fn grant(&self) -> Result<&Grant, Abort> {
         self.grant.as_ref().ok_or_else(|| Abort::corrupt("family without grant"))
     }
 }
 
-/// Families by realm and grant.
+/// Refresh families by realm and grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RefreshFamilies;
 
@@ -69,7 +69,7 @@ impl Table for RefreshFamilies {
     }
 }
 
-/// A person's families.
+/// Index of refresh families by user.
 #[derive(Clone, Copy, Debug)]
 pub struct FamiliesByUser;
 
@@ -80,13 +80,13 @@ impl Index for FamiliesByUser {
     const NAME: &'static str = "refresh families by user";
     const UNIQUE: bool = false;
     fn keys((realm, _): &(RealmId, GrantId), row: &RefreshFamily) -> Vec<(RealmId, UserId)> {
-        // Services exchange hundreds of tokens of one person: such families are in nobody's list.
+        // Services exchange hundreds of tokens for one user, so such families are not in this index.
         let user = row.grant.as_ref().filter(|grant| !grant.is_exchanged()).and_then(|grant| grant.user().ok());
         user.map(|user| (realm.clone(), user)).into_iter().collect()
     }
 }
 
-/// A person's families, under one guard.
+/// A user's refresh families, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct FamiliesOfUser;
 
@@ -100,10 +100,10 @@ impl Set for FamiliesOfUser {
     }
 }
 
-/// How the families of exchanged tokens are divided: services may have very many about one person.
+/// The number of shards for the families from token exchange, since services may hold very many for one user.
 pub(crate) const PARTS: u8 = 16;
 
-/// The families of exchanged tokens about a person, in `PARTS`. Read when the person is deleted.
+/// Index of a user's families from token exchange, in `PARTS` shards. It is read when the user is deleted.
 #[derive(Clone, Copy, Debug)]
 pub struct ExchangedByUser;
 
@@ -121,7 +121,7 @@ impl Index for ExchangedByUser {
     }
 }
 
-/// A part of them, under one guard.
+/// One shard of a user's families from token exchange, under one guard.
 #[derive(Clone, Copy, Debug)]
 pub struct ExchangedOfUser;
 
@@ -136,8 +136,8 @@ impl Set for ExchangedOfUser {
     }
 }
 
-/// Removes at most `limit` families of a person who is being deleted; answers how many. Those of exchanged tokens end by time
-/// alone while their index does not hold them all yet, after an upgrade.
+/// Deletes at most `limit` families of a user who is being deleted, and returns their number. While the index of
+/// families from token exchange is still being filled after an upgrade, those families are left to expire.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let mut found = tx.all::<FamiliesOfUser>(&(realm.clone(), user))?;
     for part in 0..PARTS {

@@ -1,4 +1,4 @@
-//! The refresh grant.
+//! The refresh token grant.
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
@@ -17,18 +17,18 @@ use crate::scope::{Held, Scope, ScopeList, canonical, capability_set};
 use crate::token::{self, About, GrantId, Permit, Preview};
 use crate::{Decided, refuse};
 
-/// What a client presents.
+/// The parameters of a refresh request.
 #[derive(Clone, Copy)]
 pub struct PresentedRefresh<'a> {
     /// The token, as sent.
     pub token: &'a str,
-    /// Scopes requested, all of which must have been granted; `None` or empty: all that were granted.
+    /// The requested scopes, all of which must have been granted; `None` or empty means all granted scopes.
     pub scopes: Option<&'a ScopeList>,
-    /// Audiences requested, all of which must have been granted; empty: all that were granted.
+    /// The requested audiences, all of which must have been granted; empty means all granted audiences.
     pub audience: &'a Audience,
-    /// Requested lifetime of the access token, s; can only shorten it.
+    /// The requested access token lifetime in seconds. It can only shorten the default.
     pub expires_in: Option<u32>,
-    /// Fresh random bytes: the seed of the token's successor.
+    /// Fresh random bytes for the seed of the token's successor.
     pub seed: &'a [u8; SECRET_LEN],
 }
 
@@ -38,34 +38,34 @@ impl std::fmt::Debug for PresentedRefresh<'_> {
     }
 }
 
-/// Why no token is issued. The client is told of a refused scope, audience or token decision and of an inactive user;
-/// otherwise only that its refresh token is invalid.
+/// The reason a refresh fails. The client learns of a rejected scope, audience or token decision and of an inactive
+/// user; otherwise it learns only that its refresh token is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefreshError {
-    /// Not a refresh token of this realm, or its family has ended.
-    #[error("refresh token unknown")]
+    /// The token was not issued by this realm, or its family has expired or was revoked.
+    #[error("unknown refresh token")]
     Unknown,
-    /// The token belongs to another client. It is left as it is.
-    #[error("refresh token of another client")]
+    /// The token belongs to another client. It stays valid.
+    #[error("refresh token belongs to another client")]
     OtherClient,
-    /// The token is bound to a key or certificate that the request has not proved. It is left as it is.
-    #[error("refresh token without its proof")]
+    /// The token is bound to a key or certificate that the request does not prove. It stays valid.
+    #[error("refresh token presented without proof of its key or certificate")]
     Unproven,
-    /// The token had already been replaced, so its whole family was ended.
-    #[error("refresh token used again")]
+    /// The token had already been replaced, so its whole family was revoked.
+    #[error("refresh token reused")]
     Reused,
-    /// A scope that was not granted.
+    /// A requested scope was not granted.
     #[error("Scope '{0}' was not granted")]
     Scope(Scope),
-    /// Nothing is left of the scopes granted.
+    /// None of the granted scopes remains.
     #[error("none of the scopes granted is allowed any more")]
     NoScope,
-    /// Its grant gives no token.
+    /// No token can be issued under the grant.
     #[error(transparent)]
     Grant(#[from] GrantRefused),
 }
 
-/// What a refresh gives.
+/// The result of a refresh.
 #[derive(Clone, Debug)]
 pub struct Refreshed {
     /// Permission to issue the access token.
@@ -74,19 +74,19 @@ pub struct Refreshed {
     pub token: RefreshToken,
     /// The grant that the token belongs to.
     pub grant: Grant,
-    /// The grant's id.
+    /// The grant's ID.
     pub grant_id: GrantId,
-    /// The person or service that the tokens are about.
+    /// The user or service that is the subject of the tokens.
     pub behind: Behind,
 }
 
-/// Redeems a refresh token, which is replaced when the transaction commits. A confidential client may be set to keep
-/// its token: then nothing is written, unless the client has its access tokens ended by each refresh. Issue the access
-/// token at the transaction's revision.
+/// Redeems a refresh token, which is replaced when the transaction commits. A confidential client can be configured to
+/// keep its token; nothing is written then, unless each refresh revokes the client's earlier access tokens. The caller
+/// must issue the access token at the transaction's revision.
 ///
 /// # Errors
-/// Inner: see [`RefreshError`]; with [`RefreshError::Reused`] the end of the family is committed. Outer: when storage
-/// fails, or this node is sealed.
+/// Inner: see [`RefreshError`]; with [`RefreshError::Reused`], the family's revocation is committed. Outer: when
+/// storage fails, or this node is sealed.
 pub fn redeem(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -119,7 +119,8 @@ pub fn redeem(
     if grace {
         return Ok(TxDecision::NoWrite(Ok(answer(found.token(&found.secret.successor(&found.family.row.seed))))));
     }
-    // Public clients never keep their token: theft shows only when a replaced token is used again (RFC 9700 §2.2.2).
+    // Public clients never keep their token, because theft is only detected when a replaced token is reused (RFC 9700
+    // §2.2.2).
     let keeps = client.record().reuse_refresh_token && client.method() != AuthMethod::None;
     let clears = client.record().clear_access_tokens_on_refresh;
     if clears {
@@ -154,8 +155,8 @@ fn rotate(
     Ok(next)
 }
 
-/// Ends the family when a replaced token is used again: either this client or the holder of the successor is a thief,
-/// and we cannot tell which.
+/// Revokes the family when a replaced token is reused: either this client or the holder of the successor is an
+/// attacker, and there is no way to tell which.
 fn reused(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
@@ -185,7 +186,7 @@ fn permit(
         },
         None => still_held(&granted, &client.record().scopes()?, &realm.row.path_scopes),
     };
-    // Refuse, rather than issue a token without scopes.
+    // Reject the request rather than issue a token without scopes.
     if scopes.is_empty() {
         return Ok(Err(RefreshError::NoScope));
     }
@@ -196,22 +197,22 @@ fn permit(
     Ok(grant::permit(read, realm, client, (id, held), &wanted)?.map_err(|refused| GrantRefused::from(refused).into()))
 }
 
-/// The requested scopes, if all of them were granted. With `wlcg.groups` each group may be asked for by its name, optional
-/// ones too: the consent page says that the client learns its person's groups, and leaves none out.
+/// Returns the requested scopes, if all of them were granted. With `wlcg.groups`, any group may be requested by name,
+/// including optional ones, because the consent page says that the client learns all of the user's groups.
 fn narrowed(granted: &ScopeList, asked: &ScopeList, own: &[String]) -> Result<ScopeList, RefreshError> {
     let granted = Held::new(granted, own);
     let one = |scope: &Scope| {
         let part = own_part(scope.as_str()).and_then(|part| Scope::parse(part).ok());
         match canonical(scope, own) {
             Ok(scope) if granted.allow(&scope) => Ok(scope),
-            // Clients go on asking for the whole of which their person could give a part.
+            // Clients keep requesting the full scope even if their user could only grant its self-service part.
             _ => part.filter(|part| granted.allow(part)).ok_or_else(|| RefreshError::Scope(scope.clone())),
         }
     };
     asked.iter().map(one).collect()
 }
 
-/// The same scopes, and of those granted the ones that a set among them brings today.
+/// Returns the requested scopes, plus those granted scopes that a requested capability set currently includes.
 fn with_capability_sets(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -228,7 +229,7 @@ fn with_capability_sets(
     Ok(asked.iter().chain(brought.iter().filter(|scope| granted.allow(scope))).cloned().collect())
 }
 
-/// The scopes granted, less those that were taken from the client since.
+/// Returns the granted scopes, except those that have since been removed from the client.
 fn still_held(granted: &ScopeList, client: &ScopeList, own: &[String]) -> ScopeList {
     let held = Held::new(client, own);
     granted.iter().filter(|scope| held.allow(scope)).cloned().collect()

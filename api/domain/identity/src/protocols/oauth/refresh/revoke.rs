@@ -1,4 +1,4 @@
-//! Revoking a refresh token (RFC 7009): its family and the access tokens of its grant end with it.
+//! Refresh token revocation (RFC 7009), which also revokes the token's family and the access tokens of its grant.
 
 use raft_store_core::{Abort, Tx, TxDecision};
 use serde_json::json;
@@ -8,12 +8,12 @@ use crate::access::{Allowed, Caller};
 use crate::grant;
 use crate::ids::{ClientId, RealmId};
 
-/// The outcome of a revocation. The client gets a success response for each.
+/// The outcome of a revocation. The client gets a success response in every case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RefreshRevocation {
-    /// The grant ended; no replica accepts its tokens once the transaction is committed.
+    /// The grant was revoked. No replica accepts its tokens once the transaction is committed.
     Revoked,
-    /// Not a refresh token of this realm, or its family has ended.
+    /// The token was not issued by this realm, or its family has expired or was revoked.
     Unknown,
     /// The token belongs to another client, so it was not revoked.
     NotTheCallers,

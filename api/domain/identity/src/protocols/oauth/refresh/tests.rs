@@ -1,4 +1,4 @@
-//! When a refresh token is valid, and what ends with it.
+//! Tests for the validity, rotation and revocation of refresh tokens.
 
 use serde_json::json;
 
@@ -24,7 +24,7 @@ fn looked(flow: &Flow, token: &str) -> Result<(), RefreshFault> {
     flow.world.store.look(|view| look(view, &vo(), token)).unwrap().map(|_| ())
 }
 
-/// An action that ends a grant, and the reason reported afterwards.
+/// An action that invalidates a grant, and the reason reported afterwards.
 type Case = (fn(&Flow), GrantDead);
 
 #[test]
@@ -41,7 +41,7 @@ fn a_refresh_replaces_the_token() {
     assert_eq!(families(&flow), 1);
 }
 
-/// The answer was lost, and the client asks again, at another replica.
+/// The response was lost, and the client retries at another replica.
 #[test]
 fn within_the_grace_a_confidential_client_gets_the_same_successor_again() {
     let flow = Flow::new();
@@ -126,7 +126,7 @@ fn a_public_client_keeps_no_token() {
     assert_ne!(flow.refresh("app", &first).unwrap(), first);
 }
 
-/// By the order of the scopes sites choose the primary group.
+/// Sites choose the primary group by the order of the scopes.
 #[test]
 fn a_grant_of_all_groups_has_each_by_its_name() {
     let flow = Flow::new();
@@ -149,7 +149,7 @@ fn a_grant_of_all_groups_has_each_by_its_name() {
     }
 }
 
-/// INDIGO IAM's dashboard asks for the same scopes whoever signed in.
+/// INDIGO IAM's dashboard requests the same scopes for every user.
 #[test]
 fn who_may_not_provision_changes_their_own_account() {
     let flow = Flow::new();
@@ -186,7 +186,6 @@ fn a_client_may_have_its_access_tokens_ended_by_each_refresh() {
     }
 }
 
-/// A family expires even if it is in use.
 #[test]
 fn a_family_ends_with_its_time() {
     let flow = Flow::new();

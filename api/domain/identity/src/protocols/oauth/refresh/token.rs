@@ -1,16 +1,16 @@
-//! A refresh token's text, of URL-safe characters only:
+//! The text form of a refresh token, which has only URL-safe characters:
 //!
 //! ```text
 //! wr1.<grant>.<secret ‖ tag>
 //! ```
 //!
-//! - `grant`: the grant's 128-bit id in base64url (22 characters): where the family is found.
-//! - `secret`: 256 bits; the store knows their SHA-256.
-//! - `tag`: 128 bits of an HMAC-SHA-256 under the realm's key over grant and secret. By it a token that was replaced
-//!   long ago is told from one that never was: whoever has seen a grant's id in an access token can't make up a
-//!   "replaced" token to end the family with.
+//! - `grant`: the grant's 128-bit ID in base64url (22 characters), by which the family is found.
+//! - `secret`: 256 bits, of which the store keeps the SHA-256 hash.
+//! - `tag`: 128 bits of an HMAC-SHA-256 over the grant and the secret, under the realm's key. It distinguishes a token
+//!   that was replaced long ago from one that was never issued, so an attacker who has seen a grant's ID in an access
+//!   token can't forge a "replaced" token to revoke the family.
 //!
-//! An imported token of INDIGO IAM is a JWT without a signature. Its grant and secret are keyed hashes of its whole text.
+//! A token imported from INDIGO IAM is an unsigned JWT. Its grant ID and secret are keyed hashes of its whole text.
 
 use std::fmt;
 
@@ -27,26 +27,26 @@ use crate::realm::secrets::client_secret_key;
 use crate::token::GrantId;
 
 const VERSION: &str = "wr1";
-/// Separates this use of the realm's key from any other.
+/// Domain separation label for this use of the realm's key.
 const TAG_PURPOSE: &[u8] = b"woad refresh token v1";
-/// Separates this use of a secret from any other.
+/// Domain separation label for this use of a secret.
 const SUCCESSOR_PURPOSE: &[u8] = b"woad refresh successor v1";
-/// The same for the two halves of an imported token.
+/// Domain separation labels for the grant ID and the secret of an imported token.
 const FORMER_GRANT: &[u8] = b"woad former refresh grant v1";
 const FORMER_SECRET: &[u8] = b"woad former refresh secret v1";
-/// Bytes of the secret.
+/// Length of the secret in bytes.
 pub(super) const SECRET_LEN: usize = 32;
-/// Bytes of the tag: no one tries 2^128 of them.
+/// Length of the tag in bytes. Trying 2^128 tags is infeasible.
 const TAG_LEN: usize = 16;
-/// Characters of a token.
+/// Length of a token in characters.
 const TEXT_LEN: usize = VERSION.len() + 1 + 22 + 1 + 64;
 
-/// A token, to be shown to its client. Can't be printed by accident.
+/// A refresh token to return to its client. `Debug` hides its value.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RefreshToken(Zeroizing<String>);
 
 impl RefreshToken {
-    /// The text, to show it.
+    /// Returns the token's text.
     #[must_use]
     pub fn reveal(&self) -> &str {
         &self.0
@@ -59,18 +59,19 @@ impl fmt::Debug for RefreshToken {
     }
 }
 
-/// Whether a text looks like a refresh token, ours or an imported one. No access token does: these are signed.
+/// Returns whether `text` looks like a refresh token, either native or imported. An access token never does, because it
+/// is signed.
 #[must_use]
 pub fn is_refresh_token(text: &str) -> bool {
     text.strip_prefix(VERSION).is_some_and(|rest| rest.starts_with('.')) || is_former(text)
 }
 
-/// Whether it is a JWT without a signature.
+/// Returns whether `text` is an unsigned JWT, as imported tokens are.
 fn is_former(text: &str) -> bool {
     text.starts_with("eyJ") && text.ends_with('.')
 }
 
-/// The family of an imported token with this SHA-256, and the hash under which it keeps the token.
+/// Derives the grant ID and the stored hash of an imported token from the SHA-256 hash of its text.
 pub(crate) fn former(read: &impl Read, realm: &RealmId, digest: &[u8; 32]) -> Result<(GrantId, Vec<u8>), Abort> {
     let (id, secret) = TagKey::load(read, realm)?.former(digest);
     Ok((id, secret.hash()))
@@ -85,7 +86,7 @@ impl Secret {
         Self(Zeroizing::new(*random))
     }
 
-    /// The hash under which the token is stored.
+    /// Returns the hash under which the token is stored.
     pub(super) fn hash(&self) -> Vec<u8> {
         digest(&SHA256, self.0.as_slice()).as_ref().to_vec()
     }
@@ -94,7 +95,7 @@ impl Secret {
         self.hash().ct_eq(hash).into()
     }
 
-    /// The secret that replaces this one. From the seed alone nobody can tell it.
+    /// Derives the secret that replaces this one. It cannot be computed from the seed without this secret.
     pub(super) fn successor(&self, seed: &[u8]) -> Self {
         let mut context = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, self.0.as_slice()));
         context.update(SUCCESSOR_PURPOSE);
@@ -106,14 +107,14 @@ impl Secret {
     }
 }
 
-/// The realm's key, ready to make and check tags with.
+/// The realm's key for creating and checking tags.
 pub(super) struct TagKey(hmac::Key);
 
 impl TagKey {
     pub(super) fn load(read: &impl Read, realm: &RealmId) -> Result<Self, Abort> {
         let root = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
         let mut context = hmac::Context::with_key(&root);
-        // No part but the last holds a zero byte, so that no two realms share a key.
+        // Only the last part can contain a zero byte, so no two realms share a key.
         for part in [TAG_PURPOSE, realm.as_str().as_bytes()] {
             context.update(part);
             context.update(&[0]);
@@ -130,7 +131,7 @@ impl TagKey {
         tag
     }
 
-    /// The token of this grant with this secret.
+    /// Builds the token for this grant and secret.
     pub(super) fn token(&self, grant: GrantId, secret: &Secret) -> RefreshToken {
         let mut tail = Zeroizing::new(Vec::with_capacity(SECRET_LEN + TAG_LEN));
         tail.extend_from_slice(secret.0.as_slice());
@@ -139,7 +140,7 @@ impl TagKey {
         RefreshToken(Zeroizing::new(format!("{VERSION}.{grant}.{tail}")))
     }
 
-    /// The same, but an imported token stays as its client has it.
+    /// Builds the token again, except that an imported token keeps the text that its client has.
     pub(super) fn same_token(&self, presented: &str, grant: GrantId, secret: &Secret) -> RefreshToken {
         if is_former(presented) {
             RefreshToken(Zeroizing::new(presented.to_owned()))
@@ -148,7 +149,8 @@ impl TagKey {
         }
     }
 
-    /// What is hashed here is longer than what a tag is made of, so that no tag is one of these hashes.
+    /// Derives the grant ID and secret of an imported token. The hashed input is longer than a tag's input, so no tag
+    /// equals one of these hashes.
     fn former(&self, digest: &[u8]) -> (GrantId, Secret) {
         let derive = |purpose: &[u8], out: &mut [u8]| {
             let hash = hmac::sign(&self.0, &[purpose, digest].concat());
@@ -160,7 +162,7 @@ impl TagKey {
         (grant, Secret(secret))
     }
 
-    /// Takes a token apart that this realm made at some time, or may have imported; `None` for any other text.
+    /// Parses a token that this realm issued at some time, or may have imported. Returns `None` for any other text.
     pub(super) fn parse(&self, text: &str) -> Option<(GrantId, Secret)> {
         if is_former(text) {
             return Some(self.former(digest(&SHA256, text.as_bytes()).as_ref()));

@@ -5,7 +5,8 @@ use raft_store_core::{Abort, Read, Tx};
 use crate::app_role::{Catalogues, RoleCatalogues, RoleName};
 use crate::ids::RealmId;
 
-/// Whether a role that exists in `read` was deleted in `last`. A later role of the same name is another role.
+/// Returns whether a role that exists in `read` was deleted in `last`. A later role of the same name is a different
+/// role.
 pub(in crate::realms::restore) fn is_deleted(
     read: &impl Read,
     last: &impl Read,
@@ -16,7 +17,7 @@ pub(in crate::realms::restore) fn is_deleted(
     Ok(Catalogues::new(last, realm).live(role, born)?.is_none())
 }
 
-/// The roles that a role includes in `read` and no longer in `last`.
+/// Returns the roles that a role includes in `read` but no longer in `last`.
 pub(in crate::realms::restore) fn lost_includes(
     read: &impl Read,
     last: &impl Read,
@@ -29,7 +30,7 @@ pub(in crate::realms::restore) fn lost_includes(
     Ok(lost.map(|(name, _)| name).collect())
 }
 
-/// Deletes the role again. Its assignments no longer count, and a job removes them.
+/// Deletes the role again. Its assignments no longer apply, and a job removes them.
 pub(super) fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, Abort> {
     let key = (realm.clone(), role.application().to_owned());
     let mut catalogue = Catalogues::new(tx, realm).of(role.application())?.clone();
@@ -60,7 +61,7 @@ pub(super) fn remove_includes(
     Ok(true)
 }
 
-/// The names of the roles that a role includes, for the audit event.
+/// Returns the names of the roles that a role includes, for the audit event.
 pub(super) fn includes(read: &impl Read, realm: &RealmId, role: &RoleName) -> Result<Vec<String>, Abort> {
     Ok(Catalogues::new(read, realm).role(role)?.iter().flat_map(|role| role.includes.keys().cloned()).collect())
 }

@@ -1,4 +1,4 @@
-//! Repeats what was withdrawn from a client.
+//! Repeats the revocations that concern a client.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -7,7 +7,7 @@ use crate::ids::{ClientId, RealmId};
 use crate::restore::kind::Kind;
 use crate::restore::withdrawal::Withdrawal;
 
-/// `last` is `None` if the credentials of the last state are not to be copied.
+/// Repeats a revocation for a client. `last` is `None` if the credentials of the last state must not be copied.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
@@ -43,8 +43,8 @@ pub(super) fn repeat(
     Ok(changed || ends_tokens)
 }
 
-/// Gives a client what it proves itself with now, and nothing else. One that needed no proof lately gets no secret, and
-/// does not become public: an operator makes a new secret.
+/// Copies the client's credentials, and nothing else, from the last state. A client that was public in the last state
+/// gets no secret and does not become public: an operator has to generate a new secret.
 fn take_credentials(row: &mut Client, last: Client) -> Result<(), Abort> {
     if last.auth_method()? != AuthMethod::None {
         row.token_endpoint_auth_method = last.token_endpoint_auth_method;

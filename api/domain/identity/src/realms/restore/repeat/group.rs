@@ -1,4 +1,4 @@
-//! Repeats what was withdrawn from people in groups.
+//! Repeats the removal of users from groups.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -6,8 +6,8 @@ use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::{app_role, role};
 
-/// Of the groups that a person was taken out of, those that they are in at `read` and no more at `last`, if one of them has a role.
-/// All other memberships are data.
+/// Returns those of the given groups that the user belongs to in `read` but not in `last`, provided that one of them
+/// has a role. All other memberships are ordinary data and are rolled back.
 pub(in crate::realms::restore) fn left(
     read: &impl Read,
     last: &impl Read,
@@ -36,7 +36,8 @@ fn lost_memberships(
     Ok(gone)
 }
 
-/// Takes the person out of them again, even if an earlier step has revoked the groups' roles: the operator was told so.
+/// Removes the user from these groups again, even if an earlier step has revoked the groups' roles, because the removal
+/// was announced to the operator.
 pub(super) fn leave(
     tx: &mut Tx<'_>,
     last: &impl Read,

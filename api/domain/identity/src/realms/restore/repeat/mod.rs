@@ -1,4 +1,4 @@
-//! Takes away again, in the state at the point, what was taken away after it.
+//! Repeats, in the state at the restore point, the revocations that were made after it.
 
 mod app_role;
 mod client;
@@ -29,12 +29,12 @@ pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
 pub(super) use group::left;
 pub(super) use person::lost_identity;
 
-/// Repeats one withdrawal, and says whether it changed anything: it does not where the person, the client or the realm
-/// does not exist at the point. New passwords and secrets are copied from `last` as they are, sealed, so that the new one
-/// works and the old one is refused.
+/// Repeats one revocation and returns whether it changed anything. It changes nothing if the user, client or realm does
+/// not exist at the restore point. New passwords and secrets are copied from `last` unchanged and still sealed, so that
+/// the new one works and the old one is rejected.
 ///
-/// Somebody may lose an authority or be suspended though they are a realm's only administrator at the point: operators
-/// then make another one.
+/// A user may lose their role or be suspended even if they are the realm's only administrator at the restore point.
+/// Operators then have to appoint another administrator.
 ///
 /// # Errors
 /// When storage fails.
@@ -42,8 +42,8 @@ pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Res
     repeat_with(tx, last, withdrawal, true)
 }
 
-/// Like [`repeat`]. Unless `copies_credentials`, a replaced password or client credential is removed, and second factors stay as they
-/// are at the restore point.
+/// Like [`repeat`]. If `copies_credentials` is `false`, a replaced password or client credential is removed, and second
+/// factors stay as they are at the restore point.
 pub(super) fn repeat_with(
     tx: &mut Tx<'_>,
     last: &impl Read,

@@ -1,4 +1,4 @@
-//! Repeats what was withdrawn from a person.
+//! Repeats the revocations that concern a user.
 
 use raft_store_core::{Abort, Read, Tx};
 
@@ -9,7 +9,7 @@ use crate::restore::kind::Kind;
 use crate::restore::withdrawal::Withdrawal;
 use crate::user::{self, Status, User, UserNotBefore, Users, is_active};
 
-/// `last` is `None` if the credentials of the last state are not to be copied.
+/// Repeats a revocation for a user. `last` is `None` if the credentials of the last state must not be copied.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
     last: Option<&impl Read>,
@@ -19,12 +19,12 @@ pub(super) fn repeat(
     let Some(stored) = user::get(tx, realm, id)? else { return Ok(false) };
     let (at, mut row) = (stored.key, stored.row.clone());
     match withdrawal.kind {
-        // A deleted person comes back suspended: their data may be what the restore is for.
+        // A deleted user is restored as suspended: their data may be the reason for the restore.
         Kind::Suspension | Kind::Deletion if row.status()? == Status::Active => {
             row.status = Status::Suspended.stored();
             row.status_changed_ms = tx.now().0;
         }
-        // Nobody knows any more who suspended them, so their identity manager must not bring them back.
+        // It is no longer known who suspended the user, so their identity source must not resume them.
         Kind::Suspension | Kind::Deletion if row.is_suspended_by_source() => {
             row.managed.iter_mut().for_each(|managed| managed.suspended_here = true);
         }
@@ -40,7 +40,7 @@ pub(super) fn repeat(
         Kind::Password => match last.map(|last| last.get::<Passwords>(&at)).transpose()?.flatten() {
             // Cannot fail with `Taken`: the table has no unique index.
             Some(new) => drop(tx.put::<Passwords>(at.clone(), new.row)?),
-            // Removed, deleted with the user, or distrusted.
+            // The password was removed, was deleted with the user, or is distrusted.
             None => drop(tx.delete::<Passwords>(&at)?),
         },
         Kind::Factors => return last.map_or(Ok(false), |last| take_factors(tx, last, at)),
@@ -48,8 +48,7 @@ pub(super) fn repeat(
         _ => return Ok(false),
     }
     let now = tx.now();
-    // The same as when it was done first: an end that has not come ends no tokens yet, and neither does a lost
-    // identity.
+    // As in the original operation, a future end date revokes no tokens yet, and neither does a removed identity.
     let ends_tokens = match withdrawal.kind {
         Kind::Identity => false,
         Kind::EndTime => !is_active(&row, now),
@@ -58,7 +57,7 @@ pub(super) fn repeat(
     let changed = row != stored.row;
     if changed {
         row.modified_ms = now.0;
-        // Cannot fail with `Taken`: nothing was added that somebody else could have.
+        // Cannot fail with `Taken`: no value was added that another user could have.
         let _ = tx.put::<Users>(at.clone(), row)?;
     }
     if ends_tokens {
@@ -67,7 +66,8 @@ pub(super) fn repeat(
     Ok(changed || ends_tokens)
 }
 
-/// Gives a person the second factors that they had last. Somebody who was deleted since keeps those of the point.
+/// Copies a user's second factors from the last state. A user who has since been deleted keeps those from the restore
+/// point.
 fn take_factors(tx: &mut Tx<'_>, last: &impl Read, at: (RealmId, UserId)) -> Result<bool, Abort> {
     let newest = factor::get(last, &at.0, at.1)?;
     if !factor::are_available(tx) || user::get(last, &at.0, at.1)?.is_none() || newest == factor::get(tx, &at.0, at.1)?
@@ -83,7 +83,7 @@ fn take_factors(tx: &mut Tx<'_>, last: &impl Read, at: (RealmId, UserId)) -> Res
     Ok(true)
 }
 
-/// Whether a person has lost a certificate, an SSH key or a linked account.
+/// Returns whether a user has lost a certificate, an SSH key or a linked account.
 pub(in crate::realms::restore) fn lost_identity(before: &User, now: &User) -> bool {
     let mut kept = before.clone();
     keep_identities(&mut kept, Some(now));
@@ -91,8 +91,8 @@ pub(in crate::realms::restore) fn lost_identity(before: &User, now: &User) -> bo
     count(&kept) < count(before)
 }
 
-/// Removes the certificates, SSH keys and linked accounts that the person does not have any more; all of them when the
-/// person is gone.
+/// Removes the certificates, SSH keys and linked accounts that the user no longer has in the last state, or all of them
+/// if the user was deleted.
 fn keep_identities(row: &mut User, last: Option<&User>) {
     let (certificates, ssh_keys, linked) =
         last.map_or((&[][..], &[][..], &[][..]), |last| (&last.certificates, &last.ssh_keys, &last.linked));

@@ -6,7 +6,8 @@ use crate::restore::diff::RowChange;
 use crate::restore::kind::Kind;
 use crate::restore::withdrawal::Object;
 
-/// Fields that only describe a client, and lists that are compared by their entries. Any other field counts.
+/// Fields that only describe a client, and lists that are compared by their entries. A change of any other field is
+/// reported.
 const NOT_COMPARED: [&str; 6] =
     ["client_description", "client_uri", "tos_uri", "policy_uri", "redirect_uris", "post_logout_redirect_uris"];
 

@@ -11,7 +11,7 @@ use crate::restore::kind::Kind;
 use crate::restore::withdrawal::{Object, Withdrawals};
 use crate::{client, erasure, group, realm, text, user};
 
-/// Characters of the description of a change.
+/// Maximum length of the description of a change, in characters.
 const MAX_CHANGE: usize = 500;
 
 /// The state at the restore point, the last state, and the revocations that are reported elsewhere.
@@ -22,9 +22,9 @@ pub(crate) struct Comparison<'a> {
     pub(in crate::realms::restore) has_excluded_author: bool,
     /// Revocations that are repeated, or listed as left out.
     withdrawn: BTreeSet<(Kind, &'a str, &'a Object)>,
-    /// The memberships among them.
+    /// The removed memberships among those revocations.
     left_groups: BTreeSet<(&'a str, UserId, GroupId)>,
-    /// For each realm that exists at the restore point.
+    /// The denials of each realm that exists at the restore point.
     denials: BTreeMap<RealmId, Denials>,
 }
 
@@ -53,12 +53,12 @@ impl<'a> Comparison<'a> {
         })
     }
 
-    /// Whether this revocation is repeated, or listed as left out.
+    /// Returns whether this revocation is repeated, or listed as left out.
     pub(super) fn is_withdrawn(&self, kind: Kind, realm: &RealmId, object: &Object) -> bool {
         self.withdrawn.contains(&(kind, realm.as_str(), object))
     }
 
-    /// The same for the removal of a user from a group.
+    /// Returns whether the removal of a user from a group is repeated, or listed as left out.
     pub(super) fn has_left(&self, realm: &RealmId, user: UserId, group: GroupId) -> bool {
         self.left_groups.contains(&(realm.as_str(), user, group))
     }
@@ -67,27 +67,29 @@ impl<'a> Comparison<'a> {
         self.denials.get(realm)
     }
 
-    /// Whether a user exists in both states. Audit events report the changes of one who was deleted.
+    /// Returns whether a user exists in both states. The changes of a deleted user are reported from audit events
+    /// instead.
     pub(super) fn has_user(&self, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
         Ok(user::get(self.past, realm, id)?.is_some() && user::get(self.last, realm, id)?.is_some())
     }
 
-    /// The same for a client.
+    /// Returns whether a client exists in both states.
     pub(super) fn has_client(&self, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
         Ok(client::get(self.past, realm, id)?.is_some() && client::get(self.last, realm, id)?.is_some())
     }
 
-    /// The same for a group.
+    /// Returns whether a group exists in both states.
     pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
         Ok(group::get(self.past, realm, id)?.is_some() && group::get(self.last, realm, id)?.is_some())
     }
 
-    /// The full name of a group at the restore point, or else its id.
+    /// Returns the full name of a group at the restore point, or else its id.
     pub(in crate::realms::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, Abort> {
         Ok(group::full_name(self.past, realm, id)?.unwrap_or_else(|| id.to_string()))
     }
 
-    /// Completes a finding. `None` if its realm does not exist at the restore point, or its user is erased again.
+    /// Builds the restriction for a finding. Returns `None` if its realm does not exist at the restore point, or if its
+    /// user is erased again.
     pub(in crate::realms::restore) fn restriction(
         &self,
         realm: Option<&RealmId>,

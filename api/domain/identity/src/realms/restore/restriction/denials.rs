@@ -1,4 +1,4 @@
-//! Groups and roles whose holders lose access, so that joining or getting one is a restriction.
+//! Groups and roles whose holders lose access, so that joining such a group or receiving such a role is a restriction.
 
 use std::collections::BTreeSet;
 
@@ -9,12 +9,12 @@ use crate::policy::{RealmPolicies, Rule};
 use crate::policy_set::{PolicyFiles, PolicySets, PolicyVersions};
 use crate::realm::Realms;
 
-/// A Cedar file without any of these can only permit more when a user joins a group or gets a role.
+/// A Cedar file without any of these tokens can only permit more when a user joins a group or receives a role.
 const NEGATIONS: [&str; 5] = ["forbid", "unless", "!", "false", "else"];
 
 /// The denials of one realm at the restore point.
 pub(super) struct Denials {
-    /// Groups that a denying scope policy or the MFA requirement names.
+    /// Groups that a denying scope policy or the MFA requirement refers to.
     groups: BTreeSet<GroupId>,
     /// The Cedar policies in force that contain a negation. This crate does not parse Cedar, so it may report too much.
     cedar: Vec<String>,
@@ -45,7 +45,7 @@ impl Denials {
         self.groups.contains(&id)
     }
 
-    /// Whether a Cedar policy that can deny mentions this group or role name.
+    /// Returns whether a Cedar policy that can deny mentions this group or role name.
     pub(super) fn mentions(&self, name: &str) -> bool {
         self.cedar.iter().any(|text| text.contains(&format!("\"{name}\"")))
     }

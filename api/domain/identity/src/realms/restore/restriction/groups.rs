@@ -31,7 +31,7 @@ pub(crate) fn group(states: &Comparison<'_>, change: &RowChange<Groups>) -> Comp
     Ok(Some(Narrowing::new(format!("group {}: {what}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
-/// Whether a role, or one that it includes, is named by a policy that can deny.
+/// Returns whether a policy that can deny refers to a role, or to a role that it includes.
 fn is_denying_role(states: &Comparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, Abort> {
     let mut catalogues = Catalogues::new(states.past, realm);
     let (Some(denials), Some(born)) = (states.denials(realm), catalogues.role(role)?.map(|role| role.born)) else {
@@ -53,7 +53,8 @@ fn is_denying_group(states: &Comparison<'_>, realm: &RealmId, id: GroupId) -> Re
     Ok(false)
 }
 
-/// Whether a span of time, whose end is zero if it has none, lacks a part of `(starts_ms, ends_ms)` that lies after `now`.
+/// Returns whether the new period lacks a part of `(starts_ms, ends_ms)` that falls after `now`. An end of zero means
+/// that the period does not end.
 const fn is_shorter((starts_ms, ends_ms): (u64, u64), (new_start, new_end): (u64, u64), now: u64) -> bool {
     (new_start > starts_ms && new_start > now) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
 }
@@ -93,7 +94,8 @@ pub(crate) fn organisation(states: &Comparison<'_>, change: &RowChange<Organisat
     Ok(Some(Narrowing::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
 }
 
-/// Revoked roles and earlier end dates are repeated. This finds a later start, and a new role that denies.
+/// Finds a later start of a role, and a new role that denies access. Revoked roles and earlier end dates are repeated
+/// instead.
 pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments>) -> ComparisonResult {
     let ((realm, holder, role), now) = (&change.key, states.last.now().0);
     let what = match (&change.before, &change.after) {
@@ -125,7 +127,8 @@ fn of_holder(states: &Comparison<'_>, realm: &RealmId, holder: Holder, what: Str
     })
 }
 
-/// A rejected proposal waits for approval again, and the next administrator may not know of the rejection.
+/// Finds a rejected role proposal. After the restore it awaits approval again, and the next administrator may not know
+/// of the rejection.
 pub(crate) fn proposal(states: &Comparison<'_>, change: &RowChange<Proposals>) -> ComparisonResult {
     let (realm, holder, role) = &change.key;
     let (Some(before), None) = (&change.before, &change.after) else { return Ok(None) };
@@ -135,7 +138,7 @@ pub(crate) fn proposal(states: &Comparison<'_>, change: &RowChange<Proposals>) -
     of_holder(states, realm, *holder, format!("the proposal of {role} was rejected, or the role revoked again"))
 }
 
-/// The same for a request to join a group.
+/// Finds a rejected request to join a group, which is pending again after the restore.
 pub(crate) fn request(states: &Comparison<'_>, change: &RowChange<GroupRequests>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     if (before.state()?, after.state()?) != (GroupRequestState::Pending, GroupRequestState::Refused) {
@@ -145,7 +148,7 @@ pub(crate) fn request(states: &Comparison<'_>, change: &RowChange<GroupRequests>
     Ok(Some(Narrowing::of_user(before.person()?, format!("the request to join {group} was rejected"))))
 }
 
-/// Deleted roles and removed includes are repeated. This finds the other changes of role definitions.
+/// Finds changes of role definitions other than deleted roles and removed includes, which are repeated instead.
 pub(crate) fn catalogue(states: &Comparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
     let (realm, application) = &change.key;
     let Some(before) = &change.before else { return Ok(None) };

@@ -46,15 +46,15 @@ pub(in crate::realms::restore) struct AuditedChange {
     subject: Object,
     /// The part of the subject that changed. Only changes with the same topic can undo each other.
     topic: &'static str,
-    /// One line without personal data.
+    /// A description of the change, as one line without personal data.
     description: String,
-    /// The group that the event names, if it changed a membership.
+    /// The group that the event refers to, if it changed a membership.
     group: Option<GroupId>,
     /// Whether the change removed that membership.
     is_removal: bool,
 }
 
-/// The names of the fields that an update changed. Their values may be personal data.
+/// Returns the names of the fields that an update changed. Their values are omitted, because they may be personal data.
 fn changed_fields(event: &Said<'_>) -> String {
     // A user's event lists the names; a client's has them as keys.
     let names: Vec<&str> = match event.changes.get("fields").and_then(Value::as_array) {
@@ -73,7 +73,8 @@ fn exists(view: &View<'_>, realm: &RealmId, subject: &Object) -> Result<bool, Ab
 }
 
 impl AuditedChange {
-    /// `None` if the event is of another kind, or its subject does not exist at the restore point.
+    /// Parses an audit event. Returns `None` if the event is of another kind, or if its subject does not exist at the
+    /// restore point.
     pub(in crate::realms::restore) fn from_event(
         past: &View<'_>,
         realm: &RealmId,
@@ -133,13 +134,14 @@ impl AuditedChange {
     }
 }
 
-/// Whether two groups are the same or one contains the other; also true if one of them is not in this state.
+/// Returns whether two groups are the same or one contains the other. Also returns `true` if one of them does not exist
+/// in this state.
 fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId) -> Result<bool, Abort> {
     let names = group::full_name(view, realm, one)?.zip(group::full_name(view, realm, other)?);
     Ok(names.is_none_or(|(one, other)| one.split('/').zip(other.split('/')).all(|(one, other)| one == other)))
 }
 
-/// The memberships that the restore removes again, so that their removal is not reverted.
+/// Returns the memberships that the restore removes again, so that their removal is not reverted.
 fn repeated_removals(
     last: &View<'_>,
     withdrawals: &Withdrawals,
@@ -175,7 +177,7 @@ impl ChangeHistories {
         self.0.values().flatten().map(|(author, _)| author)
     }
 
-    /// One line for each change that a deletion, or a later change by a left-out author, may hide.
+    /// Returns one restriction for each change that a deletion, or a later change by a left-out author, may hide.
     pub(in crate::realms::restore) fn hidden_restrictions(
         &self,
         states: &Comparison<'_>,

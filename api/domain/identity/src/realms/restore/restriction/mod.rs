@@ -30,9 +30,9 @@ use super::withdrawal::{Object, Withdrawals};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::Holder;
 
-/// The heading of revocations that `--leave-out` has excluded, in place of a table's name.
+/// The heading for revocations that `--leave-out` has excluded, used in place of a table name.
 const LEFT_OUT: &str = "left out";
-/// The same for changes before a deletion.
+/// The heading for changes that preceded a deletion.
 const DELETED: &str = "deleted users and clients";
 
 /// A change that narrowed access and is reverted.
@@ -44,7 +44,7 @@ pub struct Restriction {
     pub table: &'static str,
     /// The user whose access was narrowed, and their user name. Only the id is stored.
     pub user: Option<(UserId, String)>,
-    /// Which extracts warn about it. It is not stored.
+    /// The extracts that warn about the change. This field is not stored.
     pub extract_scope: ExtractScope,
     /// The change, as one line without personal data.
     pub change: String,
@@ -53,7 +53,7 @@ pub struct Restriction {
 /// The records of an extracted file that a restriction concerns, provided that extracts write its table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExtractScope {
-    /// No extract warns about it.
+    /// No extract warns about the restriction.
     Nothing,
     /// The user's record.
     User,
@@ -63,7 +63,7 @@ pub enum ExtractScope {
     Memberships(Vec<GroupId>),
 }
 
-/// The result of comparing one record.
+/// A reduction of access, found by comparing the two versions of one record.
 pub(crate) struct Narrowing {
     user: Option<UserId>,
     extract_scope: ExtractScope,
@@ -87,13 +87,13 @@ impl Narrowing {
 /// The result of a [`Comparator`](super::lifecycle::Comparator).
 type ComparisonResult = Result<Option<Narrowing>, Abort>;
 
-/// Joins the texts whose condition holds; `None` if none does.
+/// Joins the texts whose condition holds. Returns `None` if none does.
 fn joined<T: AsRef<str>>(parts: impl IntoIterator<Item = (bool, T)>) -> Option<String> {
     let parts: Vec<T> = parts.into_iter().filter_map(|(holds, text)| holds.then_some(text)).collect();
     (!parts.is_empty()).then(|| parts.iter().map(AsRef::as_ref).collect::<Vec<_>>().join("; "))
 }
 
-/// `created`, `changed` or `deleted`; `None` if the record is the same in both states.
+/// Returns `created`, `changed` or `deleted`, or `None` if the record is the same in both states.
 fn verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static str> {
     match (before, after) {
         _ if before == after => None,
@@ -103,7 +103,7 @@ fn verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static 
     }
 }
 
-/// The revocations that are not repeated because their author was left out.
+/// Lists the revocations that are not repeated because their author was left out.
 pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Result<Vec<Restriction>, Abort> {
     let mut found = Vec::new();
     for withdrawal in withdrawals.left_out() {
@@ -135,7 +135,8 @@ pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Re
     Ok(found)
 }
 
-/// The credentials that a deleted user returns without: the last state no longer says which of them were still valid.
+/// Lists the credentials that a deleted user is restored without: the last state no longer shows which of them were
+/// still valid.
 pub(super) fn removed_credentials(
     states: &Comparison<'_>,
     withdrawals: &Withdrawals,
@@ -158,7 +159,7 @@ pub(super) fn removed_credentials(
     Ok(found)
 }
 
-/// The changes of credentials that can't be repeated, because a left-out author may have set the last ones.
+/// Lists the credential changes that cannot be repeated, because a left-out author may have set the latest credentials.
 pub(super) fn distrusted_credentials(
     states: &Comparison<'_>,
     withdrawals: &Withdrawals,

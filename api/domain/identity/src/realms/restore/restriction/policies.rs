@@ -17,7 +17,8 @@ pub(crate) fn scope_policy(_: &Comparison<'_>, change: &RowChange<ScopePolicies>
     Ok(verb.map(|verb| Narrowing::new(format!("scope policy {}: {verb}", change.key.1))))
 }
 
-/// The most specific exchange policy decides, so even a new one that permits can narrow.
+/// Reports every change: the most specific exchange policy decides, so even a new policy that permits can narrow
+/// access.
 pub(crate) fn exchange_policy(_: &Comparison<'_>, change: &RowChange<ExchangePolicies>) -> ComparisonResult {
     let verb = verb(change.before.as_ref(), change.after.as_ref());
     Ok(verb.map(|verb| Narrowing::new(format!("exchange policy {}: {verb}", change.key.1))))

@@ -9,7 +9,7 @@ use crate::restore::diff::RowChange;
 use crate::settings::{NewestSettings, SettingsVersion};
 use crate::voms::{Vo, Vos};
 
-/// Settings on which no access depends. Any other setting counts.
+/// Settings on which no access depends. A change of any other setting is reported.
 const NOT_COMPARED: [&str; 4] = ["support_url", "support_mail", "privacy_url", "mail_language"];
 
 // `woad_settings::realm_settings!` below calls this with every entry of its list.
@@ -34,7 +34,7 @@ pub(crate) fn realm(_: &Comparison<'_>, change: &RowChange<Realms>) -> Compariso
     Ok(joined(settings).map(|names| Narrowing::new(format!("settings changed: {names}"))))
 }
 
-/// The schedule of backups decides where copies of all data go, and who can open them.
+/// Compares the backup schedule, which determines where copies of all data are sent and who can decrypt them.
 pub(crate) fn cluster_settings(_: &Comparison<'_>, change: &RowChange<NewestSettings>) -> ComparisonResult {
     let schedule = |row: &Option<SettingsVersion>| {
         row.as_ref().map(SettingsVersion::settings).transpose().map(|all| all.and_then(|all| all.backup))
@@ -78,7 +78,8 @@ pub(crate) fn vo(_: &Comparison<'_>, change: &RowChange<Vos>) -> ComparisonResul
     Ok(verb.map(|verb| Narrowing::new(format!("VO {}: {verb}", change.key.1))))
 }
 
-/// A SCIM target that the restored cluster does not know keeps its accounts, and nothing will ever deactivate them.
+/// Compares an event subscription. A SCIM target that the restored cluster does not know keeps its accounts, and
+/// nothing will ever deactivate them.
 pub(crate) fn subscription(_: &Comparison<'_>, change: &RowChange<Receivers>) -> ComparisonResult {
     let (before, after) = (change.before.as_ref(), change.after.as_ref());
     let is_forgotten = after.is_some_and(|new| {

@@ -10,7 +10,7 @@ use crate::restore::latest::put_steps;
 use crate::restore::lifecycle::RestoreStep;
 use crate::{event, tables, user};
 
-/// Records that one acknowledgement removes.
+/// The number of records that one acknowledgement removes.
 const STEP: usize = 400;
 
 /// A change that narrowed access, and that a restore has reverted.
@@ -28,7 +28,7 @@ pub struct RevertedRestriction {
 }
 
 impl RevertedRestriction {
-    /// The user whose access was narrowed.
+    /// Returns the user whose access was narrowed.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
         self.user.as_slice().try_into().ok().map(UserId)
@@ -52,7 +52,7 @@ impl Table for RevertedRestrictions {
     const SINCE: Level = Level::RELEASE_0_4;
 }
 
-/// The steps that store the list of the restore that begins incarnation `life`.
+/// Returns the steps that store the list for the restore that begins incarnation `life`.
 pub(in crate::realms::restore) fn store_steps(life: u64, reverted: &[Restriction]) -> Vec<RestoreStep<'static>> {
     let record = |(number, one): (u64, &Restriction)| {
         let user = one.user.as_ref().map(|(id, _)| id.0.to_vec()).unwrap_or_default();
@@ -62,7 +62,7 @@ pub(in crate::realms::restore) fn store_steps(life: u64, reverted: &[Restriction
     put_steps::<RevertedRestrictions>(&(0..).zip(reverted).map(record).collect::<Vec<_>>())
 }
 
-/// The number of reverted restrictions, counted up to `most`.
+/// Counts the reverted restrictions, up to `most`.
 ///
 /// # Errors
 /// When storage fails.
@@ -70,13 +70,13 @@ pub fn count_reverted(view: &View<'_>, most: usize) -> Result<usize, Abort> {
     Ok(view.scan::<RevertedRestrictions>(&(), None, most)?.len())
 }
 
-/// A reverted restriction with the present name of its user.
+/// A reverted restriction with the current name of its user.
 pub type NamedRestriction = (Stored<RevertedRestrictions>, Option<String>);
 
-/// At most `limit` reverted restrictions after `after`.
+/// Lists at most `limit` reverted restrictions, starting after the key `after`.
 ///
 /// # Errors
-/// When the caller is no operator, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn list_reverted(
     view: &View<'_>,
     after: Option<&RevertedKey>,
@@ -92,10 +92,11 @@ pub fn list_reverted(
     view.scan::<RevertedRestrictions>(&(), after, limit)?.into_iter().map(named).collect()
 }
 
-/// Removes the first few hundred entries of the list and returns their number; zero when the list is empty. Access stays as it is.
+/// Removes the first few hundred entries of the list and returns their number, which is zero when the list is empty.
+/// Does not change any access.
 ///
 /// # Errors
-/// When the caller is no operator, or storage fails.
+/// When the caller is not an operator, or storage fails.
 pub fn acknowledge_reverted(tx: &mut Tx<'_>, caller: &Caller) -> Result<TxDecision<usize>, Abort> {
     caller.may_operate()?;
     let page = Evaluated::of(tx).before().scan::<RevertedRestrictions>(&(), None, STEP)?;

@@ -46,7 +46,7 @@ pub(crate) fn user(states: &Comparison<'_>, change: &RowChange<Users>) -> Compar
         (lost_email, "an email address was removed"),
         (has_new_primary_email, "the primary email address changed"),
         (before.user_name != after.user_name, "renamed"),
-        // Policies can deny by an attribute or label, so a new one counts too.
+        // Policies can deny by an attribute or label, so a new one is reported too.
         (before.attributes != after.attributes, "attributes changed"),
         (before.labels != after.labels, "labels changed"),
         (lost_claims, "an affiliation, assurance, entitlement or SCIM role was removed"),
@@ -58,7 +58,7 @@ pub(crate) fn user(states: &Comparison<'_>, change: &RowChange<Users>) -> Compar
     Ok(joined(parts).map(|change| Narrowing::of_user(*id, change)))
 }
 
-/// A move to an identity source removes a password without an audit event of its own.
+/// Finds a removed password. A move to an identity source removes the password without a separate audit event.
 pub(crate) fn password(states: &Comparison<'_>, change: &RowChange<Passwords>) -> ComparisonResult {
     let (realm, id) = &change.key;
     let is_reverted = change.after.is_none()
@@ -67,7 +67,7 @@ pub(crate) fn password(states: &Comparison<'_>, change: &RowChange<Passwords>) -
     Ok(is_reverted.then(|| Narrowing::of_user(*id, "the password was removed")))
 }
 
-/// A new consent replaces the earlier one, which may have covered more scopes.
+/// Finds a narrowed consent. A new consent replaces the earlier one, which may have covered more scopes.
 #[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
 pub(crate) fn consent(states: &Comparison<'_>, change: &RowChange<Consents>) -> ComparisonResult {
     let (realm, id, client) = &change.key;
@@ -92,7 +92,8 @@ pub(crate) fn registration_request(_: &Comparison<'_>, change: &RowChange<Regist
     Ok(joined(parts).map(|what| Narrowing::new(format!("request {}: {what}", change.key.1))))
 }
 
-/// Invitations that ended are deleted again. This finds the rejected requests to use one with another email address.
+/// Finds rejected requests to use an invitation with another email address. Invitations that are no longer valid are
+/// deleted again instead.
 pub(crate) fn invitation(_: &Comparison<'_>, change: &RowChange<Invitations>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let rejected = before.claimant()?.filter(|_| before.claimant != after.claimant && before.token == after.token);

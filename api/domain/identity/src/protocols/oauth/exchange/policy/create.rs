@@ -1,4 +1,4 @@
-//! Making an exchange policy.
+//! Creates an exchange policy.
 
 use raft_store_core::{Read, Tx, TxDecision};
 use serde_json::{Value, json};
@@ -10,22 +10,22 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{ClientId, RealmId};
 use crate::{Decided, client, refuse};
 
-/// Exchange policies of a realm: all of them are read for each exchange.
+/// Maximum number of exchange policies per realm. All of them are read for each exchange.
 pub const MAX_EXCHANGE_POLICIES: usize = 500;
 
-/// Why no policy was made.
+/// The reason an exchange policy is not created.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateExchangePolicyError {
-    /// A field is at fault.
+    /// A field is invalid.
     #[error(transparent)]
     Invalid(#[from] InvalidExchangePolicy),
-    /// There is no such client.
+    /// The policy refers to a client that does not exist.
     #[error("no such client: {0}")]
     NoSuchClient(ClientId),
-    /// Another policy says the same.
-    #[error("exchange policy {0} says the same")]
+    /// An equivalent policy already exists.
+    #[error("exchange policy {0} is equivalent to this one")]
     Duplicate(ExchangePolicyId),
-    /// The realm has [`MAX_EXCHANGE_POLICIES`].
+    /// The realm already has [`MAX_EXCHANGE_POLICIES`] policies.
     #[error("the realm has {MAX_EXCHANGE_POLICIES} exchange policies, which is the limit")]
     TooMany,
 }
@@ -41,7 +41,7 @@ impl Refusal for CreateExchangePolicyError {
     }
 }
 
-/// Makes a policy. It applies to every exchange from the commit on; tokens that were exchanged before stay.
+/// Creates an exchange policy. It applies to every exchange after the commit; tokens from earlier exchanges stay valid.
 ///
 /// # Errors
 /// Inner: see [`CreateExchangePolicyError`]; nothing is written then.
@@ -80,7 +80,7 @@ pub fn create(
     Ok(TxDecision::Commit(Ok((id, row))))
 }
 
-/// A policy as the audit event shows it.
+/// Formats a policy for the audit event.
 pub(super) fn described(fields: &ExchangePolicyFields) -> Value {
     let which = |which: &Which| match which {
         Which::Any => json!({"type": "ANY"}),

@@ -1,4 +1,4 @@
-//! Removing an exchange policy.
+//! Deletes an exchange policy.
 
 use raft_store_core::{Read, Table, Tx, TxDecision};
 
@@ -9,7 +9,7 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
 use crate::{Decided, refuse};
 
-/// There is no such policy.
+/// The exchange policy does not exist.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no such exchange policy")]
 pub struct NoSuchExchangePolicy;
@@ -20,10 +20,10 @@ impl Refusal for NoSuchExchangePolicy {
     }
 }
 
-/// Deletes a policy. Tokens that were exchanged under it stay.
+/// Deletes an exchange policy. Tokens that were exchanged under it stay valid.
 ///
 /// # Errors
-/// Inner: there is none.
+/// Inner: the policy does not exist.
 pub fn delete(
     tx: &mut Tx<'_>,
     realm: &RealmId,

@@ -1,4 +1,4 @@
-//! Finds the policy that decides on an exchange.
+//! Finds the policy that decides an exchange.
 
 use std::cmp::Reverse;
 
@@ -11,7 +11,8 @@ use crate::policy::{Rule, scope_matches};
 use crate::realm::Realms;
 use crate::scope::{Held, Scope, decided_by};
 
-/// The policy that decides whether `destination` may exchange tokens of `origin`; `None`: none concerns them.
+/// Finds the policy that decides whether `destination` may exchange tokens of `origin`. Returns `None` if no policy
+/// applies to them.
 pub(crate) fn decide(
     read: &impl Read,
     realm: &Stored<Realms>,
@@ -25,7 +26,7 @@ pub(crate) fn decide(
         if !concerns(&fields.origin, origin, paths)? || !concerns(&fields.destination, destination, paths)? {
             continue;
         }
-        // Of equally specific policies the first one that denies counts, or else the first.
+        // Among equally specific policies, the first that denies wins, or else the first.
         let rank = (fields.origin.rank() + fields.destination.rank(), fields.rule == Rule::Deny, Reverse(policy.key.1));
         if closest.as_ref().is_none_or(|(best, _)| rank > *best) {
             closest = Some((rank, policy));
@@ -42,7 +43,7 @@ fn concerns(which: &Which, client: &Stored<Clients>, paths: &[String]) -> Result
     })
 }
 
-/// What a policy says of scopes.
+/// The scope rules of an exchange policy.
 pub(crate) struct ScopeRules(Vec<ScopeRule>);
 
 impl ExchangePolicy {
@@ -52,7 +53,7 @@ impl ExchangePolicy {
 }
 
 impl ScopeRules {
-    /// Whether a canonical scope may be exchanged. A rule that can't be read any more denies.
+    /// Returns whether a canonical scope may be exchanged. A rule that can no longer be parsed fails closed.
     pub(crate) fn permit(&self, scope: &Scope) -> bool {
         let scope = &decided_by(scope);
         let says = |rule: Rule, unknown: bool| {

@@ -1,4 +1,4 @@
-//! An exchange policy as it is given, and whether it is one.
+//! The editable fields of an exchange policy, and their validation.
 
 use super::record::{ExchangePolicy, StoredScopeRule};
 use crate::ids::ClientId;
@@ -6,22 +6,22 @@ use crate::policy::{MAX_DESCRIPTION, Matching, PolicyScopeFault, Rule, stored_fo
 use crate::scope::Scope;
 use crate::text::{self, TextFault};
 
-/// Rules about scopes in one policy: all are tried on each scope that is exchanged.
+/// Maximum number of scope rules per policy. All of them are checked for each exchanged scope.
 pub const MAX_SCOPE_RULES: usize = 32;
 
-/// Which clients a policy concerns.
+/// The clients that a policy applies to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Which {
-    /// All.
+    /// All clients.
     Any,
-    /// Those that may have this scope.
+    /// The clients that hold this scope.
     ByScope(Scope),
-    /// This one.
+    /// The client with this ID.
     ById(ClientId),
 }
 
 impl Which {
-    /// How closely it names a client.
+    /// Returns how specifically the selector identifies a client; higher is more specific.
     pub(super) const fn rank(&self) -> u8 {
         match self {
             Self::Any => 0,
@@ -31,56 +31,57 @@ impl Which {
     }
 }
 
-/// What a policy says of some scopes.
+/// A rule that permits or denies some scopes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScopeRule {
-    /// What it does.
+    /// Whether the rule permits or denies.
     pub rule: Rule,
-    /// How scopes are compared.
+    /// The method by which scopes are compared.
     pub matching: Matching,
-    /// With what.
+    /// The pattern that scopes are compared with.
     pub scope: String,
 }
 
-/// A policy as it is given and shown.
+/// The fields of an exchange policy, as submitted and displayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExchangePolicyFields {
-    /// For people; empty: none.
+    /// A human-readable description; may be empty.
     pub description: String,
-    /// What it does.
+    /// Whether the policy permits or denies.
     pub rule: Rule,
     /// The clients whose tokens may be exchanged.
     pub origin: Which,
     /// The clients that may exchange them.
     pub destination: Which,
-    /// For which scopes; empty: all. Otherwise one must permit a scope, and none deny it.
+    /// The scope rules. If empty, all scopes are permitted; otherwise a scope must be permitted by at least one rule
+    /// and denied by none.
     pub scopes: Vec<ScopeRule>,
 }
 
-/// Why a policy is none.
+/// The reason an exchange policy is invalid.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidExchangePolicy {
-    /// Its description.
+    /// The description is invalid.
     #[error("description: {0}")]
     Description(TextFault),
-    /// More than [`MAX_SCOPE_RULES`].
-    #[error("more than {MAX_SCOPE_RULES} rules about scopes")]
+    /// There are more than [`MAX_SCOPE_RULES`] scope rules.
+    #[error("more than {MAX_SCOPE_RULES} scope rules")]
     TooManyRules,
-    /// A policy that denies everything has nothing to say of scopes.
-    #[error("a policy that denies has no rules about scopes: deny the scope in one that permits")]
+    /// A policy that denies the whole exchange cannot have scope rules.
+    #[error("a policy that denies has no rules for scopes: to deny a single scope, add the rule to a policy that permits")]
     DeniedScopes,
-    /// A scope.
+    /// A scope rule is invalid.
     #[error("scope {}: {fault}", .place + 1)]
     Scope {
-        /// Its place in the list, from zero.
+        /// The rule's zero-based position in the list.
         place: usize,
-        /// What is wrong with it.
+        /// The reason the rule is invalid.
         fault: PolicyScopeFault,
     },
 }
 
 impl ExchangePolicyFields {
-    /// The same with its scopes in the form in which they are stored and compared.
+    /// Validates the fields and returns them with the scopes in their stored, normalised form.
     pub(super) fn checked(&self) -> Result<Self, InvalidExchangePolicy> {
         text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidExchangePolicy::Description)?;
         if self.scopes.len() > MAX_SCOPE_RULES {
@@ -98,7 +99,7 @@ impl ExchangePolicyFields {
         Ok(Self { scopes, ..self.clone() })
     }
 
-    /// Whether it decides the same as another; descriptions aside.
+    /// Returns whether two policies are equal apart from their descriptions.
     pub(super) fn says_the_same(&self, other: &Self) -> bool {
         Self { description: String::new(), ..self.clone() } == Self { description: String::new(), ..other.clone() }
     }

@@ -1,7 +1,7 @@
-//! Exchange policies: which client may exchange tokens of which other one, and for which scopes.
+//! Exchange policies, which specify which clients may exchange the tokens of which other clients, and for which scopes.
 //!
-//! The policy that names both clients most closely decides; of two that are equally close, the one that denies. Without any,
-//! nothing is exchanged.
+//! The policy that matches both clients most specifically decides; between equally specific policies, a denial wins. If
+//! no policy matches, the exchange is denied.
 
 mod create;
 mod delete;
@@ -19,7 +19,7 @@ use raft_store_core::{Abort, Read, Stored, Table};
 
 use crate::ids::RealmId;
 
-/// Every exchange policy of a realm, by id.
+/// Lists all exchange policies of a realm, ordered by ID.
 pub(crate) fn list(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<ExchangePolicies>>, Abort> {
     if read.level() < ExchangePolicies::SINCE { Ok(Vec::new()) } else { read.all::<ExchangePoliciesOfRealm>(realm) }
 }

@@ -10,7 +10,7 @@ use crate::policy::{Matching, Rule};
 use crate::scope::Scope;
 use crate::tables;
 
-/// A policy's number in its realm.
+/// An exchange policy's number within its realm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ExchangePolicyId(pub u64);
 
@@ -22,18 +22,18 @@ impl fmt::Display for ExchangePolicyId {
     }
 }
 
-/// Clients that a policy concerns; both empty: all.
+/// The stored form of the clients that a policy applies to. If both fields are empty, it applies to all clients.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct StoredWhich {
-    /// One client.
+    /// The ID of a single client.
     #[prost(string, tag = "1")]
     pub client_id: String,
-    /// All that may have this scope.
+    /// A scope that the clients must hold.
     #[prost(string, tag = "2")]
     pub scope: String,
 }
 
-/// A rule about scopes.
+/// The stored form of a scope rule.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct StoredScopeRule {
     /// A [`Rule`].
@@ -47,10 +47,10 @@ pub struct StoredScopeRule {
     pub scope: String,
 }
 
-/// A policy's record.
+/// The stored record of an exchange policy.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct ExchangePolicy {
-    /// For people.
+    /// A human-readable description.
     #[prost(string, tag = "1")]
     pub description: String,
     /// A [`Rule`].
@@ -62,10 +62,10 @@ pub struct ExchangePolicy {
     /// The clients that may exchange them.
     #[prost(message, optional, tag = "4")]
     pub destination: Option<StoredWhich>,
-    /// For which scopes; empty: all.
+    /// The scope rules; empty means all scopes.
     #[prost(message, repeated, tag = "5")]
     pub scope_rules: Vec<StoredScopeRule>,
-    /// Cluster time in ms.
+    /// Creation time, in ms of cluster time.
     #[prost(uint64, tag = "6")]
     pub created_ms: u64,
 }
@@ -91,7 +91,7 @@ fn which(stored: Option<&StoredWhich>) -> Result<Which, Abort> {
 }
 
 impl ExchangePolicy {
-    /// Its typed form.
+    /// Converts the record to its typed form.
     ///
     /// # Errors
     /// When the record holds values this version does not know.
